@@ -15,7 +15,7 @@ import {
 import { countTests, type MochaOptions, runMocha } from "./runner/runMocha";
 import { startTimer } from "./runner/timer";
 import { runCommand } from "./support/command";
-import { dockerClient } from "./support/needs";
+import { findDockerClient } from "./support/needs";
 import { shareImage } from "./support/testImage";
 
 /** Directory with other specs, for the tests of this runner. */
@@ -162,7 +162,7 @@ async function main(): Promise<number> {
   process.umask(0o022);
   const { levels, mochaArgs, long } = parseTestOptions(process.argv.slice(2));
   const root = join(customDirectory ?? __dirname, long ? "long" : "");
-  const client = await dockerClient();
+  const client = await findDockerClient();
   if (client !== undefined) process.env["TEST_DOCKER"] = client;
   const buildResults = customDirectory === undefined ? await build() : {};
   const suites = levels.map((level) => loadSuite(level, root, long));

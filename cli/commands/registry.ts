@@ -13,20 +13,20 @@ interface RegisteredCommand {
 export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
   demo: {
     description: "Deploy a demo with simulated hypervisors to the current cluster",
-    load: async () => (await import("./demo/command.js")).demo,
+    load: async () => (await import("./demo/command.js")).runDemo,
   },
   quickstart: {
     description: "Set up a single-host cloud on this host, and start a first VM",
-    load: async () => (await import("./quickstart/command.js")).quickstart,
+    load: async () => (await import("./quickstart/command.js")).runQuickstart,
   },
   manifests: {
     description: "Render the manifests as YAML, without a cluster or Pulumi",
     aliases: ["rehearse", "start"],
-    load: async () => (await import("./manifests/command.js")).manifests,
+    load: async () => (await import("./manifests/command.js")).runManifests,
   },
   doctor: {
     description: "Check the prerequisites for the first `up`",
-    load: async () => (await import("./doctor/command.js")).doctor,
+    load: async () => (await import("./doctor/command.js")).runDoctor,
   },
   up: {
     description: "Deploy or update the front-end",
@@ -46,7 +46,7 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
   },
   one: {
     description: "Run an OpenNebula command, such as `one onehost list`",
-    load: async () => (await import("./one/command.js")).one,
+    load: async () => (await import("./one/command.js")).runOne,
   },
   hypervisors: {
     description: "Drain, patch and resume hypervisors",
@@ -70,7 +70,7 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
   },
   diff: {
     description: "Explain the effects of a change to the program",
-    load: async () => (await import("./diff/command.js")).diff,
+    load: async () => (await import("./diff/command.js")).runDiff,
   },
   twin: {
     description: "Test an upgrade on a clone of the front-end with simulated hypervisors",
@@ -90,7 +90,7 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
   },
   bundle: {
     description: "Create a bundle for an air-gapped installation",
-    load: async () => (await import("./bundle/command.js")).bundle,
+    load: async () => (await import("./bundle/command.js")).runBundle,
   },
 };
 

@@ -1,6 +1,6 @@
 import { buildAlertRules } from "../../components/metrics";
 import { resolveSettings } from "../../components/resolve";
-import { escapeTags, generatedPage, link } from "./markdown";
+import { escapeTags, renderGeneratedPage, formatLink } from "./markdown";
 
 type Rule = ReturnType<typeof buildAlertRules>["groups"][number]["rules"][number];
 
@@ -45,13 +45,13 @@ export function listAllAlertRules(): Rule[] {
 }
 
 /** Returns the reference of alerts as Markdown. Each alert's `runbook_url` points to its heading. */
-export function alertReference(): string {
+export function renderAlertReference(): string {
   const rules = listAllAlertRules();
   // The alerts for copies exist once for `backup` and once for `vmBackup`.
   const distinct = rules.filter(
     (rule, index) => rules.findIndex(({ alert }) => alert === rule.alert) === index,
   );
-  return generatedPage("Alerts reference", [
+  return renderGeneratedPage("Alerts reference", [
     "What each Prometheus alert means and what to do when it fires. [`metrics`](../operations/monitoring.md) enables the alerts for the features that you use. Thresholds are the defaults of [`metrics.alerts`](configuration.md#alerts).",
     "",
     ...distinct.flatMap(describeAlert),
@@ -65,7 +65,7 @@ function describeAlert({ alert, labels, annotations, for: duration }: Rule): str
   return [
     `## ${alert}`,
     "",
-    `Severity: ${labels.severity}${delay}. ${escapeTags(text)} See: ${link(title, page)}.`,
+    `Severity: ${labels.severity}${delay}. ${escapeTags(text)} See: ${formatLink(title, page)}.`,
     "",
   ];
 }

@@ -2,7 +2,7 @@ import { commandRegistry } from "../../cli/commands/registry";
 import { pulumi } from "../../cli/lib/pulumi/cli/runner";
 import type { CommandContext } from "../../cli/lib/pulumi/commandContext";
 import { packageRoot } from "../../components/util";
-import { code, escapeTags, generatedPage, table } from "./markdown";
+import { formatCode, escapeTags, renderGeneratedPage, renderTable } from "./markdown";
 
 /** An option that at least this many commands describe in the same words is listed once. */
 const minSharedCommands = 4;
@@ -11,21 +11,21 @@ const minSharedCommands = 4;
 const optionLine = /^ {2}((?:-[a-z], )?--[a-z-]+(?: [A-Z]+)?) {2,}(\S.*)\n(?! {6})/gm;
 
 /** Returns the CLI reference as Markdown, from each command's `--help`. */
-export async function cliReference(): Promise<string> {
+export async function renderCliReference(): Promise<string> {
   const helps = new Map<string, string>();
   for (const command of Object.keys(commandRegistry)) helps.set(command, await readHelp(command));
   const shared = findSharedOptions(helps);
   const rows = [...shared.values()].map(({ option, description, commands }) => [
-    code(option),
+    formatCode(option),
     description,
-    commands.map(code).join(", "),
+    commands.map(formatCode).join(", "),
   ]);
-  return generatedPage("CLI reference", [
+  return renderGeneratedPage("CLI reference", [
     "All commands, flags and exit codes of the command line tool, `npx opennebula-kubernetes COMMAND`.",
     "",
     "## Shared options",
     "",
-    ...table(["Option", "Description", "Commands"], rows),
+    ...renderTable(["Option", "Description", "Commands"], rows),
     "",
     ...[...helps].flatMap(([command, help]) => describeCommand(command, help, shared)),
   ]);

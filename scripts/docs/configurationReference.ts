@@ -1,16 +1,23 @@
 import { daemons, portTable } from "../../components/daemons";
 import { parseDefaultLiteral, splitDefault, type TypeSpec } from "../../components/validation";
-import { exportedDocstrings } from "./docComments";
-import { anchor, code, escapeTags, generatedPage, link, table } from "./markdown";
-import { readSchema, shortName } from "./schema";
+import { readExportedDocComments } from "./docComments";
+import {
+  toAnchor,
+  formatCode,
+  escapeTags,
+  renderGeneratedPage,
+  formatLink,
+  renderTable,
+} from "./markdown";
+import { readSchema, getShortName } from "./schema";
 import type { NamedType, Properties, PropertySpec, Schema } from "./schema";
-import { firstInputs, topics } from "./topics";
+import { mainInputs, topics } from "./topics";
 
 /** A nested type, and the property paths at which it is used. */
 interface Section {
   readonly name: string;
   readonly type: NamedType;
-  readonly places: string[];
+  readonly paths: string[];
 }
 
 interface Sources {
@@ -22,19 +29,19 @@ interface Sources {
 }
 
 /** Returns the reference of inputs and outputs as Markdown. */
-export function reference(): string {
-  const sources = { schema: readSchema(), docs: exportedDocstrings(), described: new Map() };
+export function renderConfigurationReference(): string {
+  const sources = { schema: readSchema(), docs: readExportedDocComments(), described: new Map() };
   const { inputs, outputs } = sources.schema;
   const groups = listSections(inputs, sources);
   const results = listSections(outputs, sources);
   const isEnum = ({ type }: Section): boolean => type.enum !== undefined;
-  return generatedPage("Configuration reference", [
+  return renderGeneratedPage("Configuration reference", [
     ...introduction,
     "## Main inputs",
     "",
     "Most deployments need only these.",
     "",
-    ...renderInputTable(pickInputs(inputs, firstInputs), sources),
+    ...renderInputTable(pickInputs(inputs, mainInputs), sources),
     "",
     ...renderTopics(inputs, sources),
     "## Nested inputs",
@@ -66,7 +73,7 @@ const introduction = [
 
 /** Renders the remaining inputs by topic. Throws if an input has no topic. */
 function renderTopics(inputs: Properties, sources: Sources): string[] {
-  const known: readonly string[] = [...firstInputs, ...Object.values(topics).flat()];
+  const known: readonly string[] = [...mainInputs, ...Object.values(topics).flat()];
   const missing = Object.keys(inputs).filter((name) => !known.includes(name));
   if (missing.length > 0) throw new Error(`scripts/docs/topics.ts lacks ${missing.join(", ")}.`);
   return [
@@ -94,12 +101,12 @@ function listSections(properties: Properties, sources: Sources): Section[] {
   const found = new Map<string, Section>();
   const visit = (path: string, spec: TypeSpec): void => {
     if (spec.items !== undefined) visit(`${path}[]`, spec.items);
-    if (spec.$ref === undefined || !sources.docs.has(shortName(spec.$ref))) return;
-    const name = shortName(spec.$ref);
+    if (spec.$ref === undefined || !sources.docs.has(getShortName(spec.$ref))) return;
+    const name = getShortName(spec.$ref);
     const type = sources.schema.types.get(name) ?? {};
-    const section = found.get(name) ?? { name, type, places: [] };
+    const section = found.get(name) ?? { name, type, paths: [] };
     found.set(name, section);
-    section.places.push(path);
+    section.paths.push(path);
     for (const [key, property] of Object.entries(type.properties ?? {})) {
       visit(`${path}.${key}`, property);
     }
@@ -108,16 +115,16 @@ function listSections(properties: Properties, sources: Sources): Section[] {
   return [...found.values()];
 }
 
-function renderObjectType({ name, type, places: paths }: Section, sources: Sources): string[] {
+function renderObjectType({ name, type, paths }: Section, sources: Sources): string[] {
   const doc = sources.docs.get(name) ?? "";
   const properties = renderInputTable(type.properties ?? {}, sources, name);
   return [`### ${name}`, "", `${formatPaths(paths)}. ${escapeTags(doc)}`, "", ...properties, ""];
 }
 
-function renderEnum({ name, type, places: paths }: Section, sources: Sources): string[] {
+function renderEnum({ name, type, paths }: Section, sources: Sources): string[] {
   const members = (type.enum ?? []).map((member) => [
-    code(JSON.stringify(member.value)),
-    code(`${name}.${member.name}`),
+    formatCode(JSON.stringify(member.value)),
+    formatCode(`${name}.${member.name}`),
     member.description ?? "",
   ]);
   const described = members.some(([, , meaning]) => meaning !== "");
@@ -129,19 +136,19 @@ function renderEnum({ name, type, places: paths }: Section, sources: Sources): s
     "",
     `${formatPaths(paths)}. ${escapeTags(doc)}`,
     "",
-    ...table(head, rows),
+    ...renderTable(head, rows),
     "",
   ];
 }
 
-function renderOutputType({ name, type, places: paths }: Section, sources: Sources): string[] {
+function renderOutputType({ name, type, paths }: Section, sources: Sources): string[] {
   const doc = sources.docs.get(name) ?? "";
   const properties = renderOutputTable(type.properties ?? {}, sources);
   return [`### ${name}`, "", `${formatPaths(paths)}. ${escapeTags(doc)}`, "", ...properties, ""];
 }
 
 function formatPaths(paths: readonly string[]): string {
-  return paths.map(code).join(", ");
+  return paths.map(formatCode).join(", ");
 }
 
 /** Returns the description, or a link if an earlier type has the same long one. */
@@ -149,7 +156,7 @@ function describeOnce(description: string, { described }: Sources, type?: string
   if (type === undefined || description.length < 60) return description;
   const first = described.get(description) ?? type;
   described.set(description, first);
-  return first === type ? description : `See ${link(code(first), anchor(first))}.`;
+  return first === type ? description : `See ${formatLink(formatCode(first), toAnchor(first))}.`;
 }
 
 function renderInputTable(properties: Properties, sources: Sources, type?: string): string[] {
@@ -157,42 +164,44 @@ function renderInputTable(properties: Properties, sources: Sources, type?: strin
     const { meaning, value } = splitDefault(property.description ?? "");
     const fallback = property.optional === true ? formatDefault(value, meaning) : "required";
     return [
-      code(name),
+      formatCode(name),
       formatType(property, sources),
       fallback,
       describeOnce(meaning, sources, type),
     ];
   });
-  return table(["Property", "Type", "Default", "Description"], rows);
+  return renderTable(["Property", "Type", "Default", "Description"], rows);
 }
 
 function renderOutputTable(properties: Properties, sources: Sources): string[] {
   const rows = Object.entries(properties).map(([name, property]) => {
     const type = formatType({ ...property, plain: true }, sources);
     const shown = property.optional === true ? `${type}, optional` : type;
-    return [code(name), shown, property.description ?? ""];
+    return [formatCode(name), shown, property.description ?? ""];
   });
-  return table(["Property", "Type", "Description"], rows);
+  return renderTable(["Property", "Type", "Description"], rows);
 }
 
 function formatDefault(value: string | undefined, meaning: string): string {
   if (value === undefined) return /\bunset\b/i.test(meaning) ? "see description" : "–";
-  return parseDefaultLiteral(value) === undefined ? value : code(value);
+  return parseDefaultLiteral(value) === undefined ? value : formatCode(value);
 }
 
 function formatType(spec: PropertySpec, sources: Sources): string {
   const { core, isReference } = formatBaseType(spec, sources);
   if (spec.language?.nodejs?.acceptsOutput === true) {
-    return `${isReference ? core : code(core)} or Output`;
+    return `${isReference ? core : formatCode(core)} or Output`;
   }
   if (isReference) return core;
-  return code(spec.plain === true || spec.items !== undefined ? core : `Input<${core}>`);
+  return formatCode(spec.plain === true || spec.items !== undefined ? core : `Input<${core}>`);
 }
 
 function formatBaseType(spec: TypeSpec, sources: Sources): { core: string; isReference: boolean } {
   if (spec.$ref !== undefined) {
-    const name = shortName(spec.$ref);
-    const core = sources.docs.has(name) ? link(code(name), anchor(name)) : `Kubernetes ${name}`;
+    const name = getShortName(spec.$ref);
+    const core = sources.docs.has(name)
+      ? formatLink(formatCode(name), toAnchor(name))
+      : `Kubernetes ${name}`;
     return { core, isReference: true };
   }
   if (spec.items !== undefined) {
@@ -210,10 +219,10 @@ function formatBaseType(spec: TypeSpec, sources: Sources): { core: string; isRef
 
 function renderPorts(): string[] {
   const rows = portTable.map(({ name, number, protocol, daemon, usedBy, since }) => [
-    code(name),
+    formatCode(name),
     String(number),
     protocol,
-    code(daemon),
+    formatCode(daemon),
     since === undefined ? usedBy : `${usedBy}; since OpenNebula ${since}`,
   ]);
   return [
@@ -221,7 +230,7 @@ function renderPorts(): string[] {
     "",
     "Containers and Services use the same port names. A disabled service has no port. `monitorPort` sets both `monitord` ports.",
     "",
-    ...table(["Name", "Port", "Protocol", "Container", "Clients"], rows),
+    ...renderTable(["Name", "Port", "Protocol", "Container", "Clients"], rows),
     "",
   ];
 }
@@ -229,15 +238,15 @@ function renderPorts(): string[] {
 function renderResourceRequests(): string[] {
   const rows = daemons.map(({ name, within, requests }) =>
     within === undefined
-      ? [code(name), requests?.cpu ?? "", requests?.memory ?? ""]
-      : [code(name), `in ${code(within)}`, ""],
+      ? [formatCode(name), requests?.cpu ?? "", requests?.memory ?? ""]
+      : [formatCode(name), `in ${formatCode(within)}`, ""],
   );
   return [
     "## Resource requests",
     "",
     "`services.<role>.resources` overrides these defaults. No container has limits.",
     "",
-    ...table(["Container", "CPU", "Memory"], rows),
+    ...renderTable(["Container", "CPU", "Memory"], rows),
     "",
   ];
 }

@@ -7,7 +7,7 @@ import { packageRoot } from "../../components/util";
  * Returns the doc comment of each type that index.ts exports, by name. The schema documents only properties, and
  * doesn't distinguish this package's types from those of Kubernetes.
  */
-export function exportedDocstrings(): ReadonlyMap<string, string> {
+export function readExportedDocComments(): ReadonlyMap<string, string> {
   return readDocComments("index.ts");
 }
 

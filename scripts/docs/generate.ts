@@ -1,26 +1,26 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../components/util";
-import { alertReference } from "./alertReference";
-import { cliReference } from "./cliReference";
-import { reference } from "./configurationReference";
-import { metricReference } from "./metricReference";
-import { projectFile } from "./projectFile";
-import { tableOfContents } from "./tableOfContents";
+import { renderAlertReference } from "./alertReference";
+import { renderCliReference } from "./cliReference";
+import { renderConfigurationReference } from "./configurationReference";
+import { renderMetricReference } from "./metricReference";
+import { renderProjectFile } from "./projectFile";
+import { renderTableOfContents } from "./tableOfContents";
 
 /** The files that `npm run docs` writes, each with the function that returns its content. */
-export const generated: Readonly<Record<string, () => string | Promise<string>>> = {
-  "docs/reference/configuration.md": reference,
-  "docs/reference/cli.md": cliReference,
-  "docs/reference/alerts.md": alertReference,
-  "docs/reference/metrics.md": metricReference,
+export const generatedFiles: Readonly<Record<string, () => string | Promise<string>>> = {
+  "docs/reference/configuration.md": renderConfigurationReference,
+  "docs/reference/cli.md": renderCliReference,
+  "docs/reference/alerts.md": renderAlertReference,
+  "docs/reference/metrics.md": renderMetricReference,
   // After the pages above, whose titles it reads.
-  "docs/README.md": tableOfContents,
-  "Pulumi.yaml": projectFile,
+  "docs/README.md": renderTableOfContents,
+  "Pulumi.yaml": renderProjectFile,
 };
 
 async function generate(): Promise<void> {
-  for (const [file, content] of Object.entries(generated)) {
+  for (const [file, content] of Object.entries(generatedFiles)) {
     writeFileSync(join(packageRoot(), file), await content());
   }
 }

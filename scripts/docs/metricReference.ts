@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../components/util";
-import { code, generatedPage, table } from "./markdown";
+import { formatCode, renderGeneratedPage, renderTable } from "./markdown";
 
 type Metric = readonly [name: string, help: string];
 
@@ -16,12 +16,12 @@ export function readMetrics(): Metric[] {
 }
 
 /** Returns the reference of Prometheus metrics as Markdown. */
-export function metricReference(): string {
-  const rows = readMetrics().map(([name, help]) => [code(name), help]);
-  return generatedPage("Metrics reference", [
+export function renderMetricReference(): string {
+  const rows = readMetrics().map(([name, help]) => [formatCode(name), help]);
+  return renderGeneratedPage("Metrics reference", [
     "The [Prometheus exporter](../operations/monitoring.md) serves these gauges. Each has the label `front_end`, in the form `namespace/name`.",
     "",
-    ...table(["Metric", "Description"], rows),
+    ...renderTable(["Metric", "Description"], rows),
   ]);
 }
 

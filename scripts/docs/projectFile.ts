@@ -4,7 +4,7 @@ import { dump } from "js-yaml";
 import { packageRoot } from "../../components/util";
 import { parseDefaultLiteral, splitDefault } from "../../components/validation";
 import { keysEnabledWhenEmpty } from "../../stack/config";
-import { type PropertySpec, readSchema, type Schema, shortName } from "./schema";
+import { type PropertySpec, readSchema, type Schema, getShortName } from "./schema";
 
 const file = "Pulumi.yaml";
 
@@ -21,7 +21,7 @@ const nameKey = {
 const requiredDefaults: Readonly<Record<string, unknown>> = { version: "7.4.0" };
 
 /** Renders Pulumi.yaml, with a description and a default for each input of the component. */
-export async function projectFile(): Promise<string> {
+export async function renderProjectFile(): Promise<string> {
   const [head = ""] = readFileSync(join(packageRoot(), file), "utf8").split(/^config:$/m);
   const { inputs, types } = readSchema();
   const keys = Object.entries(inputs).filter(([key]) => !undeclared.includes(key));
@@ -38,7 +38,7 @@ function declareKey(key: string, spec: PropertySpec, types: Schema["types"]): ob
   const { description = "", type = "object", items, $ref } = spec;
   // Omit the type: Pulumi would reject a wrong value first, with a less helpful message than the component's.
   const { meaning, value } = splitDefault(description.replace(/\s+/g, " "));
-  const members = Object.keys(types.get(shortName($ref ?? items?.$ref ?? ""))?.properties ?? {});
+  const members = Object.keys(types.get(getShortName($ref ?? items?.$ref ?? ""))?.properties ?? {});
   const known = parseDefaultLiteral(value) ?? requiredDefaults[key];
   return {
     description: [

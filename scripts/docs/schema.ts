@@ -57,11 +57,11 @@ export function readSchema(): Schema {
     description: component.description ?? "",
     inputs: component.inputProperties,
     outputs: component.properties,
-    types: new Map(Object.entries(file.types).map(([token, type]) => [shortName(token), type])),
+    types: new Map(Object.entries(file.types).map(([token, type]) => [getShortName(token), type])),
   };
 }
 
 /** Returns the last part of a token or reference, such as "Image" for "#/types/opennebula-kubernetes:index:Image". */
-export function shortName(token: string): string {
+export function getShortName(token: string): string {
   return token.slice(token.lastIndexOf(":") + 1);
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../components/util";
-import { generatedPage, link } from "./markdown";
+import { renderGeneratedPage, formatLink } from "./markdown";
 
 function readDocsFile(path: string): string {
   return readFileSync(join(packageRoot(), "docs", path), "utf8");
@@ -13,8 +13,8 @@ export function readSections(): Readonly<Record<string, readonly string[]>> {
 }
 
 /** Returns the manual's start page as Markdown. */
-export function tableOfContents(): string {
-  return generatedPage("Documentation", [
+export function renderTableOfContents(): string {
+  return renderGeneratedPage("Documentation", [
     "This manual explains how to run the OpenNebula front-end on Kubernetes with the `opennebula-kubernetes` Pulumi component. During an outage, start with the [incident runbook](operations/runbook.md).",
     "",
     "- `up`, `preview` and `destroy` mean either plain `pulumi` or the optional CLI, `npx opennebula-kubernetes`. Text that applies only to the CLI says so. Other commands, such as `status` and `check`, belong to the CLI.",
@@ -24,7 +24,7 @@ export function tableOfContents(): string {
     ...Object.entries(readSections()).flatMap(([section, pages]) => [
       `## ${section}`,
       "",
-      ...pages.map((page) => `- ${link(readTitle(page), page)}`),
+      ...pages.map((page) => `- ${formatLink(readTitle(page), page)}`),
       "",
     ]),
   ]);

@@ -3,7 +3,7 @@ import type { OpenNebulaArgs } from "../../index";
 type Input = keyof OpenNebulaArgs;
 
 /** The inputs that most deployments need, in the order in which users decide them. */
-export const firstInputs: readonly Input[] = [
+export const mainInputs: readonly Input[] = [
   "version",
   "image",
   "hypervisors",

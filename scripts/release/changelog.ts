@@ -5,7 +5,7 @@ import { packageRoot } from "../../components/util";
 const unreleased = /^## (?:\[Unreleased\]|\[[^\]]+\] - unreleased)$/m;
 
 /** Replaces the "Unreleased" heading with the version and its ISO 8601 date. */
-export function released(changelog: string, version: string, date: string): string {
+export function markReleased(changelog: string, version: string, date: string): string {
   const heading = `## [${version}] - ${date}`;
   // An earlier, unpublished attempt has already done this.
   if (changelog.includes(`## [${version}] - `) && !unreleased.test(changelog)) return changelog;
@@ -18,12 +18,12 @@ export function released(changelog: string, version: string, date: string): stri
 }
 
 /** Adds the date to the version's heading. The first version is published without a changeset, so it has none yet. */
-export function dated(changelog: string, version: string, date: string): string {
+export function addReleaseDate(changelog: string, version: string, date: string): string {
   return changelog.replace(`## [${version}] - unreleased`, `## [${version}] - ${date}`);
 }
 
 /** Returns a version's section without its heading. */
-export function notesOf(changelog: string, version: string): string {
+export function extractReleaseNotes(changelog: string, version: string): string {
   const [, after = ""] = changelog.split(`## [${version}]`);
   return (after.split(/^## /m)[0] ?? "").replace(/^[^\n]*\n/, "").trim();
 }
@@ -39,9 +39,9 @@ function main(): void {
   };
   const changelog = readFileSync(file, "utf8");
   if (process.argv.includes("--notes")) {
-    process.stdout.write(`${notesOf(changelog, version)}\n`);
+    process.stdout.write(`${extractReleaseNotes(changelog, version)}\n`);
   } else {
-    const change = process.argv.includes("--publish") ? dated : released;
+    const change = process.argv.includes("--publish") ? addReleaseDate : markReleased;
     writeFileSync(file, change(changelog, version, new Date().toISOString().slice(0, 10)));
   }
 }

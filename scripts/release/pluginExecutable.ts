@@ -3,7 +3,7 @@ import { chmodSync, copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync
 import { join } from "node:path";
 import { buildSync } from "esbuild";
 import { packageName, packageRoot } from "../../components/util";
-import { withTemporaryFolder } from "./tempDir";
+import { withTempDir } from "./tempDir";
 
 const { platform, arch } = process;
 const executable = `pulumi-resource-${packageName}${platform === "win32" ? ".exe" : ""}`;
@@ -29,7 +29,7 @@ export function writeExecutable(directory: string): string {
   chmodSync(file, 0o755);
   const isMac = platform === "darwin";
   if (isMac) execFileSync("codesign", ["--remove-signature", file]);
-  withTemporaryFolder((tempDir) => {
+  withTempDir((tempDir) => {
     const segment = isMac ? ["--macho-segment-name", "NODE_SEA"] : [];
     runNode([
       join(root, "node_modules", "postject", "dist", "cli.js"),
@@ -88,7 +88,7 @@ export function pack(directory: string, target: string): string {
 
 /** Writes this platform's plugin archive to the given directory. */
 function main([target = "plugins"]: readonly string[]): void {
-  withTemporaryFolder((directory) => {
+  withTempDir((directory) => {
     writeExecutable(directory);
     process.stdout.write(`${pack(directory, target)}\n`);
   });

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /** Calls `use` with an empty temporary directory, and deletes the directory afterwards. */
-export function withTemporaryFolder(use: (directory: string) => void): void {
+export function withTempDir(use: (directory: string) => void): void {
   const directory = mkdtempSync(join(tmpdir(), "opennebula-release-"));
   try {
     use(directory);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { ComponentProvider } from "@pulumi/pulumi/provider/experimental";
 import { packageRoot } from "../../components/util";
 import { OpenNebula } from "../../index";
-import { type AnalyzedSchema, forRegistry } from "./registryMetadata";
+import { type AnalyzedSchema, addRegistryMetadata } from "./registryMetadata";
 
 /**
  * Infers the package's Pulumi schema from the sources, as `pulumi package add` does, and adds the Registry metadata.
@@ -14,7 +14,7 @@ export async function readSchemaFromSources(): Promise<string> {
     dirname: packageRoot(),
     components: [OpenNebula],
   });
-  const schema = forRegistry(JSON.parse(await provider.getSchema()) as AnalyzedSchema);
+  const schema = addRegistryMetadata(JSON.parse(await provider.getSchema()) as AnalyzedSchema);
   return `${JSON.stringify(schema, null, 2)}\n`;
 }
 

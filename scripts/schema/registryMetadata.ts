@@ -18,7 +18,7 @@ export interface AnalyzedSchema extends SchemaTypes {
 }
 
 /** Adds the metadata that the Pulumi Registry shows, and the plugin's download URL. */
-export function forRegistry(schema: AnalyzedSchema): object {
+export function addRegistryMetadata(schema: AnalyzedSchema): object {
   const manifest = join(packageRoot(), "package.json");
   const { keywords, license, repository } = JSON.parse(readFileSync(manifest, "utf8")) as Manifest;
   const homepage = repository.url.replace(/^git\+|\.git$/g, "");

@@ -1,6 +1,6 @@
 import { quantile } from "simple-statistics";
-import { answerOf, type RpcValue } from "../image/xmlRpc";
-import type { FrontEnd } from "../support/frontEnd";
+import { callAsOneadmin, type RpcValue } from "../image/xmlRpc";
+import type { TestFrontEnd } from "../support/frontEnd";
 import { formatFigure, repeat } from "./figure";
 import type { Benchmark } from "./run";
 import { measureSizes } from "./simulatedHosts";
@@ -56,12 +56,12 @@ async function measure(runs: number): Promise<readonly string[]> {
 }
 
 /** Returns the 95th percentile latency of each call in milliseconds. The calls are interleaved. */
-async function measureLatencies(frontEnd: FrontEnd): Promise<Latencies> {
+async function measureLatencies(frontEnd: TestFrontEnd): Promise<Latencies> {
   const durations = new Map(allCalls.map(({ name }) => [name, [] as number[]]));
   for (let round = 0; round < samples; round++) {
     for (const { name, method, values } of allCalls) {
       const start = performance.now();
-      await answerOf(frontEnd, method, ...values(round));
+      await callAsOneadmin(frontEnd, method, ...values(round));
       durations.get(name)?.push(performance.now() - start);
     }
   }

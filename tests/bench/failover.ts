@@ -1,12 +1,12 @@
 import { loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { FrontEnd } from "../support/frontEnd";
-import { losePod } from "../support/kubectl";
-import { few, forMembers } from "../support/members";
+import { TestFrontEnd } from "../support/frontEnd";
+import { forceDeletePod } from "../support/kubectl";
+import { coreServices, replicaTestArgs } from "../support/members";
 import { createFault, type Outage } from "../support/nodeFaults/faults";
 import { Scenario } from "../support/nodeFaults/scenario";
 import { WriteLoad } from "../support/nodeFaults/writeLoad";
-import { Remains } from "../support/remains";
+import { Cleanup } from "../support/remains";
 import { workerNodesGap } from "../support/workerNodes";
 import { formatFigure, measureRounds } from "./figure";
 import type { Benchmark } from "./run";
@@ -20,18 +20,18 @@ const writeMilliseconds = 200;
 async function measure(runs: number): Promise<readonly string[]> {
   const gap = workerNodesGap();
   if (gap !== undefined) throw new Error(gap);
-  const remains = new Remains();
+  const remains = new Cleanup();
   try {
     const scenario = await Scenario.start(remains);
-    const services = { ...forMembers.services, ...few };
-    const single = await FrontEnd.deploy({ ...forMembers, services });
+    const services = { ...replicaTestArgs.services, ...coreServices };
+    const single = await TestFrontEnd.deploy({ ...replicaTestArgs, services });
     remains.add(() => single.remove());
     const { power, drain, only } = await measureRounds(runs, {
       power: () => loseLeader(scenario, "power failure"),
       drain: () => loseLeader(scenario, "drain"),
       only: () => loseOnlyPod(single),
     });
-    const lost = single.image.standin ? [] : await scenario.findLostWrites();
+    const lost = single.image.isStub ? [] : await scenario.findLostWrites();
     if (lost.length > 0) throw new Error(`acknowledged writes were lost: ${lost.join(", ")}`);
     const baseline = ["the pod of a single replica is deleted", only] as const;
     return [
@@ -39,7 +39,7 @@ async function measure(runs: number): Promise<readonly string[]> {
       formatFigure("s", ["no writes while the leader's node is drained", drain], baseline),
     ];
   } finally {
-    await remains.remove();
+    await remains.run();
   }
 }
 
@@ -52,7 +52,7 @@ async function loseLeader(scenario: Scenario, outage: Outage): Promise<number> {
   const fault = { ...createFault({ outage, role: "leader" }), downSeconds: 0 };
   // These frequent writes end before the node returns, so that its replica can catch up on a small machine.
   const writes = new WriteLoad(scenario.frontEnd);
-  const kind = scenario.frontEnd.image.standin ? "user" : "document";
+  const kind = scenario.frontEnd.image.isStub ? "user" : "document";
   writes.start([kind], writeMilliseconds);
   let seconds = NaN;
   try {
@@ -68,13 +68,13 @@ async function loseLeader(scenario: Scenario, outage: Outage): Promise<number> {
   return seconds;
 }
 
-async function loseOnlyPod(frontEnd: FrontEnd): Promise<number> {
+async function loseOnlyPod(frontEnd: TestFrontEnd): Promise<number> {
   const writes = new WriteLoad(frontEnd);
   writes.start(["user"], writeMilliseconds);
   try {
     await writes.writeEach(["user"], 60);
     const began = Date.now();
-    await losePod(frontEnd.place("oned"));
+    await forceDeletePod(frontEnd.getContainerRef("oned"));
     // The deleted pod may answer for another moment.
     while (writes.measureLongestPause(began) < 3) await sleep(200);
     await writes.writeEach(["user"], 300);

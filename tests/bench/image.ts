@@ -1,12 +1,16 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { docker } from "../support/docker";
-import { projectFolder } from "../support/projectFiles";
-import { packageArguments, type Repository, startRepository } from "../support/repository";
+import { projectRoot } from "../support/projectFiles";
+import {
+  getPackageBuildArgs,
+  type PackageRepository,
+  startRepository,
+} from "../support/repository";
 import { formatFigure, measureRounds, measureSeconds } from "./figure";
 import type { Benchmark } from "./run";
 
-const context = join(projectFolder, "docker");
+const context = join(projectRoot, "docker");
 const tags = {
   ours: "opennebula-kubernetes-bench:ours",
   plain: "opennebula-kubernetes-bench:plain",
@@ -39,8 +43,12 @@ async function measure(runs: number): Promise<readonly string[]> {
   }
 }
 
-function build(repository: Repository, tag: string, options: readonly string[]): Promise<number> {
-  const args = Object.entries(packageArguments(repository));
+function build(
+  repository: PackageRepository,
+  tag: string,
+  options: readonly string[],
+): Promise<number> {
+  const args = Object.entries(getPackageBuildArgs(repository));
   const flags = args.flatMap(([name, value]) => ["--build-arg", `${name}=${value}`]);
   const command = ["build", "--network", "host", "--no-cache", "--tag", tag, ...flags, ...options];
   return measureSeconds(() => docker(command));

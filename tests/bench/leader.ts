@@ -1,9 +1,9 @@
 import { eventually } from "../support/docker";
-import { FrontEnd } from "../support/frontEnd";
-import { losePod } from "../support/kubectl";
-import { forMembers } from "../support/members";
+import { TestFrontEnd } from "../support/frontEnd";
+import { forceDeletePod } from "../support/kubectl";
+import { replicaTestArgs } from "../support/members";
 import { Writers } from "../support/writers";
-import { deletionByForce, Zone } from "../support/zone";
+import { forceDeletionFault, RaftCluster } from "../support/zone";
 import { formatFigure, measureRounds } from "./figure";
 import type { Benchmark } from "./run";
 
@@ -14,13 +14,13 @@ import type { Benchmark } from "./run";
 export const part: Benchmark = { runs: 7, measure };
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const three = await FrontEnd.deploy({ ...forMembers, replicas: 3 });
-  const single = await FrontEnd.deploy(forMembers);
+  const three = await TestFrontEnd.deploy({ ...replicaTestArgs, replicas: 3 });
+  const single = await TestFrontEnd.deploy(replicaTestArgs);
   try {
     const { leader, only } = await measureRounds(runs, {
       leader: () =>
         runWithWriters(three, async (writers) => {
-          const { writes } = await new Zone(three).lose(deletionByForce, writers);
+          const { writes } = await new RaftCluster(three).failLeader(forceDeletionFault, writers);
           return writes;
         }),
       only: () => runWithWriters(single, (writers) => deleteSinglePod(single, writers)),
@@ -33,9 +33,9 @@ async function measure(runs: number): Promise<readonly string[]> {
   }
 }
 
-async function deleteSinglePod(frontEnd: FrontEnd, writers: Writers): Promise<number> {
+async function deleteSinglePod(frontEnd: TestFrontEnd, writers: Writers): Promise<number> {
   const deleted = Date.now();
-  await losePod(frontEnd.place("oned"));
+  await forceDeletePod(frontEnd.getContainerRef("oned"));
   const pause = (): number => Math.max(0, ...writers.listPausesSince(deleted));
   const isBack = (): Promise<boolean> => Promise.resolve(pause() > 0);
   await eventually("writes are acknowledged", isBack, 180, 50);
@@ -44,7 +44,7 @@ async function deleteSinglePod(frontEnd: FrontEnd, writers: Writers): Promise<nu
 
 /** Runs `work` while clients write, and checks that no acknowledged write is lost. */
 async function runWithWriters(
-  frontEnd: FrontEnd,
+  frontEnd: TestFrontEnd,
   work: (writers: Writers) => Promise<number>,
 ): Promise<number> {
   const writers = new Writers(frontEnd, `round-${Date.now()}`);

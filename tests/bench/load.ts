@@ -1,18 +1,20 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { outputOf } from "../support/command";
-import { installedScripts } from "../support/imageScripts";
-import { kubectl, read } from "../support/kubectl";
-import { projectFolder } from "../support/projectFiles";
+import { runForOutput } from "../support/command";
+import { getInstalledScriptsDir } from "../support/imageScripts";
+import { kubectl, readJsonPath } from "../support/kubectl";
+import { projectRoot } from "../support/projectFiles";
 
 /** Runs a benchmark script in tests/fixtures with these object counts, and parses its JSON output. */
 export async function runBenchmarkScript<T>(
   script: string,
   counts: readonly unknown[],
 ): Promise<T> {
-  const variables = { LIBRARY: installedScripts(), COUNTS: JSON.stringify(counts) };
-  const file = join(projectFolder, "tests/fixtures", script);
-  return JSON.parse(await outputOf("ruby", [file], { env: { ...process.env, ...variables } })) as T;
+  const variables = { LIBRARY: getInstalledScriptsDir(), COUNTS: JSON.stringify(counts) };
+  const file = join(projectRoot, "tests/fixtures", script);
+  return JSON.parse(
+    await runForOutput("ruby", [file], { env: { ...process.env, ...variables } }),
+  ) as T;
 }
 
 /** The resource usage of a pod. */
@@ -39,7 +41,7 @@ export async function measureLoad(namespace: string, pod: string, seconds: numbe
 }
 
 async function readUsage(namespace: string, pod: string): Promise<Usage> {
-  const node = await read("{.spec.nodeName}", "pod", pod, "-n", namespace);
+  const node = await readJsonPath("{.spec.nodeName}", "pod", pod, "-n", namespace);
   const text = await kubectl(["get", "--raw", `/api/v1/nodes/${node}/proxy/stats/summary`]);
   const { pods } = JSON.parse(text) as { readonly pods: readonly Usage[] };
   const found = pods.find(({ podRef }) => podRef.namespace === namespace && podRef.name === pod);

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { FrontEnd } from "../support/frontEnd";
+import { TestFrontEnd } from "../support/frontEnd";
 import { kubectl } from "../support/kubectl";
-import { OutsideHost } from "../support/outsideHost";
+import { ExternalHost } from "../support/outsideHost";
 import { isReady } from "../support/pods";
-import { MonitorLog, Simulation } from "../support/simulation";
+import { MonitorLog, MonitoringSimulation } from "../support/simulation";
 import { formatFigure, repeat } from "./figure";
 import type { Benchmark } from "./run";
 
@@ -13,18 +13,26 @@ export const part: Benchmark = { runs: 3, measure };
 const hosts = 200;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const frontEnd = await FrontEnd.deploy();
-  const host = await OutsideHost.add();
+  const frontEnd = await TestFrontEnd.deploy();
+  const host = await ExternalHost.add();
   const { address } = frontEnd;
   try {
     if (address === undefined) throw new Error("No load balancer address range is configured.");
     const rounds = await repeat(runs, async () => {
-      const log = new MonitorLog(frontEnd.place("oned"));
-      const simulation = new Simulation(host, { address, hosts, seconds: 60, factor: 10 });
-      await simulation.ended;
+      const log = new MonitorLog(frontEnd.getContainerRef("oned"));
+      const simulation = new MonitoringSimulation(host, {
+        address,
+        hosts,
+        seconds: 60,
+        factor: 10,
+      });
+      await simulation.finished;
       await sleep(5000);
       log.stop();
-      return { ...simulation.datagrams([log]), ...(await replacePod(frontEnd, host, address)) };
+      return {
+        ...simulation.countDatagrams([log]),
+        ...(await replacePod(frontEnd, host, address)),
+      };
     });
     const getSeries = (key: keyof (typeof rounds)[number]): number[] =>
       rounds.map((round) => round[key]);
@@ -46,21 +54,21 @@ async function measure(runs: number): Promise<readonly string[]> {
 
 /** Replaces the pod while hosts report at the default rate. */
 async function replacePod(
-  frontEnd: FrontEnd,
-  host: OutsideHost,
+  frontEnd: TestFrontEnd,
+  host: ExternalHost,
   address: string,
 ): Promise<{ readonly heard: number; readonly ready: number }> {
-  const simulation = new Simulation(host, { address, hosts, seconds: 120 });
+  const simulation = new MonitoringSimulation(host, { address, hosts, seconds: 120 });
   await sleep(5000);
   const uid = (await frontEnd.findPod())?.metadata.uid;
   const deleted = Date.now();
   await kubectl(["delete", "pod", "-n", frontEnd.namespace, frontEnd.pod]);
   const isNew = (pod: Parameters<typeof isReady>[0]): boolean =>
     isReady(pod) && pod.metadata.uid !== uid;
-  await frontEnd.podIs("a new pod is ready", isNew);
+  await frontEnd.waitForPod("a new pod is ready", isNew);
   const ready = (Date.now() - deleted) / 1000;
-  const log = new MonitorLog(frontEnd.place("oned"));
-  await simulation.ended;
+  const log = new MonitorLog(frontEnd.getContainerRef("oned"));
+  await simulation.finished;
   await sleep(5000);
   log.stop();
   // For each host, the send time of its first message that arrived after the deletion.

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Pod } from "../image/pod";
 import { docker, eventually } from "../support/docker";
-import { FrontEnd } from "../support/frontEnd";
-import { apply, kubectl, runIn } from "../support/kubectl";
+import { TestFrontEnd } from "../support/frontEnd";
+import { applyManifests, kubectl, tryExecInPod } from "../support/kubectl";
 import type { Manifest } from "../support/rehearsed";
 import { formatFigure, measureRounds, measureSeconds } from "./figure";
 import type { Benchmark } from "./run";
@@ -14,12 +14,14 @@ export const part: Benchmark = { runs: 5, measure };
 const waitForOned = "until healthy oned 2>/dev/null; do sleep 0.1; done";
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const frontEnd = await FrontEnd.deploy();
+  const frontEnd = await TestFrontEnd.deploy();
   const standalone = new Pod();
   try {
-    await standalone.make(frontEnd.image.reference);
-    await (await standalone.boot()).end();
-    const statefulSets = (await frontEnd.manifests()).filter(({ kind }) => kind === "StatefulSet");
+    await standalone.create(frontEnd.image.reference);
+    await (await standalone.boot()).stop();
+    const statefulSets = (await frontEnd.renderManifests()).filter(
+      ({ kind }) => kind === "StatefulSet",
+    );
     const { pod, oned } = await measureRounds(runs, {
       pod: () => measurePodStart(frontEnd, statefulSets),
       oned: () => measureOnedStart(standalone),
@@ -34,7 +36,7 @@ async function measure(runs: number): Promise<readonly string[]> {
 
 /** Deletes the StatefulSet and its pod, and measures the time from recreating the StatefulSet. */
 async function measurePodStart(
-  frontEnd: FrontEnd,
+  frontEnd: TestFrontEnd,
   statefulSets: readonly Manifest[],
 ): Promise<number> {
   const { namespace, name } = frontEnd;
@@ -42,11 +44,12 @@ async function measurePodStart(
   const isGone = async (): Promise<boolean> => (await frontEnd.findPod()) === undefined;
   await eventually("the pod is gone", isGone, 180);
   const seconds = await measureSeconds(async () => {
-    await apply(statefulSets);
+    await applyManifests(statefulSets);
     // The sshd container starts long before oned responds.
-    while ((await runIn(frontEnd.place("sshd"), waitForOned)).code !== 0) await sleep(500);
+    while ((await tryExecInPod(frontEnd.getContainerRef("sshd"), waitForOned)).code !== 0)
+      await sleep(500);
   });
-  await frontEnd.ready();
+  await frontEnd.waitUntilReady();
   return seconds;
 }
 
@@ -55,6 +58,6 @@ async function measureOnedStart(standalone: Pod): Promise<number> {
   const running = await standalone.start("oned");
   await docker(["exec", running.container, "bash", "-c", waitForOned]);
   const seconds = (performance.now() - start) / 1000;
-  await running.end();
+  await running.stop();
   return seconds;
 }

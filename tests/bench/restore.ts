@@ -9,7 +9,7 @@ const ballast = `CREATE TABLE ballast (b); WITH RECURSIVE n(i) AS (SELECT 1 UNIO
   INSERT INTO ballast SELECT randomblob(1000000) FROM n`;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const frontEnd = await BusyFrontEnd.begin({ write: false });
+  const frontEnd = await BusyFrontEnd.start({ write: false });
   try {
     await frontEnd.down("ends");
     await frontEnd.pod.asRoot(`sqlite3 /pod/data/home/one.db "${ballast}"`);
@@ -30,6 +30,6 @@ async function measure(runs: number): Promise<readonly string[]> {
     const name = "restore of a database of 1 GB";
     return [formatFigure("s", [name, restored], ["copy of the file", copied])];
   } finally {
-    await frontEnd.end();
+    await frontEnd.remove();
   }
 }

@@ -1,6 +1,6 @@
 import { availableParallelism, cpus, loadavg, totalmem } from "node:os";
-import { dockerClient } from "../support/needs";
-import { namedRepository } from "../support/repository";
+import { findDockerClient } from "../support/needs";
+import { getConfiguredRepository } from "../support/repository";
 
 /** A benchmark module and its default number of rounds. */
 export interface Benchmark {
@@ -25,7 +25,7 @@ function describeHardware(): string {
   const memory = Math.round(totalmem() / 2 ** 30);
   const load = (loadavg()[0] ?? 0).toFixed(1);
   // The fake packages are small and start at once, so their figures don't apply to OpenNebula.
-  const packages = namedRepository()?.version ?? "fake packages";
+  const packages = getConfiguredRepository()?.version ?? "fake packages";
   const processors = `${availableParallelism()} × ${cpus()[0]?.model.trim() ?? "?"}`;
   return `${processors}; memory ${memory} GiB; load ${load}; OpenNebula ${packages}`;
 }
@@ -36,7 +36,7 @@ async function run([requested, runs]: readonly string[]): Promise<void> {
   if (selected.length === 0) {
     throw new Error(`Unknown benchmark ${requested}. Use one of ${benchmarks.join(", ")}.`);
   }
-  const docker = await dockerClient();
+  const docker = await findDockerClient();
   if (docker !== undefined) process.env["TEST_DOCKER"] = docker;
   for (const name of selected) {
     // Imported late, because the test support reads TEST_DOCKER when it loads.

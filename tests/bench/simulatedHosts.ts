@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { answerOf } from "../image/xmlRpc";
-import { FrontEnd } from "../support/frontEnd";
-import { little } from "../support/members";
-import { databaseImageInCluster } from "../support/otherImages";
-import { OutsideHost } from "../support/outsideHost";
-import { namedRepository } from "../support/repository";
-import { Simulation } from "../support/simulation";
+import { callAsOneadmin } from "../image/xmlRpc";
+import { TestFrontEnd } from "../support/frontEnd";
+import { lowCpuServices } from "../support/members";
+import { pushDatabaseImage } from "../support/otherImages";
+import { ExternalHost } from "../support/outsideHost";
+import { getConfiguredRepository } from "../support/repository";
+import { MonitoringSimulation } from "../support/simulation";
 
 /** A monitoring driver that reports success for every host. The simulation sends the monitoring data. */
 const driver = `#!/bin/bash
@@ -26,13 +26,13 @@ const settlingSeconds = 60;
 export async function measureSizes<T>(
   sizes: readonly number[],
   seconds: number,
-  measure: (frontEnd: FrontEnd) => Promise<T>,
+  measure: (frontEnd: TestFrontEnd) => Promise<T>,
 ): Promise<T[]> {
-  if (namedRepository() === undefined) {
+  if (getConfiguredRepository() === undefined) {
     throw new Error("This benchmark requires the real OpenNebula packages.");
   }
   const frontEnd = await deploy();
-  const host = await OutsideHost.add(false);
+  const host = await ExternalHost.add(false);
   const results: T[] = [];
   try {
     const { address } = frontEnd;
@@ -40,10 +40,10 @@ export async function measureSizes<T>(
     for (const hosts of sizes) {
       await register(frontEnd, hosts);
       const settings = { address, hosts, seconds: settlingSeconds + seconds, areHosts: true };
-      const simulation = new Simulation(host, settings);
+      const simulation = new MonitoringSimulation(host, settings);
       await sleep(settlingSeconds * 1000);
       results.push(await measure(frontEnd));
-      await simulation.ended;
+      await simulation.finished;
     }
     return results;
   } finally {
@@ -53,11 +53,11 @@ export async function measureSizes<T>(
 }
 
 /** Deploys a front-end with MariaDB and the simulated monitoring driver. */
-async function deploy(): Promise<FrontEnd> {
-  const reference = await databaseImageInCluster();
+async function deploy(): Promise<TestFrontEnd> {
+  const reference = await pushDatabaseImage();
   const keys = { NAME: "simulated", EXECUTABLE: driverPath, ARGUMENTS: "simulated", THREADS: "0" };
-  return FrontEnd.deploy({
-    services: little,
+  return TestFrontEnd.deploy({
+    services: lowCpuServices,
     database: { bundled: { reference, size: "5Gi" } },
     remotes: [{ path: "im/simulated", content: driver, executable: true }],
     settings: Object.entries(keys).map(([key, value]) => ({
@@ -70,12 +70,12 @@ async function deploy(): Promise<FrontEnd> {
 }
 
 /** Registers hosts until there are `count`. */
-async function register(frontEnd: FrontEnd, count: number): Promise<void> {
-  const known = (await answerOf(frontEnd, "hostpool.info")).split("<HOST>").length - 1;
+async function register(frontEnd: TestFrontEnd, count: number): Promise<void> {
+  const known = (await callAsOneadmin(frontEnd, "hostpool.info")).split("<HOST>").length - 1;
   const missing = Array.from({ length: Math.max(0, count - known) }, (_, number) => known + number);
   const add = async (): Promise<void> => {
     for (let number = missing.shift(); number !== undefined; number = missing.shift()) {
-      await answerOf(frontEnd, "host.allocate", `kvm${number}`, "simulated", "kvm", -1);
+      await callAsOneadmin(frontEnd, "host.allocate", `kvm${number}`, "simulated", "kvm", -1);
     }
   };
   await Promise.all(Array.from({ length: 8 }, add));

@@ -1,23 +1,28 @@
 import { expect } from "chai";
 import { getListeningPorts } from "../../components/daemons/ports";
 import { resolveSettings } from "../../components/resolve";
-import { answerOf } from "../image/xmlRpc";
-import { freeAddress } from "../support/balancer";
+import { callAsOneadmin } from "../image/xmlRpc";
+import { findFreeLoadBalancerIp } from "../support/balancer";
 import { eventually } from "../support/docker";
-import { kubectl, runIn } from "../support/kubectl";
-import { OutsideView, Questions } from "../support/outsideView";
-import { isReady, killRole, restarts, roles } from "../support/pods";
-import { firstSimulated, MonitorLog, Simulation } from "../support/simulation";
+import { kubectl, tryExecInPod } from "../support/kubectl";
+import { ExternalAccessFixture, ExternalApiProbe } from "../support/outsideView";
+import {
+  isReady,
+  killMainProcessScript,
+  getRestartCounts,
+  listRunningContainers,
+} from "../support/pods";
+import { firstSequenceNumber, MonitorLog, MonitoringSimulation } from "../support/simulation";
 
 // The tests share one front-end and depend on their order.
 describe("A front-end with a host outside the cluster", () => {
-  const view = OutsideView.forChapter();
+  const view = ExternalAccessFixture.forSuite();
 
   /** Waits for a report that is newer than `since`, and asserts that the host is MONITORED. */
   async function expectReports(since: number): Promise<void> {
     let host = "";
     const isNew = async (): Promise<boolean> => {
-      host = await answerOf(view.frontEnd, "host.info", 0);
+      host = await callAsOneadmin(view.frontEnd, "host.info", 0);
       return Number(/<TIMESTAMP>(\d+)/.exec(host)?.[1]) * 1000 > since;
     };
     await eventually("kvm1 has sent a new report", isNew, 180);
@@ -28,7 +33,7 @@ describe("A front-end with a host outside the cluster", () => {
     const { version, reference } = view.frontEnd.image;
     const ports = getListeningPorts(resolveSettings("one", { version, image: { reference } }));
     const tcp = ports.filter(({ protocol }) => protocol === "TCP").map(({ number }) => number);
-    expect(await view.host.unreachable(view.address, tcp)).to.deep.equal([]);
+    expect(await view.host.listUnreachablePorts(view.address, tcp)).to.deep.equal([]);
   });
 
   it("accepts SSH logins of oneadmin and presents the configured host key", async () => {
@@ -44,7 +49,7 @@ describe("A front-end with a host outside the cluster", () => {
   it("monitors the host after the enrollment Job, which records an event and its result", async () => {
     const { frontEnd } = view;
     const start = Date.now();
-    const output = await frontEnd.enrol({ hypervisors: [view.host.declared("kvm1")] });
+    const output = await frontEnd.enroll({ hypervisors: [view.host.toHypervisorArgs("kvm1")] });
     expect(output).to.contain("kvm1: created (host ID 0)");
     await expectReports(start);
     const description = await kubectl(["describe", "statefulset", "-n", frontEnd.namespace, "one"]);
@@ -64,25 +69,35 @@ describe("A front-end with a host outside the cluster", () => {
 
   it("loses no report or API call when all sidecars are killed at once", async () => {
     const { frontEnd, host, address } = view;
-    const log = new MonitorLog(frontEnd.place("oned"));
-    const [seconds, firstNumber] = [12, firstSimulated];
-    const reports = new Simulation(host, { address, hosts: 20, factor: 20, seconds, firstNumber });
-    const questions = new Questions(view, seconds);
-    const pod = await frontEnd.currentPod();
-    const sidecars = roles(pod).filter((role) => role !== "oned");
+    const log = new MonitorLog(frontEnd.getContainerRef("oned"));
+    const [seconds, firstNumber] = [12, firstSequenceNumber];
+    const reports = new MonitoringSimulation(host, {
+      address,
+      hosts: 20,
+      factor: 20,
+      seconds,
+      firstNumber,
+    });
+    const questions = new ExternalApiProbe(view, seconds);
+    const pod = await frontEnd.getPod();
+    const sidecars = listRunningContainers(pod).filter((role) => role !== "oned");
     expect(sidecars).to.include.members(["sshd", "fireedge", "oneflow", "onegate"]);
-    await Promise.all(sidecars.map((role) => runIn(frontEnd.place(role), killRole)));
-    await frontEnd.podIs("all sidecars have restarted", (now) =>
-      sidecars.every((role) => (restarts(now)[role] ?? 0) === (restarts(pod)[role] ?? 0) + 1),
+    await Promise.all(
+      sidecars.map((role) => tryExecInPod(frontEnd.getContainerRef(role), killMainProcessScript)),
     );
-    await Promise.all([reports.ended, questions.ended]);
+    await frontEnd.waitForPod("all sidecars have restarted", (now) =>
+      sidecars.every(
+        (role) => (getRestartCounts(now)[role] ?? 0) === (getRestartCounts(pod)[role] ?? 0) + 1,
+      ),
+    );
+    await Promise.all([reports.finished, questions.finished]);
     const arrived = (): boolean => reports.sent.every(({ number }) => log.numbers.has(number));
     await eventually("every report has arrived", () => Promise.resolve(arrived()), 10);
     log.stop();
     expect([...reports.refused]).to.deep.equal([]);
     expect(questions.failures).to.deep.equal([]);
-    expect(questions.answered).to.be.greaterThan(seconds * 5);
-    await frontEnd.podIs("the pod is ready", isReady);
+    expect(questions.successes).to.be.greaterThan(seconds * 5);
+    await frontEnd.waitForPod("the pod is ready", isReady);
   });
 
   describe("in the network preflight", () => {
@@ -96,7 +111,7 @@ describe("A front-end with a host outside the cluster", () => {
         timeoutSeconds: 10,
         preflight: true,
         hostname: address,
-        hosts: [{ ...host.declared("kvm1"), ...drivers }],
+        hosts: [{ ...host.toHypervisorArgs("kvm1"), ...drivers }],
         furtherKeys: { ssh: [], host: [] },
         monitor: { address, port: 4124 },
         onegate: { address, port: 5030 },
@@ -104,8 +119,8 @@ describe("A front-end with a host outside the cluster", () => {
       const restore: (() => Promise<void>)[] = [];
       for (const [chain = "", ...match] of blocked) restore.push(await host.block(chain, ...match));
       const enrolment = "/usr/local/bin/entrypoint enrol";
-      const { stdout, stderr } = await runIn(
-        frontEnd.place("sshd"),
+      const { stdout, stderr } = await tryExecInPod(
+        frontEnd.getContainerRef("sshd"),
         enrolment,
         JSON.stringify(plan),
       ).finally(() => Promise.all(restore.map((open) => open())));
@@ -142,19 +157,22 @@ describe("A front-end with a host outside the cluster", () => {
 
   it("resumes monitoring after the pod is deleted", async () => {
     const { frontEnd } = view;
-    const { uid } = (await frontEnd.currentPod()).metadata;
+    const { uid } = (await frontEnd.getPod()).metadata;
     const start = Date.now();
     await kubectl(["delete", "pod", "-n", frontEnd.namespace, frontEnd.pod]);
-    await frontEnd.podIs("a new pod is ready", (pod) => isReady(pod) && pod.metadata.uid !== uid);
+    await frontEnd.waitForPod(
+      "a new pod is ready",
+      (pod) => isReady(pod) && pod.metadata.uid !== uid,
+    );
     await expectReports(start);
   });
 
   it("receives encrypted reports at a new load balancer address", async () => {
     const { frontEnd, host, address: previousAddress } = view;
-    frontEnd.address = await freeAddress();
+    frontEnd.address = await findFreeLoadBalancerIp();
     expect(view.address).not.to.equal(previousAddress);
     const start = Date.now();
-    const output = await frontEnd.enrol({ encryptMonitoring: true });
+    const output = await frontEnd.enroll({ encryptMonitoring: true });
     expect(output).to.match(/^kvm1: synchronized, monitoring restarted$/m);
     await expectReports(start);
     const known = await host.run(`ssh-keygen -F ${view.address} -f .ssh/known_hosts`);

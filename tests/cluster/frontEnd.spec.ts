@@ -3,13 +3,13 @@ import type { StackStatus } from "../../cli/commands/status/stackStatus";
 import { parseLastBackup, type LastBackup } from "../../components/backup/lastBackup";
 import { getListeningPorts } from "../../components/daemons/ports";
 import { resolveSettings } from "../../components/resolve";
-import { Client } from "../support/client";
-import { FrontEnd } from "../support/frontEnd";
-import { find, kubectl, runIn, runJob } from "../support/kubectl";
-import { reached } from "../support/members";
-import { databaseImageInCluster } from "../support/otherImages";
-import { isReady, killRole, restarts } from "../support/pods";
-import { toldBy } from "../support/toldBy";
+import { ClientPod } from "../support/client";
+import { TestFrontEnd } from "../support/frontEnd";
+import { findKubeObject, kubectl, tryExecInPod, runJob } from "../support/kubectl";
+import { exposedServices } from "../support/members";
+import { pushDatabaseImage } from "../support/otherImages";
+import { isReady, killMainProcessScript, getRestartCounts } from "../support/pods";
+import { runJsonReport } from "../support/toldBy";
 
 // A schedule that doesn't fire during the test.
 const never = "0 0 1 1 *";
@@ -29,15 +29,15 @@ interface Result {
 
 // The tests share one front-end and depend on their order.
 describe("A front-end with a bundled database, accessed from inside the cluster", () => {
-  let frontEnd: FrontEnd;
-  let client: Client;
+  let frontEnd: TestFrontEnd;
+  let client: ClientPod;
 
   before(async () => {
     const storage = { size: "1Gi", datastores: { size: "1Gi" } };
-    const database = { bundled: { reference: await databaseImageInCluster(), size: "1Gi" } };
-    const more = { hypervisors: [], services: reached };
-    frontEnd = await FrontEnd.deploy({ backup, storage, database, ...more });
-    client = await Client.start(frontEnd.namespace, frontEnd.image.reference);
+    const database = { bundled: { reference: await pushDatabaseImage(), size: "1Gi" } };
+    const more = { hypervisors: [], services: exposedServices };
+    frontEnd = await TestFrontEnd.deploy({ backup, storage, database, ...more });
+    client = await ClientPod.start(frontEnd.namespace, frontEnd.image.reference);
     await frontEnd.run("oneuser create witness told-the-truth");
     await frontEnd.run("cd ~/datastores && mkdir -p 1 && head -c 3000000 /dev/urandom >1/0a1b");
   });
@@ -51,15 +51,15 @@ describe("A front-end with a bundled database, accessed from inside the cluster"
     const ports = getListeningPorts(resolveSettings("one", { version, image: { reference } }));
     const tcp = ports.filter(({ protocol }) => protocol === "TCP").map(({ number }) => number);
     const pod = `${frontEnd.pod}.one-headless.${frontEnd.namespace}.svc.cluster.local`;
-    expect(await client.unreachable(service(), tcp)).to.deep.equal([]);
-    expect(await client.unreachable(pod, tcp)).to.deep.equal([]);
+    expect(await client.listUnreachablePorts(service(), tcp)).to.deep.equal([]);
+    expect(await client.listUnreachablePorts(pod, tcp)).to.deep.equal([]);
   });
 
   it("reports its version, pod, addresses, enrollment and hosts in `status`, without drift", async () => {
-    await frontEnd.enrolled();
+    await frontEnd.waitForEnrollment();
     const host = "onehost create lost.example.net -i kvm -v kvm";
     const [id = ""] = /\d+/.exec(await frontEnd.run(host)) ?? [];
-    const { frontEnds, differences } = await toldBy<StackStatus>(frontEnd, "status");
+    const { frontEnds, differences } = await runJsonReport<StackStatus>(frontEnd, "status");
     await frontEnd.run(`onehost delete ${id}`);
     expect(differences).to.deep.equal([]);
     const [status] = frontEnds;
@@ -76,20 +76,20 @@ describe("A front-end with a bundled database, accessed from inside the cluster"
     async function run(role: string): Promise<LastBackup> {
       const { namespace } = frontEnd;
       await runJob(namespace, `one-${role}`, role);
-      const all = await find<{ items: Result[] }>(["configmaps", "-n", namespace]);
+      const all = await findKubeObject<{ items: Result[] }>(["configmaps", "-n", namespace]);
       const isResult = (configMap: Result): boolean =>
         configMap.metadata.name.startsWith("one-backup-result");
       return parseLastBackup(all?.items.find(isResult)?.data);
     }
 
     it("backs up without a restart and emits an event", async () => {
-      const { metadata, status } = await frontEnd.currentPod();
+      const { metadata, status } = await frontEnd.getPod();
       const last = await run("backup");
       expect(last).to.include({ version: frontEnd.image.version });
       expect(last.snapshot).to.match(/^[0-9a-f]{8}$/);
       const shown = await kubectl(["describe", "statefulset", "-n", frontEnd.namespace, "one"]);
       expect(shown).to.match(/BackedUp .*created backup [0-9a-f]{8} \(\d+ bytes\)/);
-      const after = await frontEnd.currentPod();
+      const after = await frontEnd.getPod();
       expect(after.metadata.uid).to.equal(metadata.uid);
       expect(after.status.containerStatuses).to.deep.equal(status.containerStatuses);
     });
@@ -107,13 +107,13 @@ describe("A front-end with a bundled database, accessed from inside the cluster"
 
   it("restarts oned once after SIGKILL, despite the stale lock file", async () => {
     expect(await frontEnd.run("test -e /run/lock/one/one && echo held")).to.equal("held");
-    const before = restarts(await frontEnd.currentPod());
+    const before = getRestartCounts(await frontEnd.getPod());
     const after = { ...before, oned: (before["oned"] ?? 0) + 1 };
-    await runIn(frontEnd.place("oned"), killRole);
-    await frontEnd.podIs("oned runs again, and the pod is ready", (pod) => {
-      return isReady(pod) && restarts(pod)["oned"] === after.oned;
+    await tryExecInPod(frontEnd.getContainerRef("oned"), killMainProcessScript);
+    await frontEnd.waitForPod("oned runs again, and the pod is ready", (pod) => {
+      return isReady(pod) && getRestartCounts(pod)["oned"] === after.oned;
     });
-    expect(restarts(await frontEnd.currentPod())).to.deep.equal(after);
+    expect(getRestartCounts(await frontEnd.getPod())).to.deep.equal(after);
     expect(await frontEnd.run("oneuser show witness")).to.contain("witness");
   });
 });

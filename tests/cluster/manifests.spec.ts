@@ -1,13 +1,18 @@
 import { expect } from "chai";
-import { apply, listOf, namespaceForChapter, tryKubectl } from "../support/kubectl";
-import { isOfKubernetes, rehearsed, shippedStacks, type Manifest } from "../support/rehearsed";
+import { applyManifests, serializeList, useNamespace, tryKubectl } from "../support/kubectl";
+import {
+  isBuiltInKind,
+  renderStackManifests,
+  listShippedStacks,
+  type Manifest,
+} from "../support/rehearsed";
 
 interface StatefulSet extends Manifest {
   spec: { template: { metadata: object; spec: object } };
 }
 
 describe("A real API server", () => {
-  const namespace = namespaceForChapter("manifests", {
+  const namespace = useNamespace("manifests", {
     "pod-security.kubernetes.io/enforce": "restricted",
     "pod-security.kubernetes.io/warn": "restricted",
   });
@@ -18,7 +23,7 @@ describe("A real API server", () => {
       manifest.kind === "Namespace" ? manifest : moveToNamespace(manifest),
     );
     const args = ["apply", "--server-side", "--force-conflicts", "--dry-run=server", "-f", "-"];
-    const { code, stderr } = await tryKubectl(args, { input: listOf(moved) });
+    const { code, stderr } = await tryKubectl(args, { input: serializeList(moved) });
     return code === 0 ? stderr : `exit code ${code ?? "none"}: ${stderr}`;
   }
 
@@ -28,14 +33,14 @@ describe("A real API server", () => {
 
   it("accepts the manifests of every bundled stack without warnings, under the restricted Pod Security Standard", async () => {
     const all: Manifest[] = [];
-    for (const subject of shippedStacks()) {
-      const manifests = (await rehearsed(subject)).filter(isOfKubernetes);
+    for (const subject of listShippedStacks()) {
+      const manifests = (await renderStackManifests(subject)).filter(isBuiltInKind);
       const pods = manifests.filter(isStatefulSet).map(toPod);
       expect(pods, subject.title).not.to.be.empty;
       all.push(...manifests, ...pods);
     }
     // Pod admission requires the ServiceAccount, which a dry run doesn't store.
-    await apply(all.filter(({ kind }) => kind === "ServiceAccount").map(moveToNamespace));
+    await applyManifests(all.filter(({ kind }) => kind === "ServiceAccount").map(moveToNamespace));
     // One call, because starting kubectl takes longer than its requests.
     expect(await applyDryRun(all)).to.equal("");
   });

@@ -1,23 +1,23 @@
 import { expect } from "chai";
-import { balancerGap } from "../support/balancer";
-import { ofWhat } from "../support/members";
+import { getLoadBalancerSkipReason } from "../support/balancer";
+import { serverDescription } from "../support/members";
 import { createFault } from "../support/nodeFaults/faults";
 import { Scenario } from "../support/nodeFaults/scenario";
-import { Remains } from "../support/remains";
+import { Cleanup } from "../support/remains";
 import { skipBecause } from "../support/skip";
 import { workerNodesGap } from "../support/workerNodes";
 
 // This runs beside other tests, so it sets no time limits. tests/long/cluster/faults/nodes.spec.ts does.
-describe(`three replicas of ${ofWhat} on three nodes`, () => {
-  const remains = new Remains();
+describe(`three replicas of ${serverDescription} on three nodes`, () => {
+  const remains = new Cleanup();
   let scenario: Scenario;
 
   before(async function () {
-    const gap = workerNodesGap() ?? balancerGap();
+    const gap = workerNodesGap() ?? getLoadBalancerSkipReason();
     if (gap !== undefined) skipBecause(this, gap);
     scenario = await Scenario.start(remains);
   });
-  after(() => remains.remove());
+  after(() => remains.run());
 
   it("move writes and UDP monitoring to a new leader after a power failure, and take the node back", async () => {
     const { frontEnd, replicas } = scenario;
@@ -30,6 +30,6 @@ describe(`three replicas of ${ofWhat} on three nodes`, () => {
       expect(JSON.parse(status)).to.include({ role: "leader", writable: true });
     });
 
-    if (!frontEnd.image.standin) expect(await scenario.findLostWrites()).to.deep.equal([]);
+    if (!frontEnd.image.isStub) expect(await scenario.findLostWrites()).to.deep.equal([]);
   });
 });

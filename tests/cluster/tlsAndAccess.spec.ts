@@ -1,17 +1,17 @@
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../index";
-import { addressAnnotation, balancerGap } from "../support/balancer";
-import { Client } from "../support/client";
+import { loadBalancerIpAnnotation, getLoadBalancerSkipReason } from "../support/balancer";
+import { ClientPod } from "../support/client";
 import { runCommand } from "../support/command";
 import { eventually } from "../support/docker";
-import { FrontEnd } from "../support/frontEnd";
-import { apply, kubectl, read } from "../support/kubectl";
-import { reached } from "../support/members";
-import { outsideGap, type OutsideHost } from "../support/outsideHost";
-import { restarts } from "../support/pods";
-import { Remains } from "../support/remains";
-import { executableOnPath } from "../support/searchPath";
-import { firstSimulated, MonitorLog } from "../support/simulation";
+import { TestFrontEnd } from "../support/frontEnd";
+import { applyManifests, kubectl, readJsonPath } from "../support/kubectl";
+import { exposedServices } from "../support/members";
+import { getExternalHostSkipReason, type ExternalHost } from "../support/outsideHost";
+import { getRestartCounts } from "../support/pods";
+import { Cleanup } from "../support/remains";
+import { findExecutableOnPath } from "../support/searchPath";
+import { firstSequenceNumber, MonitorLog } from "../support/simulation";
 import { skipBecause } from "../support/skip";
 
 const clientPorts = [2633, 2634, 2616, 2474];
@@ -32,46 +32,46 @@ const showSerial =
 
 // The tests share one front-end and depend on their order.
 describe("A front-end with TLS and restricted access", () => {
-  let frontEnd: FrontEnd;
+  let frontEnd: TestFrontEnd;
   let address: string;
   let podAddress: string;
   let previousSerial: string;
-  let hypervisor: OutsideHost;
-  let client: OutsideHost;
-  let stranger: OutsideHost;
-  const remains = new Remains();
+  let hypervisor: ExternalHost;
+  let client: ExternalHost;
+  let stranger: ExternalHost;
+  const remains = new Cleanup();
 
   before(async function () {
-    const gap = outsideGap() ?? balancerGap();
+    const gap = getExternalHostSkipReason() ?? getLoadBalancerSkipReason();
     if (gap !== undefined) skipBecause(this, gap);
     [hypervisor, client, stranger] = await Promise.all([
-      remains.outsideHost(),
-      remains.outsideHost(false),
-      remains.outsideHost(false),
+      remains.addExternalHost(),
+      remains.addExternalHost(false),
+      remains.addExternalHost(false),
     ]);
-    frontEnd = await FrontEnd.deploy(buildArgs);
+    frontEnd = await TestFrontEnd.deploy(buildArgs);
     remains.add(() => frontEnd.remove());
     address = frontEnd.address ?? "";
     // Renews the certificate. The kubelet delivers it with a delay, so the last test checks it.
     previousSerial = await readSerial();
-    const renewed = (await frontEnd.manifests()).filter(({ metadata }) => {
+    const renewed = (await frontEnd.renderManifests()).filter(({ metadata }) => {
       return metadata.name === "one-tls";
     });
-    await apply(renewed);
+    await applyManifests(renewed);
     hypervisor.write(".ssh/authorized_keys", `${frontEnd.sshKey.publicKey}\n`);
     await hypervisor.startSshd();
-    const hypervisors = [hypervisor.declared("kvm1")];
+    const hypervisors = [hypervisor.toHypervisorArgs("kvm1")];
     await frontEnd.update({ ...buildArgs(address), hypervisors });
-    podAddress = await read("{.status.podIP}", "pod", "one-0", "-n", frontEnd.namespace);
+    podAddress = await readJsonPath("{.status.podIP}", "pod", "one-0", "-n", frontEnd.namespace);
   });
-  after(() => remains.remove());
+  after(() => remains.run());
 
-  const hosts = (): OutsideHost[] => [hypervisor, client, stranger];
-  const toRanges = (host: OutsideHost): string[] => [`${host.address}/32`];
+  const hosts = (): ExternalHost[] => [hypervisor, client, stranger];
+  const toRanges = (host: ExternalHost): string[] => [`${host.address}/32`];
 
   function buildArgs(at = ""): Partial<OpenNebulaArgs> {
     return {
-      services: reached,
+      services: exposedServices,
       tls: { selfSigned: {} },
       access: {
         hypervisorRanges: toRanges(hypervisor),
@@ -84,24 +84,26 @@ describe("A front-end with TLS and restricted access", () => {
       expose: {
         type: "LoadBalancer",
         externalTrafficPolicy: "Local",
-        annotations: { [addressAnnotation]: at },
+        annotations: { [loadBalancerIpAnnotation]: at },
       },
     };
   }
 
   /** Reads the serial number of the certificate that the load balancer address serves. */
   const readSerial = async (): Promise<string> => {
-    const { certificate } = frontEnd.authority;
+    const { certificate } = frontEnd.ca;
     const shown = await client.exec("bash", "-c", showSerial, `${address}:2633`, certificate);
     return shown.stdout.trim();
   };
 
   it("enrolls the allowed hosts, because the network policies admit the Job", async () => {
-    expect(await frontEnd.enrolled()).to.match(/kvm1/);
+    expect(await frontEnd.waitForEnrollment()).to.match(/kvm1/);
   });
 
   it("admits hosts and clients only on their ports of the load balancer, and strangers on none", async () => {
-    const blocked = await Promise.all(hosts().map((host) => host.unreachable(address, all)));
+    const blocked = await Promise.all(
+      hosts().map((host) => host.listUnreachablePorts(address, all)),
+    );
     expect(blocked[0]).to.have.members(clientPorts);
     expect(blocked[1]).to.have.members(hypervisorPorts);
     expect(blocked[2]).to.have.members(all);
@@ -109,8 +111,8 @@ describe("A front-end with TLS and restricted access", () => {
 
   it("admits no additional or unencrypted port at the pod IP", async () => {
     const ports = [...podPorts, metricsPort];
-    const open = async (host: OutsideHost): Promise<number[]> => {
-      const blocked = new Set(await host.unreachable(podAddress, ports));
+    const open = async (host: ExternalHost): Promise<number[]> => {
+      const blocked = new Set(await host.listUnreachablePorts(podAddress, ports));
       return ports.filter((port) => !blocked.has(port));
     };
     const found = await Promise.all(hosts().map(open));
@@ -120,9 +122,9 @@ describe("A front-end with TLS and restricted access", () => {
   });
 
   it("accepts UDP monitoring only from hosts", async () => {
-    const log = new MonitorLog(frontEnd.place("oned"));
-    let number = firstSimulated;
-    const send = async (host: OutsideHost): Promise<number> => {
+    const log = new MonitorLog(frontEnd.getContainerRef("oned"));
+    let number = firstSequenceNumber;
+    const send = async (host: ExternalHost): Promise<number> => {
       number += 1;
       await host.send(address, 4124, `BEACON_HOST SUCCESS ${number} 0 eJwDAAAAAAE=`);
       return number;
@@ -148,10 +150,11 @@ describe("A front-end with TLS and restricted access", () => {
       const listened = ports.filter((port) => host !== hypervisor || port !== ssh);
       const listen = `for (const port of [${listened.join()}]) require("net").createServer((one) => one.end()).listen(port)`;
       host.spawn(process.execPath, "-e", listen);
-      const isListening = async () => (await host.unreachable(host.address, ports)).length === 0;
+      const isListening = async () =>
+        (await host.listUnreachablePorts(host.address, ports)).length === 0;
       await eventually("the destination accepts connections", isListening);
     }
-    const open = async (host: OutsideHost): Promise<string> => {
+    const open = async (host: ExternalHost): Promise<string> => {
       const probe = `{ nc -z -w 3 ${host.address} $port && echo $port; } &`;
       return frontEnd.run(`for port in ${ports.join(" ")}; do ${probe} done | sort -n`);
     };
@@ -163,15 +166,16 @@ describe("A front-end with TLS and restricted access", () => {
   });
 
   it("admits other pods only to the metrics port, which serves the Prometheus format", async function () {
-    const pod = await Client.start(frontEnd.namespace, frontEnd.image.reference);
+    const pod = await ClientPod.start(frontEnd.namespace, frontEnd.image.reference);
     // Network policies apply to a new pod after a short delay.
-    const isReachable = async () => (await pod.unreachable(podAddress, [metricsPort])).length === 0;
+    const isReachable = async () =>
+      (await pod.listUnreachablePorts(podAddress, [metricsPort])).length === 0;
     await eventually("the metrics port is reachable", isReachable);
-    expect(await pod.unreachable(podAddress, podPorts)).to.have.members(podPorts);
+    expect(await pod.listUnreachablePorts(podAddress, podPorts)).to.have.members(podPorts);
     const text = await pod.run(`curl -fsS http://${podAddress}:${metricsPort}/metrics`);
     expect(text).to.match(/^opennebula_oned_up\{.*\} 1$/m);
     expect(text).to.match(/^opennebula_host_state\{.*one_host_name="kvm1"\} 2$/m);
-    const promtool = executableOnPath("promtool", process.env);
+    const promtool = findExecutableOnPath("promtool", process.env);
     if (promtool === undefined) skipBecause(this, "there is no promtool on PATH");
     const input = `${text}\n`;
     const { stderr } = await runCommand(promtool, ["check", "metrics"], { input });
@@ -181,16 +185,16 @@ describe("A front-end with TLS and restricted access", () => {
   it("relies on the load balancer's source ranges when there is no network policy", async () => {
     // The test applied the manifests with kubectl, so nothing prunes the policies.
     await kubectl(["delete", "networkpolicy", "--all", "-n", frontEnd.namespace]);
-    const open = async () => (await stranger.unreachable(podAddress, [22])).length === 0;
+    const open = async () => (await stranger.listUnreachablePorts(podAddress, [22])).length === 0;
     await eventually("the policy is gone", open);
-    expect(await stranger.unreachable(address, all)).to.have.members(all);
-    expect(await client.unreachable(address, all)).to.deep.equal([]);
+    expect(await stranger.listUnreachablePorts(address, all)).to.have.members(all);
+    expect(await client.listUnreachablePorts(address, all)).to.deep.equal([]);
   });
 
   it("serves a renewed certificate without a restart", async () => {
     const isRenewed = async (): Promise<boolean> =>
       !["", previousSerial].includes(await readSerial());
     await eventually("the renewed certificate is served", isRenewed, 180);
-    expect(restarts(await frontEnd.currentPod())["tls"]).to.equal(0);
+    expect(getRestartCounts(await frontEnd.getPod())["tls"]).to.equal(0);
   });
 });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { listOf, namespaceForChapter, read, tryKubectl } from "../support/kubectl";
+import { serializeList, useNamespace, readJsonPath, tryKubectl } from "../support/kubectl";
 import { kubernetesValues, nodePortValues } from "../support/kubernetesValues";
 
 /** An object that contains the value under test. The name is generated unless it is set. */
@@ -19,7 +19,7 @@ async function findAccepted(
     return { apiVersion: "v1", ...others, metadata: { name: `value-${index}`, ...metadata } };
   });
   const args = ["create", "-n", namespace, `--dry-run=${dryRun}`, "-o", "name", "-f", "-"];
-  const { stdout } = await tryKubectl(args, { input: listOf(objects) });
+  const { stdout } = await tryKubectl(args, { input: serializeList(objects) });
   const names = new Set(stdout.split("\n"));
   const acceptedIndexes = objects.flatMap(({ kind, metadata }, index) =>
     names.has(`${kind.toLowerCase()}/${metadata.name}`) ? [index] : [],
@@ -58,7 +58,7 @@ const builders: Readonly<Record<keyof typeof kubernetesValues, (value: string) =
 };
 
 describe("The validation rules and a real API server", () => {
-  const namespace = namespaceForChapter("judged");
+  const namespace = useNamespace("judged");
 
   it("agree on all values that a dry run validates", async () => {
     const values = Object.entries(kubernetesValues).flatMap(([kind, { allowed, refused }]) => {
@@ -88,7 +88,7 @@ describe("The validation rules and a real API server", () => {
     const acceptedIndexes = await findAccepted(namespace, services, "none");
     const found = ports.filter((_, index) => acceptedIndexes.has(index));
     // Other Services may already use some of these ports.
-    const used = (await read("{..nodePort}", "services", "-A")).split(" ").map(Number);
+    const used = (await readJsonPath("{..nodePort}", "services", "-A")).split(" ").map(Number);
     expect(allowed).to.include.members(found);
     expect([...found, ...used]).to.include.members(allowed);
   });

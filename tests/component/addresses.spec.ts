@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { OpenNebulaArgs } from "../../index";
 import { itDeploys } from "../support/deploys";
-import type { Ingress } from "../support/providerAnswers";
+import type { LoadBalancerIngress } from "../support/providerAnswers";
 
 type Args = Partial<OpenNebulaArgs>;
 
@@ -30,7 +30,10 @@ const buildProxyEntries = (remote_addr: string): string =>
   JSON.stringify([{ service_port: 5030, remote_addr, remote_port: 5030 }]);
 const entries = [{ servicePort: 5030, remoteAddr: "192.0.2.7", remotePort: 5030 }];
 
-const cases: Record<string, readonly [args: Args, expected: Addresses, balancer?: Ingress]> = {
+const cases: Record<
+  string,
+  readonly [args: Args, expected: Addresses, balancer?: LoadBalancerIngress]
+> = {
   "no external address": [{}, { host: pod, monitor: "", gate: "", proxy: "" }],
   "hypervisors that are cluster nodes": [
     { hypervisors },

@@ -5,34 +5,38 @@ import { getKind, getName } from "../../cli/lib/kubernetes/objectMeta";
 import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
 import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
 import { type JsonObject, getObject, getObjects, getString } from "../../cli/lib/util/json";
-import { operationOnCluster } from "../support/apiStub";
-import { frontEndStack, rehearseFrontEnd, withPlainTemplates } from "../support/declaredStack";
-import { deployedObjects, kept, uid } from "../support/deployedObjects";
+import { useCliWithFakeCluster } from "../support/apiStub";
+import {
+  getFrontEndDesiredState,
+  evaluateFrontEnd,
+  stripClaimTemplateKinds,
+} from "../support/declaredStack";
+import { buildLiveObjects, liveSecretValues, liveObjectUid } from "../support/deployedObjects";
 
 describe("`up` on a stack whose state is lost", () => {
-  const { operation, cluster } = operationOnCluster();
+  const { operation, cluster } = useCliWithFakeCluster();
   const { pulumi } = operation;
   let stack: DesiredState;
 
   before(async () => {
-    stack = await frontEndStack();
+    stack = await getFrontEndDesiredState();
   });
 
   beforeEach(() => {
     pulumi.backends["https://cloud"] = { dev: {} };
-    pulumi.ran.length = 0;
+    pulumi.commands.length = 0;
     pulumi.imported = undefined;
-    operation.said.length = 0;
+    operation.logged.length = 0;
     deploy(stack);
   });
 
   /** Fills the cluster with what a stack declares. */
   function deploy(stack: DesiredState): void {
-    cluster.objects.push(...deployedObjects(stack));
+    cluster.objects.push(...buildLiveObjects(stack));
   }
 
   const upWith = (line: string, declared: DesiredState | Error = stack): Promise<CommandResult> =>
-    operation.look(up, declared, line);
+    operation.runWithState(up, declared, line);
   const frontEnd = (): JsonObject =>
     cluster.objects.find((item) => getKind(item) === "StatefulSet" && getName(item) === "one") ??
     {};
@@ -41,7 +45,7 @@ describe("`up` on a stack whose state is lost", () => {
   it("adopts the front-end with its passwords and keys, then runs the update", async () => {
     const { code, text } = await upWith("--yes");
     expect(code, text).to.equal(0);
-    expect(operation.said.join("\n")).to.match(
+    expect(operation.logged.join("\n")).to.match(
       /this front-end is running: one in namespace one \(OpenNebula 7\.4\.0, /,
     );
     const named = (name: string): JsonObject =>
@@ -52,7 +56,7 @@ describe("`up` on a stack whose state is lost", () => {
     expect(secret("one-backup-password", "result")).to.equal('"the-password-of-the-backups"');
     expect(secret("one-ssh-key", "privateKeyOpenssh")).to.contain("PRIVATE KEY");
     expect(named("one-credentials")["id"]).to.match(/^one\/one-credentials-[0-9a-f]{8}$/);
-    expect(pulumi.ran.at(-1)).to.match(/^up --stack dev --yes/);
+    expect(pulumi.commands.at(-1)).to.match(/^up --stack dev --yes/);
   });
 
   it("imports secrets as secrets, and parents and providers before their dependents", async () => {
@@ -70,7 +74,7 @@ describe("`up` on a stack whose state is lost", () => {
     const open = JSON.stringify(resources(), (key, value: unknown) =>
       key === "plaintext" ? undefined : value,
     );
-    for (const text of Object.values(kept)) {
+    for (const text of Object.values(liveSecretValues)) {
       expect(open).not.to.contain(text).and.not.to.contain(Buffer.from(text).toString("base64"));
     }
   });
@@ -82,7 +86,7 @@ describe("`up` on a stack whose state is lost", () => {
 
   it("adopts the PVCs and RBAC objects of several replicas", async () => {
     const datastores = { accessMode: "ReadWriteMany" } as const;
-    const replicated = await rehearseFrontEnd({ replicas: 3, storage: { datastores } });
+    const replicated = await evaluateFrontEnd({ replicas: 3, storage: { datastores } });
     cluster.objects.length = 0;
     deploy(replicated);
     await upWith("--yes", replicated);
@@ -112,7 +116,7 @@ describe("`up` on a stack whose state is lost", () => {
       const id = getString(item, "id") ?? "";
       const { metadata: _, ...declared } = getObject(item, "inputs");
       const { metadata: __, ...live } = objects.get(`${getKind(declared)} ${id}`) ?? {};
-      expect(declared, id).to.deep.equal(withPlainTemplates(live));
+      expect(declared, id).to.deep.equal(stripClaimTemplateKinds(live));
     }
     expect(compared).to.have.length.greaterThan(20);
   }
@@ -138,9 +142,9 @@ describe("`up` on a stack whose state is lost", () => {
       .replaceAll(/one-credentials-[0-9a-f]{8}/g, "one-credentials-00000000")
       .replaceAll("the-password-that-users-know", "the-password-of-last-week");
     pulumi.backends["https://cloud"] = { dev: { resources: JSON.parse(old) as JsonObject[] } };
-    operation.said.length = 0;
+    operation.logged.length = 0;
     expect((await upWith("--yes")).code).to.equal(0);
-    expect(operation.said.join("\n")).to.contain(
+    expect(operation.logged.join("\n")).to.contain(
       'state of stack "dev" is older than its front-end',
     );
     const state = JSON.stringify(resources());
@@ -160,7 +164,7 @@ describe("`up` on a stack whose state is lost", () => {
   });
 
   it("keeps the Secret with the passwords of old backups", async () => {
-    const plain = await rehearseFrontEnd({ backup: undefined });
+    const plain = await evaluateFrontEnd({ backup: undefined });
     cluster.objects.length = 0;
     deploy(plain);
     const secret =
@@ -184,7 +188,7 @@ describe("`up` on a stack whose state is lost", () => {
     [
       "another stack",
       () => {
-        const outputs = { metadata: { uid } };
+        const outputs = { metadata: { uid: liveObjectUid } };
         pulumi.backends["https://cloud"] = { dev: {}, live: { resources: [{ outputs }] } };
       },
       /^StatefulSet one in namespace one belongs to stack "live"\. Use --stack live, or give/,
@@ -210,7 +214,7 @@ describe("`up` on a stack whose state is lost", () => {
       expect(code).to.equal(2);
       expect(text).to.match(expected);
       expect(pulumi.imported).to.equal(undefined);
-      expect(pulumi.ran.filter((line) => line.startsWith("up"))).to.deep.equal([]);
+      expect(pulumi.commands.filter((line) => line.startsWith("up"))).to.deep.equal([]);
     });
   }
 
@@ -236,7 +240,7 @@ describe("`up` on a stack whose state is lost", () => {
     expect((await upWith("--yes --refresh")).code).to.equal(0);
     cluster.objects.length = 0;
     expect((await upWith("--yes --refresh --new-cloud")).code).to.equal(0);
-    expect(pulumi.ran.at(-1)).not.to.contain("new-cloud");
+    expect(pulumi.commands.at(-1)).not.to.contain("new-cloud");
   });
 
   it("detects the lost database after `refresh` has removed it from the state", async () => {

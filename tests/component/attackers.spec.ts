@@ -4,18 +4,18 @@ import { expect } from "chai";
 import { load } from "js-yaml";
 import { evaluateProgram } from "../../cli/lib/evaluate/evaluate";
 import { runCommand } from "../support/command";
-import { deploy, oneOf } from "../support/mocks";
-import { projectFolder } from "../support/projectFiles";
+import { deploy, getOnlyResource } from "../support/mocks";
+import { projectRoot } from "../support/projectFiles";
 import { sampleKeys } from "../support/sampleKeys";
 import { minimal } from "../support/scenarios";
-import { scratchForEach } from "../support/scratch";
+import { useTempDir } from "../support/scratch";
 import { skipWithout } from "../support/skip";
-import { at, opened } from "../support/wire";
+import { getAt, withRevealedSecrets } from "../support/wire";
 
 // Checks the access table in docs/security/security-model.md. The secret handling spec covers what the `view` role
 // can't read.
 describe("the documented security model", () => {
-  const directory = scratchForEach();
+  const directory = useTempDir();
 
   it("equates reading Secrets or editing ConfigMaps in the namespace with administrator access", async () => {
     const { resources } = await deploy({
@@ -24,18 +24,19 @@ describe("the documented security model", () => {
       enrolment: { login: { privateKey: sampleKeys.openssh.privateKey } },
       remotes: [{ path: "hooks/own.sh", content: "#!/bin/sh" }],
     });
-    const inputs = (type: string, name: string) => opened(oneOf({ resources }, type, name).open);
+    const inputs = (type: string, name: string) =>
+      withRevealedSecrets(getOnlyResource({ resources }, type, name).revealedInputs);
     const secret = inputs("kubernetes:core/v1:Secret", "one-credentials");
-    expect(at(secret, "stringData")).to.have.property("oneadmin-password");
+    expect(getAt(secret, "stringData")).to.have.property("oneadmin-password");
     const scripts = inputs("kubernetes:core/v1:ConfigMap", "one-remotes");
     expect(JSON.stringify(scripts["data"])).to.contain("#!/bin/sh");
-    const plan = at(inputs("kubernetes:core/v1:ConfigMap", "one-hypervisors"), "data");
+    const plan = getAt(inputs("kubernetes:core/v1:ConfigMap", "one-hypervisors"), "data");
     // The enrollment Job runs this script as root on the hypervisors.
     expect(JSON.stringify(plan)).to.contain("apt-get");
   });
 
   it("exposes no credentials to a pull request in the documented workflow", async () => {
-    const page = readFileSync(join(projectFolder, "docs/guides/pull-requests.md"), "utf8");
+    const page = readFileSync(join(projectRoot, "docs/guides/pull-requests.md"), "utf8");
     const [, example = ""] = /```yaml\n(on: pull_request\n.*?)```/s.exec(page) ?? [];
     const workflow = load(example) as {
       permissions: object;
@@ -50,7 +51,7 @@ describe("the documented security model", () => {
     const program =
       "throw new Error(process.env.GITHUB_TOKEN + process.env.AWS_SECRET_ACCESS_KEY);";
     directory.write("index.js", program);
-    symlinkSync(join(projectFolder, "node_modules"), directory.at("node_modules"));
+    symlinkSync(join(projectRoot, "node_modules"), directory.resolve("node_modules"));
     Object.assign(process.env, { GITHUB_TOKEN: "the-token", AWS_SECRET_ACCESS_KEY: "the-key" });
     const failure = await evaluateProgram({ cwd: directory.path, key: "a" }).catch(String);
     expect(failure).to.contain("undefinednot-shown-to-this-program");
@@ -65,17 +66,20 @@ describe("the documented security model", () => {
         const env = {
           ...process.env,
           RESTIC_PASSWORD: password,
-          RESTIC_CACHE_DIR: directory.at("cache"),
+          RESTIC_CACHE_DIR: directory.resolve("cache"),
         };
-        return runCommand("restic", ["-r", directory.at("bucket"), ...args], { env });
+        return runCommand("restic", ["-r", directory.resolve("bucket"), ...args], { env });
       };
       await restic("right", "init");
       await restic("right", "backup", directory.write("one_auth", text));
-      expect((await restic("right", "dump", "latest", directory.at("one_auth"))).stdout).to.equal(
-        text,
-      );
+      expect(
+        (await restic("right", "dump", "latest", directory.resolve("one_auth"))).stdout,
+      ).to.equal(text);
       expect((await restic("wrong", "snapshots")).stderr).to.contain("wrong password");
-      const files = readdirSync(directory.at("bucket"), { recursive: true, withFileTypes: true });
+      const files = readdirSync(directory.resolve("bucket"), {
+        recursive: true,
+        withFileTypes: true,
+      });
       const stored = files.filter((file) => file.isFile());
       for (const { parentPath, name } of stored) {
         expect(readFileSync(join(parentPath, name)).includes(text)).to.equal(false);

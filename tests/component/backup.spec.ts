@@ -1,10 +1,10 @@
 import { rootCertificates } from "node:tls";
 import { expect } from "chai";
 import { itDeploys } from "../support/deploys";
-import { allOf, deploy, type Recorded } from "../support/mocks";
-import { made } from "../support/providerAnswers";
+import { listResourcesOfType, deploy, type RecordedResource } from "../support/mocks";
+import { generatedValues } from "../support/providerAnswers";
 import { canaries, minimal } from "../support/scenarios";
-import { textAt } from "../support/wire";
+import { getStringAt } from "../support/wire";
 
 const [caCertificate = ""] = rootCertificates;
 const credentials = { accessKeyId: "canary-key-id", secretAccessKey: "canary-key" };
@@ -27,7 +27,7 @@ describe("front-end backups", () => {
       await deploy({ ...minimal, backup: {} }),
     ];
     const frontEnd = resources.filter(({ name }) => !/-(last-)?backup/.test(name));
-    const getKubernetesInputs = (list: readonly Recorded[]) =>
+    const getKubernetesInputs = (list: readonly RecordedResource[]) =>
       list.filter(({ type }) => type.startsWith("kubernetes:")).map(({ inputs }) => inputs);
     expect(getKubernetesInputs(frontEnd)).to.deep.equal(getKubernetesInputs(without.resources));
   });
@@ -35,8 +35,8 @@ describe("front-end backups", () => {
   it("have valid CronJob names for the longest front-end name", async () => {
     const args = { ...minimal, backup: { include: ["datastores"] } };
     const listCronJobNames = async (name: string): Promise<string[]> =>
-      allOf(await deploy(args, {}, name), "kubernetes:batch/v1:CronJob")
-        .map(({ inputs }) => textAt(inputs, "metadata.name"))
+      listResourcesOfType(await deploy(args, {}, name), "kubernetes:batch/v1:CronJob")
+        .map(({ inputs }) => getStringAt(inputs, "metadata.name"))
         .filter((cronJobName) => cronJobName.includes("-backup"))
         .sort();
     const suffixes = ["-backup", "-backup-datastores", "-backup-verify", "-backup-watchdog"];
@@ -120,7 +120,7 @@ describe("front-end backups", () => {
         },
         "Secret one-backup": {
           stringData: {
-            password: made.password,
+            password: generatedValues.password,
             "access-key-id": s3.accessKeyId,
             "secret-access-key": s3.secretAccessKey,
             "ca-certificate": caCertificate,
@@ -137,7 +137,7 @@ describe("front-end backups", () => {
         },
         "CronJob one-backup": { "pod.serviceAccountName": "backups" },
         "CronJob one-backup-verify": { "pod.serviceAccountName": "backups" },
-        "Secret one-backup": { stringData: { password: made.password } },
+        "Secret one-backup": { stringData: { password: generatedValues.password } },
         "StatefulSet one": { "pod.serviceAccountName": undefined },
       },
     },

@@ -4,15 +4,15 @@ import { isFrontEnd } from "../../cli/lib/kubernetes/frontEndObjects";
 import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
 import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
 import { getObject } from "../../cli/lib/util/json";
-import { operationOnCluster } from "../support/apiStub";
-import { frontEndStack } from "../support/declaredStack";
+import { useCliWithFakeCluster } from "../support/apiStub";
+import { getFrontEndDesiredState } from "../support/declaredStack";
 
 describe("the `backup` command", () => {
-  const { operation, cluster } = operationOnCluster();
+  const { operation, cluster } = useCliWithFakeCluster();
   let stack: DesiredState;
 
   before(async () => {
-    stack = await frontEndStack();
+    stack = await getFrontEndDesiredState();
   });
   beforeEach(() => {
     const lastBackup = { time: "2026-01-02T03:04:05Z", snapshot: "0a1b2c3d", size: 1048576 };
@@ -28,8 +28,8 @@ describe("the `backup` command", () => {
     line = "",
   ): Promise<CommandResult> {
     const conditions = [{ ...condition, status: "True" }];
-    cluster.grows = (job) => ({ ...job, status: { conditions } });
-    return operation.look(
+    cluster.onCreate = (job) => ({ ...job, status: { conditions } });
+    return operation.runWithState(
       (args, context) => runBackup(args, context, () => Promise.resolve()),
       stack,
       line,

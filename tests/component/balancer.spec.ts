@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { selectIngressAddress } from "../../components/network/service/loadBalancer";
 import type { OpenNebulaArgs } from "../../index";
 import { itDeploys } from "../support/deploys";
-import { type Circumstances, deploy } from "../support/mocks";
-import type { Ingress } from "../support/providerAnswers";
+import { type MockOptions, deploy } from "../support/mocks";
+import type { LoadBalancerIngress } from "../support/providerAnswers";
 import { minimal, scenarios } from "../support/scenarios";
 import { isKnown } from "../support/settle";
 
@@ -13,7 +13,9 @@ const ipv4 = { ip: "192.0.2.1" };
 const ipv6 = { ip: "fd00::1" };
 
 /** Simulates a load balancer that assigns the given addresses to each Service. */
-function withAddresses(addresses: Readonly<Record<string, readonly Ingress[]>>): Circumstances {
+function withAddresses(
+  addresses: Readonly<Record<string, readonly LoadBalancerIngress[]>>,
+): MockOptions {
   return { balancer: (service) => addresses[service] ?? [] };
 }
 

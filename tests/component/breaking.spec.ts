@@ -4,15 +4,15 @@ import { isDeepStrictEqual } from "node:util";
 import { expect } from "chai";
 import { dump, load } from "js-yaml";
 import { readSchema } from "../../scripts/docs/schema";
-import { deployedScenarios } from "../support/invariants";
-import type { Recorded } from "../support/mocks";
-import { projectFolder } from "../support/projectFiles";
-import { at, textAt } from "../support/wire";
+import { getDeployedScenarios } from "../support/invariants";
+import type { RecordedResource } from "../support/mocks";
+import { projectRoot } from "../support/projectFiles";
+import { getAt, getStringAt } from "../support/wire";
 
 /** Released names and values that existing deployments depend on, by section. */
 type Contract = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
-const file = join(projectFolder, "tests", "compatibility-contract.yaml");
+const file = join(projectRoot, "tests", "compatibility-contract.yaml");
 const header =
   "# Names and values that existing deployments depend on. Changing or removing a line is a breaking change.\n";
 
@@ -27,8 +27,10 @@ const consequences: Readonly<Record<string, string>> = {
 };
 
 async function buildCurrentContract(): Promise<Contract> {
-  const resources = [...(await deployedScenarios()).values()].flat();
-  const withSelector = resources.filter(({ inputs }) => at(inputs, "spec.selector") !== undefined);
+  const resources = [...(await getDeployedScenarios()).values()].flat();
+  const withSelector = resources.filter(
+    ({ inputs }) => getAt(inputs, "spec.selector") !== undefined,
+  );
   const objects = resources.filter(({ type }) => type.startsWith("kubernetes:"));
   return {
     outputs: toSortedRecord(
@@ -43,23 +45,23 @@ async function buildCurrentContract(): Promise<Contract> {
     selectors: toSortedRecord(
       withSelector.map((resource) => [
         getResourceKey(resource),
-        at(resource.inputs, "spec.selector"),
+        getAt(resource.inputs, "spec.selector"),
       ]),
     ),
   };
 }
 
-function getResourceKey({ type, name }: Recorded): string {
+function getResourceKey({ type, name }: RecordedResource): string {
   return `${type} ${name}`;
 }
 
 /** Returns the parent's qualified type and name, as they appear in its URN. */
-function getParentKey({ parent }: Recorded): string {
+function getParentKey({ parent }: RecordedResource): string {
   return parent === "" ? "none" : parent.split("::").slice(2).join(" ");
 }
 
-function getObjectName({ inputs }: Recorded): string {
-  return textAt(inputs, "metadata.name") || "auto-named by Pulumi";
+function getObjectName({ inputs }: RecordedResource): string {
+  return getStringAt(inputs, "metadata.name") || "auto-named by Pulumi";
 }
 
 function toSortedRecord(entries: [string, unknown][]): Record<string, unknown> {

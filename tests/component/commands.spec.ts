@@ -3,15 +3,15 @@ import { expect } from "chai";
 import { commandRegistry } from "../../cli/commands/registry";
 import { dispatch } from "../../cli/run";
 import { runCommand } from "../support/command";
-import { projectFolder } from "../support/projectFiles";
-import { PulumiStub } from "../support/pulumiStub";
+import { projectRoot } from "../support/projectFiles";
+import { FakePulumiCli } from "../support/pulumiStub";
 
 describe("the opennebula-kubernetes CLI", () => {
   async function run(line: string): ReturnType<typeof runCommand> {
-    const cli = join(projectFolder, "bin", "cli", "main.js");
+    const cli = join(projectRoot, "bin", "cli", "main.js");
     const env = { PATH: "/nowhere", HOME: "/nowhere" };
     const args = [cli, ...line.split(" ").filter((arg) => arg !== "")];
-    return runCommand(process.execPath, args, { cwd: projectFolder, env });
+    return runCommand(process.execPath, args, { cwd: projectRoot, env });
   }
 
   for (const [line, code, text] of [
@@ -29,8 +29,8 @@ describe("the opennebula-kubernetes CLI", () => {
   for (const command of Object.keys(commandRegistry)) {
     it(`shows an example in the help of ${command}`, async () => {
       const context = {
-        execOptions: { cwd: projectFolder, env: {} },
-        pulumi: new PulumiStub(),
+        execOptions: { cwd: projectRoot, env: {} },
+        pulumi: new FakePulumiCli(),
         evaluate: () => Promise.reject(new Error("--help must not evaluate the program")),
         log: () => undefined,
       };
@@ -50,7 +50,7 @@ describe("the opennebula-kubernetes CLI", () => {
       'process.argv.splice(1, 0, "command"); require("./bin/cli/main.js");';
     for (const command of ["up", "status"]) {
       const args = ["-e", program, command, "--help"];
-      const { stdout } = await runCommand(process.execPath, args, { cwd: projectFolder });
+      const { stdout } = await runCommand(process.execPath, args, { cwd: projectRoot });
       expect(stdout)
         .to.contain(`opennebula-kubernetes ${command}`)
         .and.to.match(/^\[\]$/m);

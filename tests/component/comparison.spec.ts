@@ -7,10 +7,10 @@ import { renderPlanText } from "../../cli/commands/diff/renderText";
 import type { StackPlan } from "../../cli/lib/plan/plan";
 import { renderPlanMarkdown } from "../../cli/lib/plan/render/markdown";
 import { DiffProject } from "../support/diffProject";
-import { texts } from "../support/plans";
+import { listItemTexts } from "../support/plans";
 import { minimal } from "../support/scenarios";
-import { temporaryFolder } from "../support/scratch";
-import { executableOnPath } from "../support/searchPath";
+import { createTempDir } from "../support/scratch";
+import { findExecutableOnPath } from "../support/searchPath";
 
 const canaries = ["canary-of-the-base", "canary-of-the-head"] as const;
 
@@ -23,12 +23,12 @@ describe("the comparison of two Git revisions", function () {
   // Use a dedicated TMPDIR to detect leftover files, and a PATH without the Pulumi CLI.
   before(() => {
     project = new DiffProject();
-    tempDir = temporaryFolder();
-    symlinkSync(executableOnPath("git", process.env) ?? "", join(tempDir, "git"));
+    tempDir = createTempDir();
+    symlinkSync(findExecutableOnPath("git", process.env) ?? "", join(tempDir, "git"));
     Object.assign(process.env, { TMPDIR: tempDir, PATH: tempDir });
   });
   afterEach(() => {
-    expect(project.worktrees()).to.have.lengthOf(1);
+    expect(project.listWorktrees()).to.have.lengthOf(1);
     expect(readdirSync(tempDir)).to.deep.equal(["git"]);
   });
   after(() => {
@@ -37,7 +37,7 @@ describe("the comparison of two Git revisions", function () {
 
   function compare(overrides: Partial<CompareOptions> = {}): Promise<StackPlan[]> {
     return compareRevisions({
-      cwd: project.folder,
+      cwd: project.directory,
       base: "first",
       stacks: [],
       engine: false,
@@ -70,7 +70,7 @@ describe("the comparison of two Git revisions", function () {
     });
 
     it("reports the working tree's changes, using each revision's program and configuration", () => {
-      const [dev, second] = plans.map((plan) => texts(plan).join("\n"));
+      const [dev, second] = plans.map((plan) => listItemTexts(plan).join("\n"));
       expect(plans.map(({ stack }) => stack)).to.deep.equal(["dev", "second"]);
       expect(dev).to.contain("`credentials.oneadminPassword` and `labels.team` change.");
       expect(dev).to.contain("Clients that use the old oneadmin password are rejected.");

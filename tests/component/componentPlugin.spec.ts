@@ -8,10 +8,10 @@ import { serveMonitor } from "../../cli/lib/evaluate/monitor/server";
 import type { ResourceResult } from "../../cli/lib/evaluate/resources/resource";
 import type { JsonObject } from "../../cli/lib/util/json";
 import { componentType } from "../../components/util";
-import { requestOf, siteOf } from "../support/resources";
+import { buildResourceRequest, buildEvaluationContext } from "../support/resources";
 import { minimal } from "../support/scenarios";
 
-const stack = requestOf("pulumi:pulumi:Stack", "p-s", { custom: false });
+const stack = buildResourceRequest("pulumi:pulumi:Stack", "p-s", { custom: false });
 
 describe("the component as a plugin", function () {
   this.timeout(60_000);
@@ -20,7 +20,7 @@ describe("the component as a plugin", function () {
   let plugin: ComponentPlugin;
 
   before(async () => {
-    monitor = new MockMonitor(siteOf({ config: { "p:a": "b" } }));
+    monitor = new MockMonitor(buildEvaluationContext({ config: { "p:a": "b" } }));
     service = await serveMonitor(monitor);
     plugin = new ComponentPlugin(monitor.context, () => Promise.resolve(service.address));
   });

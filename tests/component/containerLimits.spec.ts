@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import { isMissingLimitsError } from "../../components/preflight/preflightPod";
 import type { OpenNebulaArgs } from "../../index";
-import { containersOf, templateOf, titleOf } from "../support/deploys";
+import { listTemplateContainers, getPodTemplate, formatResourceTitle } from "../support/deploys";
 import { deploy } from "../support/mocks";
 import { minimal, scenarios } from "../support/scenarios";
 import { describeValidation } from "../support/validation";
-import { at, type JsonObject, textAt } from "../support/wire";
+import { getAt, type JsonObject, getStringAt } from "../support/wire";
 
 const containerLimits = { cpu: "2", memory: "100Mi" };
 
@@ -15,11 +15,11 @@ async function getLimits(args: OpenNebulaArgs): Promise<Map<string, unknown>> {
   expect(errors).to.deep.equal([]);
   const entries = resources.flatMap((resource) => {
     const template: JsonObject = resource.type.endsWith(":Pod")
-      ? resource.open
-      : templateOf(resource.open);
-    return containersOf(template).map((container): [string, unknown] => [
-      `${titleOf(resource)} ${textAt(container, "name")}`,
-      at(container, "resources.limits"),
+      ? resource.revealedInputs
+      : getPodTemplate(resource.revealedInputs);
+    return listTemplateContainers(template).map((container): [string, unknown] => [
+      `${formatResourceTitle(resource)} ${getStringAt(container, "name")}`,
+      getAt(container, "resources.limits"),
     ]);
   });
   return new Map(entries);
@@ -30,7 +30,7 @@ describe("the containerLimits input", () => {
     it(`applies to every container of scenario "${scenario}"`, async () => {
       const args = scenarios[scenario] ?? minimal;
       const unlimited = [...(await getLimits({ ...args, containerLimits }))].filter(
-        ([, limits]) => at(limits as JsonObject, "cpu") === undefined,
+        ([, limits]) => getAt(limits as JsonObject, "cpu") === undefined,
       );
       expect(unlimited).to.deep.equal([]);
     });

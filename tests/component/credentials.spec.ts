@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { itDeploys } from "../support/deploys";
-import { made } from "../support/providerAnswers";
+import { generatedValues } from "../support/providerAnswers";
 import { sampleKeys } from "../support/sampleKeys";
 import { describeValidation } from "../support/validation";
 
@@ -16,15 +16,15 @@ describe("credentials", () => {
         "PrivateKey one-host-key": { algorithm: "ED25519" },
         "Secret one-credentials": {
           stringData: {
-            "oneadmin-password": made.password,
-            "ssh-private-key": made.privateKey("one-ssh-key"),
-            "ssh-public-key": made.publicKey("one-ssh-key"),
+            "oneadmin-password": generatedValues.password,
+            "ssh-private-key": generatedValues.privateKey("one-ssh-key"),
+            "ssh-public-key": generatedValues.publicKey("one-ssh-key"),
           },
         },
         "Secret one-host-key": {
           stringData: {
-            ssh_host_key: made.privateKey("one-host-key"),
-            "ssh_host_key.pub": made.publicKey("one-host-key"),
+            ssh_host_key: generatedValues.privateKey("one-host-key"),
+            "ssh_host_key.pub": generatedValues.publicKey("one-host-key"),
           },
         },
       },
@@ -87,7 +87,7 @@ describe("encrypted monitoring", () => {
       objects: {
         "PrivateKey one-monitor-key": { algorithm: "RSA", rsaBits: 2048 },
         "Secret one-monitor-key": {
-          stringData: { "private-key": made.privateKeyPem("one-monitor-key") },
+          stringData: { "private-key": generatedValues.privateKeyPem("one-monitor-key") },
         },
         "StatefulSet one": {
           "containers.prepare.volumeMounts.monitor-key.mountPath": "/etc/opennebula/monitor-key",

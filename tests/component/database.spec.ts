@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { buildDatabaseInitSql } from "../../components/database/bundledCredentials";
 import { itDeploys } from "../support/deploys";
-import { made } from "../support/providerAnswers";
+import { generatedValues } from "../support/providerAnswers";
 
 const bundled = { bundled: {} };
 const external = { host: "db.example.net", existingSecret: "db-login" };
@@ -35,7 +35,7 @@ describe("the bundled database", () => {
           "pod.volumes.database.secret.secretName": /^"one-database-login/,
         },
         "Secret one-database-login": {
-          stringData: { username: "oneadmin", password: made.password },
+          stringData: { username: "oneadmin", password: generatedValues.password },
         },
         [policy]: {
           "spec.podSelector.matchLabels": serverLabels,

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../index";
-import { titleOf } from "../support/deploys";
+import { formatResourceTitle } from "../support/deploys";
 import { deploy } from "../support/mocks";
 import { minimal } from "../support/scenarios";
 
@@ -75,7 +75,9 @@ function setAt(value: unknown, [key, ...keys]: readonly string[], replacement: u
 async function expectRejected(args: Args, violation: RegExp, gated: readonly string[]) {
   const { errors, resources } = await deploy({ ...minimal, ...args });
   expect(errors.join("\n")).to.match(violation).and.not.to.contain("canary");
-  const registered = resources.map(titleOf).flatMap((title) => [title, title.split(" ")[0]]);
+  const registered = resources
+    .map(formatResourceTitle)
+    .flatMap((title) => [title, title.split(" ")[0]]);
   for (const kind of gated) expect(registered).not.to.include(kind);
 }
 

@@ -1,12 +1,12 @@
 import { expect } from "chai";
 import { computeSteps } from "../../cli/lib/plan/compare/computeSteps";
 import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
-import { sideInProcess } from "../support/inProcess";
-import { stepNames } from "../support/plans";
-import { fixture } from "../support/projectFiles";
+import { snapshotInProcess } from "../support/inProcess";
+import { listStepNames } from "../support/plans";
+import { readFixture } from "../support/projectFiles";
 
 /** A custom program whose annotations are hashes of names and values that are known only after deployment. */
-const derivingProgram = fixture("programs/derived.js");
+const derivingProgram = readFixture("programs/derived.js");
 
 /** Arguments of the program. */
 const derivingArgs = { service: "a", length: 8, team: "a", password: "correct-horse" };
@@ -32,7 +32,7 @@ describe("values derived from generated names and outputs", () => {
   let deployed: StackSnapshot;
 
   const evaluateWith = (args: object): Promise<StackSnapshot> =>
-    sideInProcess(derivingProgram, { "cloud:args": { ...derivingArgs, ...args } });
+    snapshotInProcess(derivingProgram, { "cloud:args": { ...derivingArgs, ...args } });
 
   before(async () => {
     deployed = await evaluateWith({});
@@ -41,7 +41,7 @@ describe("values derived from generated names and outputs", () => {
   for (const [change, expected] of derivingSteps) {
     it(`change exactly when their source is replaced (${JSON.stringify(change)})`, async () => {
       const steps = computeSteps(deployed, await evaluateWith(change));
-      expect(stepNames({ steps })).to.deep.equal(expected);
+      expect(listStepNames({ steps })).to.deep.equal(expected);
     });
   }
 });

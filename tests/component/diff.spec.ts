@@ -2,19 +2,19 @@ import { EventEmitter, once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { diff } from "../../cli/commands/diff/command";
+import { runDiff } from "../../cli/commands/diff/command";
 import type { StackPlan } from "../../cli/lib/plan/plan";
 import { type CommandResult, toErrorResult } from "../../cli/lib/pulumi/commandContext";
 import { DiffProject } from "../support/diffProject";
 import { FakePullRequestApi } from "../support/fakePullRequestApi";
-import { planOf, quietPlan, roleStep } from "../support/plans";
-import { temporaryFolder } from "../support/scratch";
+import { buildSingleItemPlan, emptyPlan, buildRoleStep } from "../support/plans";
+import { createTempDir } from "../support/scratch";
 
 const issue = "/repos/cloud/infrastructure/issues";
 
 describe("the `diff` command", () => {
   let project: DiffProject;
-  const directory = temporaryFolder();
+  const directory = createTempDir();
 
   before(() => {
     project = new DiffProject();
@@ -33,19 +33,19 @@ describe("the `diff` command", () => {
       execOptions: { cwd: directory, env },
       log: (text: string) => void lines.push(text),
     };
-    const args = ["--cwd", project.folder, ...base, ...flags];
-    const result = await diff(args, context, () => Promise.resolve([...plans])).catch(
+    const args = ["--cwd", project.directory, ...base, ...flags];
+    const result = await runDiff(args, context, () => Promise.resolve([...plans])).catch(
       toErrorResult,
     );
     return { ...result, log: lines.join() };
   }
 
-  const harmless = planOf("A Role changes.", [roleStep("a", "b")]);
-  const destructive = planOf("!A claim is deleted.");
+  const harmless = buildSingleItemPlan("A Role changes.", [buildRoleStep("a", "b")]);
+  const destructive = buildSingleItemPlan("!A claim is deleted.");
 
   for (const [plans, flags, code] of [
-    [[quietPlan], [], 0],
-    [[quietPlan, harmless], [], 3],
+    [[emptyPlan], [], 0],
+    [[emptyPlan, harmless], [], 3],
     [[harmless, destructive], [], 4],
     [[harmless], ["--fail-on", "grave"], 0],
     [[destructive], ["--fail-on", "grave"], 4],
@@ -60,7 +60,7 @@ describe("the `diff` command", () => {
   }
 
   it("prints the plan in the requested format, and warns about uncommitted changes", async () => {
-    const { text, log } = await run([quietPlan], []);
+    const { text, log } = await run([emptyPlan], []);
     expect([text, log]).to.deep.equal(["Stack dev: no changes.\n", ""]);
     const document = await run([harmless], ["--format", "json"]);
     expect(JSON.parse(document.text)).to.include({ verdict: "changes" });
@@ -73,9 +73,9 @@ describe("the `diff` command", () => {
     const events = new EventEmitter();
     const log = (text: string): boolean => text.includes("(base: main)") && events.emit("it");
     const context = { execOptions: { cwd: directory, env: {} }, log };
-    const args = ["--cwd", project.folder, "--base", "main"];
+    const args = ["--cwd", project.directory, "--base", "main"];
     expect(
-      (await diff(args, context, () => once(events, "it").then(() => [quietPlan]))).code,
+      (await runDiff(args, context, () => once(events, "it").then(() => [emptyPlan]))).code,
     ).to.equal(0);
   });
 
@@ -131,7 +131,7 @@ describe("the `diff` command", () => {
 
     it("truncates a plan that exceeds the comment limit, and links to the full job summary", async () => {
       const many = Array.from({ length: 900 }, (_, i) =>
-        planOf(`${"long ".repeat(20)}${String(i)}`),
+        buildSingleItemPlan(`${"long ".repeat(20)}${String(i)}`),
       );
       await run([...many, destructive], ["--comment", "github"], env);
       const { body = "" } = api.comments[1] ?? {};

@@ -9,16 +9,16 @@ import {
   buildLdapServerEntry,
 } from "../../components/login/ldap";
 import { Problems } from "../../components/validation";
-import { DirectoryServer } from "../support/directoryServer";
-import { freeAddress } from "../support/listen";
-import { projectFolder } from "../support/projectFiles";
-import { scratchForEach } from "../support/scratch";
-import { valueOf } from "../support/settle";
+import { LdapServer } from "../support/directoryServer";
+import { findFreeLoopbackAddress } from "../support/listen";
+import { projectRoot } from "../support/projectFiles";
+import { useTempDir } from "../support/scratch";
+import { resolveOutput } from "../support/settle";
 import { skipWithout } from "../support/skip";
 
 describe("LDAP authentication against OpenLDAP", () => {
   skipWithout("slapd", "openssl", "ruby");
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
 
   /** Renders ldap_auth.conf as the pod would have it. */
   async function renderDriverConfig(
@@ -28,7 +28,7 @@ describe("LDAP authentication against OpenLDAP", () => {
     const entries = directories.map(async (directory, index) => {
       const settings = resolveLdapDirectory(new Problems(), `ldap[${index}]`, directory, false);
       const trustedCaFile = directory.caCertificate === undefined ? undefined : caFile;
-      const json = await valueOf(
+      const json = await resolveOutput(
         buildLdapServerEntry(settings, directory.hosts[0] ?? "", trustedCaFile),
       );
       // A YAML flow mapping can't contain a Ruby symbol in its `:name` form.
@@ -39,11 +39,11 @@ describe("LDAP authentication against OpenLDAP", () => {
   }
 
   it("works with the generated configuration, and `doctor` diagnoses each misconfiguration", async () => {
-    const server = new DirectoryServer(scratch);
+    const server = new LdapServer(scratch);
     await server.start();
     try {
       const { port, user, password, base } = server;
-      const caCertificate = readFileSync(server.authority, "utf8");
+      const caCertificate = readFileSync(server.caFile, "utf8");
       const valid = { hosts: ["localhost"], port, user, password, base, caCertificate };
       const file = await renderDriverConfig(
         [
@@ -52,12 +52,12 @@ describe("LDAP authentication against OpenLDAP", () => {
           { ...valid, base: "dc=other" },
           { ...valid, caCertificate: undefined },
           { ...valid, hosts: ["127.0.0.1"] },
-          { ...valid, port: Number((await freeAddress()).split(":")[1]) },
+          { ...valid, port: Number((await findFreeLoopbackAddress()).split(":")[1]) },
         ],
-        server.authority,
+        server.caFile,
       );
       const script = readFileSync(
-        join(projectFolder, "docker/library/doctor/login.rb"),
+        join(projectRoot, "docker/library/doctor/login.rb"),
         "utf8",
       ).replace("/etc/one/auth/ldap_auth.conf", scratch.write("ldap_auth.conf", file));
       const packaged = script.replace(

@@ -1,32 +1,39 @@
 import { expect } from "chai";
-import { doctor } from "../../cli/commands/doctor/command";
+import { runDoctor } from "../../cli/commands/doctor/command";
 import type { TitledFinding } from "../../cli/lib/preflight/result";
 import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
 import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
-import { operationOnCluster } from "../support/apiStub";
-import { buildOf, frontEndStack, objectOf } from "../support/declaredStack";
-import { RegistryStub } from "../support/registryStub";
+import { useCliWithFakeCluster } from "../support/apiStub";
+import {
+  buildImageBuild,
+  getFrontEndDesiredState,
+  buildKubeObject,
+} from "../support/declaredStack";
+import { FakeRegistry } from "../support/registryStub";
 import { minimal } from "../support/scenarios";
 
 describe("the `doctor` command", () => {
-  const { operation, cluster } = operationOnCluster();
-  let registry: RegistryStub;
+  const { operation, cluster } = useCliWithFakeCluster();
+  let registry: FakeRegistry;
   let host: string;
   let stack: DesiredState;
 
   before(async () => {
-    registry = new RegistryStub();
+    registry = new FakeRegistry();
     host = await registry.start();
     registry.images.push("7.4.0");
-    const text = JSON.stringify(await frontEndStack());
+    const text = JSON.stringify(await getFrontEndDesiredState());
     const reference = JSON.stringify(minimal.image.reference).slice(1, -1);
     stack = JSON.parse(text.replaceAll(reference, `${host}/opennebula:7.4.0`)) as DesiredState;
   });
   beforeEach(() => {
     const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
     cluster.objects.push(
-      objectOf("StorageClass", "fast", { metadata: { annotations }, allowVolumeExpansion: true }),
-      objectOf("Service", "other", {
+      buildKubeObject("StorageClass", "fast", {
+        metadata: { annotations },
+        allowVolumeExpansion: true,
+      }),
+      buildKubeObject("Service", "other", {
         spec: { type: "LoadBalancer" },
         status: { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } },
       }),
@@ -36,16 +43,16 @@ describe("the `doctor` command", () => {
     registry.stop();
   });
 
-  function runDoctor(
+  function invokeDoctor(
     line = "",
     env: NodeJS.ProcessEnv = {},
     declared = stack,
   ): Promise<CommandResult> {
-    return operation.look(doctor, declared, line, env);
+    return operation.runWithState(runDoctor, declared, line, env);
   }
 
   it("exits with 0 on a healthy cluster, checks permissions for each kind, and changes nothing", async () => {
-    const { code, text } = await runDoctor();
+    const { code, text } = await invokeDoctor();
     expect(code, text).to.equal(0);
     expect(text).not.to.match(/^(fails|warning)/m);
     for (const kind of ["Namespace", "PersistentVolumeClaim", "Secret", "Service", "StatefulSet"]) {
@@ -59,25 +66,27 @@ describe("the `doctor` command", () => {
   });
 
   it("prints its findings as JSON", async () => {
-    const findings = JSON.parse((await runDoctor("--json")).text) as TitledFinding[];
+    const findings = JSON.parse((await invokeDoctor("--json")).text) as TitledFinding[];
     expect(findings.map(({ subject, verdict }) => `${subject} ${verdict}`)).to.include("State ok");
   });
 
   it("tests the LDAP login only with --ldap", async () => {
-    expect((await runDoctor()).text).not.to.contain("LDAP");
+    expect((await invokeDoctor()).text).not.to.contain("LDAP");
     for (const [line, env] of [
       ["--ldap", {}],
       ["", { npm_config_ldap: "true" }],
     ] as const) {
-      expect((await runDoctor(line, env)).text).to.match(/^warning {2}LDAP: Skipped: pod one-0/m);
+      expect((await invokeDoctor(line, env)).text).to.match(
+        /^warning {2}LDAP: Skipped: pod one-0/m,
+      );
     }
   });
 
   it("reports a missing cluster and a missing Docker CLI, and runs the other checks", async () => {
-    const { code, text } = await runDoctor(
+    const { code, text } = await invokeDoctor(
       "",
       { KUBECONFIG: "", PATH: "/nowhere" },
-      { ...stack, images: [buildOf(`${host}/a/b`)] },
+      { ...stack, images: [buildImageBuild(`${host}/a/b`)] },
     );
     expect(code).to.equal(1);
     expect(text).to.match(/^fails {4}Cluster: No cluster to connect to/m);
@@ -86,9 +95,9 @@ describe("the `doctor` command", () => {
   });
 
   it("continues if the API server denies a request", async () => {
-    cluster.refuses = (request) =>
+    cluster.rejects = (request) =>
       request.endsWith("/storageclasses") ? { code: 403, message: "not for you" } : undefined;
-    const { code, text } = await runDoctor();
+    const { code, text } = await invokeDoctor();
     expect(code).to.equal(0);
     expect(text).to.match(/^warning {2}Storage: .*: not for you/m);
     expect(text)

@@ -1,10 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { OpenNebula } from "../../index";
-import { type Check, itHolds, lookedUp, portsOf, twice } from "../support/invariants";
-import { run } from "../support/mocks";
+import {
+  type Invariant,
+  itHolds,
+  scenarioLookups,
+  listContainerPorts,
+  findDuplicates,
+} from "../support/invariants";
+import { runWithMocks } from "../support/mocks";
 import { minimal, scenarios } from "../support/scenarios";
-import { at, listAt, textAt } from "../support/wire";
+import { getAt, getListAt, getStringAt } from "../support/wire";
 
 const kinds: Readonly<Record<string, string>> = { configmaps: "ConfigMap", secrets: "Secret" };
 
@@ -12,13 +18,13 @@ function toStrings(list: unknown): string[] {
   return [list].flat().filter((item) => typeof item === "string");
 }
 
-const checks: Readonly<Record<string, Check>> = {
+const checks: Readonly<Record<string, Invariant>> = {
   "no two resources have the same URN": (objects) =>
-    twice(objects.map(({ type, name, parent }) => `${parent} ${type} ${name}`)),
+    findDuplicates(objects.map(({ type, name, parent }) => `${parent} ${type} ${name}`)),
   // Otherwise each `up` would revert the pods' writes or cause a field conflict.
   "objects that pods write to declare no data": (objects) => {
     const written = objects
-      .flatMap(({ inputs }) => listAt(inputs, "rules"))
+      .flatMap(({ inputs }) => getListAt(inputs, "rules"))
       .filter(({ verbs }) => Array.isArray(verbs) && verbs.includes("patch"))
       .flatMap(({ resources, resourceNames }) =>
         toStrings(resources).flatMap((resource) =>
@@ -33,19 +39,19 @@ const checks: Readonly<Record<string, Check>> = {
   "finished Jobs have no TTL, which would make `up --refresh` run them again": (objects) =>
     objects
       .filter(({ kind }) => kind === "Job")
-      .filter(({ inputs }) => at(inputs, "spec.ttlSecondsAfterFinished") !== undefined)
+      .filter(({ inputs }) => getAt(inputs, "spec.ttlSecondsAfterFinished") !== undefined)
       .map(({ object }) => object),
   "Pulumi waits for a Job until its deadline": (objects) =>
     objects
       .filter(({ kind }) => kind === "Job")
       .filter(({ inputs }) => {
-        const seconds = at(inputs, "metadata.annotations.pulumi.com/timeoutSeconds") ?? 600;
-        return !(Number(at(inputs, "spec.activeDeadlineSeconds")) <= Number(seconds));
+        const seconds = getAt(inputs, "metadata.annotations.pulumi.com/timeoutSeconds") ?? 600;
+        return !(Number(getAt(inputs, "spec.activeDeadlineSeconds")) <= Number(seconds));
       })
       .map(({ object }) => object),
   "port names are valid in Kubernetes": (_, pods) =>
-    portsOf(pods)
-      .map((port) => textAt(port, "name"))
+    listContainerPorts(pods)
+      .map((port) => getStringAt(port, "name"))
       .filter((name) => !/^(?=.*[a-z])[a-z0-9-]{1,15}$/.test(name)),
   "the bundled database's StatefulSet from an earlier release isn't replaced": (objects) =>
     objects
@@ -56,9 +62,11 @@ const checks: Readonly<Record<string, Check>> = {
     objects
       .filter(({ kind }) => kind === "RoleBinding")
       .flatMap(({ name, inputs }) => {
-        const accounts = listAt(inputs, "subjects").map((subject) => textAt(subject, "name"));
+        const accounts = getListAt(inputs, "subjects").map((subject) =>
+          getStringAt(subject, "name"),
+        );
         return pods
-          .filter(({ spec }) => accounts.includes(textAt(spec, "serviceAccountName")))
+          .filter(({ spec }) => accounts.includes(getStringAt(spec, "serviceAccountName")))
           .filter(
             ({ owner }) => !owner.dependencies.some((urn) => urn.endsWith(`:RoleBinding::${name}`)),
           )
@@ -70,7 +78,7 @@ describe("constraints that only the Pulumi engine or a cluster enforces", () => 
   itHolds(checks);
 
   it("resource reads are children of the component, so they use its provider", () => {
-    const outsideComponent = [...lookedUp.values()]
+    const outsideComponent = [...scenarioLookups.values()]
       .flat()
       .filter(({ parent }) => !parent.endsWith("::one"));
     expect(outsideComponent.map(({ name }) => name)).to.deep.equal([]);
@@ -81,9 +89,11 @@ describe("constraints that only the Pulumi engine or a cluster enforces", () => 
     const args = { ...scenarios["bundled-database"], ...minimal, hypervisors: [] };
     Object.assign(pulumi.runtime, { getEngine: () => ({}) });
     try {
-      const { hooks } = await run(() => ["one", "two"].map((name) => new OpenNebula(name, args)));
+      const { hooks } = await runWithMocks(() =>
+        ["one", "two"].map((name) => new OpenNebula(name, args)),
+      );
       expect(hooks).to.include("two-keeps-what-it-has");
-      expect(twice(hooks)).to.deep.equal([]);
+      expect(findDuplicates(hooks)).to.deep.equal([]);
     } finally {
       Object.assign(pulumi.runtime, { getEngine });
     }

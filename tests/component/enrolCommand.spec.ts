@@ -4,17 +4,17 @@ import sshpk from "sshpk";
 import type { OpenNebulaArgs } from "../../index";
 import { runCommand } from "../support/command";
 import { deploy } from "../support/mocks";
-import { made } from "../support/providerAnswers";
+import { generatedValues } from "../support/providerAnswers";
 import { minimal } from "../support/scenarios";
-import { scratchForEach } from "../support/scratch";
-import { isKnown, unknownUntilUpdate, valueOf } from "../support/settle";
+import { useTempDir } from "../support/scratch";
+import { isKnown, createUnknownOutput, resolveOutput } from "../support/settle";
 
-const sshKey = made.publicKey("one-ssh-key");
-const knownHost = `one.example.net ${made.publicKey("one-host-key")}`;
+const sshKey = generatedValues.publicKey("one-ssh-key");
+const knownHost = `one.example.net ${generatedValues.publicKey("one-host-key")}`;
 
 async function getCommand(args: Partial<OpenNebulaArgs> = {}): Promise<string> {
   const { result } = await deploy({ ...minimal, hostname: "one.example.net", ...args });
-  return valueOf(result.enrolCommand);
+  return resolveOutput(result.enrolCommand);
 }
 
 // Stubs for the commands that require root. They record their arguments.
@@ -24,8 +24,8 @@ chown() { echo "chown $*" >>"$NOTES"; }
 `;
 
 describe("the enrolCommand output", () => {
-  const home = scratchForEach();
-  const readText = (name: string): string => readFileSync(home.at(name), "utf8");
+  const home = useTempDir();
+  const readText = (name: string): string => readFileSync(home.resolve(name), "utf8");
   const readLines = (name: string): string[] =>
     readText(`.ssh/${name}`).split("\n").filter(Boolean);
 
@@ -33,7 +33,7 @@ describe("the enrolCommand output", () => {
   async function runOnHost(command: string): Promise<void> {
     expect(command).not.to.contain("\n");
     const script = rootStubs + command.replace("~oneadmin", home.path);
-    const env = { ...process.env, NOTES: home.at("notes") };
+    const env = { ...process.env, NOTES: home.resolve("notes") };
     const { code, stdout, stderr } = await runCommand("bash", ["-c", script], { env });
     expect(stdout + stderr).to.equal("");
     expect(code).to.equal(0);
@@ -70,14 +70,14 @@ describe("the enrolCommand output", () => {
   it("pins no host key with `hostname: auto`", async () => {
     await runOnHost(await getCommand({ hostname: "auto" }));
     expect(readLines("authorized_keys")).to.deep.equal([sshKey]);
-    expect(existsSync(home.at(".ssh/known_hosts"))).to.equal(false);
+    expect(existsSync(home.resolve(".ssh/known_hosts"))).to.equal(false);
   });
 
   it("fails without writing files if oneadmin doesn't exist", async () => {
-    const command = (await getCommand()).replace("~oneadmin", home.at("nobody"));
+    const command = (await getCommand()).replace("~oneadmin", home.resolve("nobody"));
     const { code } = await runCommand("bash", ["-c", rootStubs + command], { cwd: home.path });
     expect(code).not.to.equal(0);
-    expect(existsSync(home.at(".ssh"))).to.equal(false);
+    expect(existsSync(home.resolve(".ssh"))).to.equal(false);
   });
 
   it("ignores shell metacharacters in the comment of a user-supplied key", async () => {
@@ -90,7 +90,7 @@ describe("the enrolCommand output", () => {
   });
 
   it("is unknown while the hostname is unknown", async () => {
-    const args = { ...minimal, hostname: unknownUntilUpdate() };
+    const args = { ...minimal, hostname: createUnknownOutput() };
     const { result } = await deploy(args, { preview: true });
     expect(await isKnown(result.enrolCommand)).to.equal(false);
   });

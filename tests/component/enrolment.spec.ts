@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../index";
-import { itDeploys, titleOf } from "../support/deploys";
-import { proxied } from "../support/enrolmentJob";
-import { deploy, oneOf } from "../support/mocks";
+import { itDeploys, formatResourceTitle } from "../support/deploys";
+import { tproxyOnlyArgs } from "../support/enrolmentJob";
+import { deploy, getOnlyResource } from "../support/mocks";
 import { sampleKeys } from "../support/sampleKeys";
 import { minimal, scenarios } from "../support/scenarios";
-import { at } from "../support/wire";
+import { getAt } from "../support/wire";
 
 const withHypervisors = scenarios["declared-hosts"] ?? minimal;
 const { scheduling = {} } = scenarios["everything"] ?? {};
@@ -14,7 +14,9 @@ describe("the hypervisor enrollment Job", () => {
   it("isn't created if there is nothing to send to hypervisors", async () => {
     for (const name of ["minimal", "everything", "throw-away"]) {
       const { resources } = await deploy(scenarios[name] ?? minimal);
-      const titles = resources.map(titleOf).filter((title) => title.includes("hypervisors"));
+      const titles = resources
+        .map(formatResourceTitle)
+        .filter((title) => title.includes("hypervisors"));
       expect(titles, name).to.deep.equal([]);
     }
   });
@@ -22,7 +24,7 @@ describe("the hypervisor enrollment Job", () => {
   for (const [reason, args] of Object.entries<Partial<OpenNebulaArgs>>({
     "hypervisors are listed": { hypervisors: [{ name: "kvm1" }] },
     "the hypervisor list is empty": { hypervisors: [] },
-    "the transparent proxy is enabled": proxied,
+    "the transparent proxy is enabled": tproxyOnlyArgs,
     "monitoring is encrypted": { encryptMonitoring: true },
     "an SSH key is being rotated": { keyRotation: { sshKeyGenerations: [1, 2] } },
     "a monitoring address is set": { monitorAddress: "192.0.2.1" },
@@ -32,7 +34,9 @@ describe("the hypervisor enrollment Job", () => {
     it(`is created if ${reason}`, async () => {
       const { errors, resources } = await deploy({ ...minimal, ...args });
       expect(errors).to.deep.equal([]);
-      const titles = resources.map(titleOf).filter((title) => title.includes("one-hypervisors"));
+      const titles = resources
+        .map(formatResourceTitle)
+        .filter((title) => title.includes("one-hypervisors"));
       expect(titles).to.have.members([
         ...["ConfigMap one-hypervisors", "ConfigMap one-hypervisors-result", "Job one-hypervisors"],
         ...["ServiceAccount one-hypervisors", "Role one-hypervisors"],
@@ -44,15 +48,17 @@ describe("the hypervisor enrollment Job", () => {
   it("has a suspended CronJob for patching hosts, if a host login is configured", async () => {
     const login = { user: "admin", privateKey: sampleKeys.openssh.privateKey };
     const deployment = await deploy({ ...withHypervisors, enrolment: { login } });
-    const { inputs } = oneOf(deployment, "kubernetes:batch/v1:CronJob", "one-patch");
-    expect(at(inputs, "metadata.name")).to.equal("one-patch");
-    expect(at(inputs, "spec.suspend")).to.equal(true);
+    const { inputs } = getOnlyResource(deployment, "kubernetes:batch/v1:CronJob", "one-patch");
+    expect(getAt(inputs, "metadata.name")).to.equal("one-patch");
+    expect(getAt(inputs, "spec.suspend")).to.equal(true);
     const pod = "spec.jobTemplate.spec.template.spec";
-    expect(at(inputs, `${pod}.containers.patch.env.OPENNEBULA_LOGIN_USER.value`)).to.equal("admin");
+    expect(getAt(inputs, `${pod}.containers.patch.env.OPENNEBULA_LOGIN_USER.value`)).to.equal(
+      "admin",
+    );
     const secret = "one-hypervisors-login-1a2b3c";
-    expect(at(inputs, `${pod}.volumes.login.secret.secretName`)).to.equal(secret);
+    expect(getAt(inputs, `${pod}.volumes.login.secret.secretName`)).to.equal(secret);
     const { resources } = await deploy(withHypervisors);
-    expect(resources.map(titleOf)).not.to.include("CronJob one-patch");
+    expect(resources.map(formatResourceTitle)).not.to.include("CronJob one-patch");
   });
 
   itDeploys({

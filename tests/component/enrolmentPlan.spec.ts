@@ -2,22 +2,22 @@ import { expect } from "chai";
 import { getIfKnown } from "../../components/validation";
 import type { OpenNebulaArgs } from "../../index";
 import { itDeploys } from "../support/deploys";
-import { jobEnvironmentIn, planIn, proxied } from "../support/enrolmentJob";
-import { deploy, oneOf } from "../support/mocks";
+import { getEnrollmentEnv, getEnrollmentPlan, tproxyOnlyArgs } from "../support/enrolmentJob";
+import { deploy, getOnlyResource } from "../support/mocks";
 import { sampleKeys } from "../support/sampleKeys";
 import { minimal, scenarios } from "../support/scenarios";
-import { isKnown, valueOf } from "../support/settle";
-import { at, type JsonObject, opened } from "../support/wire";
+import { isKnown, resolveOutput } from "../support/settle";
+import { getAt, type JsonObject, withRevealedSecrets } from "../support/wire";
 
 const withHypervisors = scenarios["declared-hosts"] ?? minimal;
 
 async function getPlan(args: OpenNebulaArgs): Promise<JsonObject> {
-  return planIn(await deploy(args));
+  return getEnrollmentPlan(await deploy(args));
 }
 
 describe("the enrollment plan", () => {
   it("manages hosts only if `hypervisors` is set, even to an empty list, and includes all defaults", async () => {
-    expect(await getPlan(proxied)).to.deep.include({ manage: false, hosts: [] });
+    expect(await getPlan(tproxyOnlyArgs)).to.deep.include({ manage: false, hosts: [] });
     const empty = { ...minimal, hypervisors: [] };
     expect(await getPlan(empty)).to.deep.include({ manage: true, hosts: [] });
     expect(await getPlan({ ...minimal, hypervisors: [{ name: "kvm1" }] })).to.deep.equal({
@@ -45,7 +45,7 @@ describe("the enrollment plan", () => {
   it("includes the configured addresses, host keys, drivers, clusters and policies", async () => {
     const plan = await getPlan(withHypervisors);
     expect(plan["hosts"]).to.have.length(2);
-    expect(at(plan, "hosts.1")).to.deep.equal(getIfKnown(withHypervisors.hypervisors)?.[1]);
+    expect(getAt(plan, "hosts.1")).to.deep.equal(getIfKnown(withHypervisors.hypervisors)?.[1]);
     expect(plan).to.include({ onFailure: "warn", timeoutSeconds: 600, preflight: true });
   });
 
@@ -53,11 +53,17 @@ describe("the enrollment plan", () => {
     const { privateKey } = sampleKeys.openssh;
     const enrolment = { login: { privateKey, user: "admin" }, updatesAtOnce: 5 };
     const deployment = await deploy({ ...withHypervisors, enrolment });
-    const { script, ...login } = at(planIn(deployment), "login") as JsonObject;
+    const { script, ...login } = getAt(getEnrollmentPlan(deployment), "login") as JsonObject;
     expect(login).to.deep.equal({ user: "admin", updatesAtOnce: 5, version: "7.4.0" });
-    expect(script).to.equal(await valueOf(deployment.result.hostScript));
-    const { open } = oneOf(deployment, "kubernetes:core/v1:Secret", "one-hypervisors-login");
-    expect(at(opened(open), "stringData.private-key")).to.equal(privateKey);
+    expect(script).to.equal(await resolveOutput(deployment.result.hostScript));
+    const { revealedInputs } = getOnlyResource(
+      deployment,
+      "kubernetes:core/v1:Secret",
+      "one-hypervisors-login",
+    );
+    expect(getAt(withRevealedSecrets(revealedInputs), "stringData.private-key")).to.equal(
+      privateKey,
+    );
     const others = deployment.resources.filter(({ name }) => name !== "one-hypervisors-login");
     expect(JSON.stringify(others.map((resource) => resource.inputs))).not.to.contain(
       privateKey.slice(50, 90),
@@ -78,11 +84,11 @@ describe("the enrollment plan", () => {
 
 describe("the settings digest that triggers a new enrollment Job", () => {
   async function getDigest(args: Partial<OpenNebulaArgs>): Promise<string> {
-    const deployment = await deploy({ ...proxied, ...args });
-    return jobEnvironmentIn(deployment)["OPENNEBULA_SETTINGS_DIGEST"] ?? "";
+    const deployment = await deploy({ ...tproxyOnlyArgs, ...args });
+    return getEnrollmentEnv(deployment)["OPENNEBULA_SETTINGS_DIGEST"] ?? "";
   }
   const entry = { servicePort: 80, remoteAddr: "192.0.2.7", remotePort: 80 };
-  const withEntry = { tproxy: { ...proxied.tproxy, enabled: true, entries: [entry] } };
+  const withEntry = { tproxy: { ...tproxyOnlyArgs.tproxy, enabled: true, entries: [entry] } };
 
   it("is short and deterministic", async () => {
     expect(await getDigest({})).to.match(/^[0-9a-f]{16}$/);
@@ -104,7 +110,7 @@ describe("the settings digest that triggers a new enrollment Job", () => {
 
   it("changes after each `up` that left hosts waiting", async () => {
     const written = JSON.stringify([{ name: "kvm1", waiting: true, attempt: 2 }]);
-    const { OPENNEBULA_SETTINGS_DIGEST: digest } = jobEnvironmentIn(
+    const { OPENNEBULA_SETTINGS_DIGEST: digest } = getEnrollmentEnv(
       await deploy(withHypervisors, { written }),
     );
     expect(digest).to.match(/^[0-9a-f]{16}-2$/);
@@ -134,7 +140,7 @@ describe("the hypervisorStates output", () => {
       outputs: { hypervisorStates: hosts },
     },
     "is empty if hosts aren't managed": {
-      args: proxied,
+      args: tproxyOnlyArgs,
       where,
       outputs: { hypervisorStates: [] },
     },

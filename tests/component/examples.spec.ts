@@ -6,13 +6,13 @@ import { formatEvaluation } from "../../cli/commands/manifests/summary";
 import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
 import { packageName } from "../../components/util";
 import { OpenNebula, type OpenNebulaArgs } from "../../index";
-import { rehearseFunction, rehearseHere } from "../support/inProcess";
-import { projectFolder } from "../support/projectFiles";
-import { shippedStacks } from "../support/rehearsed";
+import { evaluateFunction, evaluateInProcess } from "../support/inProcess";
+import { projectRoot } from "../support/projectFiles";
+import { listShippedStacks } from "../support/rehearsed";
 import { expectSnapshot } from "../support/snapshot";
 
-const examples = join(projectFolder, "examples");
-const schema = readFileSync(join(projectFolder, "schema.json"), "utf8");
+const examples = join(projectRoot, "examples");
+const schema = readFileSync(join(projectRoot, "schema.json"), "utf8");
 
 /** Compares the summary of an evaluation with its snapshot. */
 function expectSummarySnapshot(name: string, evaluation: Evaluation): void {
@@ -22,19 +22,19 @@ function expectSummarySnapshot(name: string, evaluation: Evaluation): void {
 }
 
 describe("offline evaluation of the shipped stacks", () => {
-  for (const { title, folder: cwd, stack, program } of shippedStacks()) {
+  for (const { title, directory: cwd, stack, program } of listShippedStacks()) {
     it(`matches the snapshot and has no warnings: ${title}`, async () => {
-      const first = await rehearseHere({ cwd, stack, program });
+      const first = await evaluateInProcess({ cwd, stack, program });
       // The large example contains plaintext placeholder passwords, so that warning is expected.
       const others = first.warnings.filter((text) => !text.includes(" in plaintext."));
       expect(others).to.deep.equal([]);
-      if (cwd !== projectFolder) expectSummarySnapshot(basename(cwd), first);
+      if (cwd !== projectRoot) expectSummarySnapshot(basename(cwd), first);
     });
   }
 
   it("is deterministic", async () => {
     const cwd = join(examples, "cloud");
-    const [first, second] = [await rehearseHere({ cwd }), await rehearseHere({ cwd })];
+    const [first, second] = [await evaluateInProcess({ cwd }), await evaluateInProcess({ cwd })];
     expect(formatEvaluation(second, ".")).to.equal(formatEvaluation(first, "."));
     expect(second.files.map(({ text }) => text)).to.deep.equal(
       first.files.map((file) => file.text),
@@ -50,7 +50,7 @@ describe("the YAML example", () => {
       outputs: Record<string, string>;
     };
     expect(resources.one.type).to.equal(`${packageName}:OpenNebula`);
-    const evaluation = await rehearseFunction(() => {
+    const evaluation = await evaluateFunction(() => {
       const frontEnd = new OpenNebula("one", resources.one.properties);
       const names = Object.values(outputs).map((value) => /^\$\{one\.(\w+)\}$/.exec(value)?.[1]);
       return Object.fromEntries(names.map((name = "") => [name, Reflect.get(frontEnd, name)]));
@@ -74,7 +74,7 @@ describe("the cloud-yaml example", () => {
     const { resources } = file as {
       resources: Record<string, { type: string; properties: object }>;
     };
-    const { resources: evaluated } = await rehearseHere({
+    const { resources: evaluated } = await evaluateInProcess({
       cwd: join(examples, "cloud"),
       stack: "dev",
     });

@@ -2,16 +2,16 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { expect } from "chai";
-import { clusterForEach } from "../support/apiStub";
-import { objectOf } from "../support/declaredStack";
-import { kubeconfigOf } from "../support/operation";
-import { projectFolder } from "../support/projectFiles";
-import { Scratch, temporaryFolder } from "../support/scratch";
+import { useFakeApiServer } from "../support/apiStub";
+import { buildKubeObject } from "../support/declaredStack";
+import { buildKubeconfig } from "../support/operation";
+import { projectRoot } from "../support/projectFiles";
+import { TempDir, createTempDir } from "../support/scratch";
 import { skipWithout } from "../support/skip";
 
 /** Returns the README's commands for the demo, as users copy them. */
 function readDemoCommands(): string[] {
-  const readme = readFileSync(join(projectFolder, "README.md"), "utf8");
+  const readme = readFileSync(join(projectRoot, "README.md"), "utf8");
   const [, block = ""] = /```sh\n(npx opennebula-kubernetes demo\b.*?)```/s.exec(readme) ?? [];
   return block.trim().split("\n");
 }
@@ -20,12 +20,12 @@ const repositoryUrl = "https://github.com/opennebula-kubernetes/opennebula-kuber
 
 /** A simulated workstation with git and Node.js, stubs for npm, Docker and kind, and a fake cluster. */
 class Workstation {
-  private readonly home = new Scratch(temporaryFolder());
+  private readonly home = new TempDir(createTempDir());
   private readonly env: NodeJS.ProcessEnv;
 
   constructor(kubeconfig: string) {
-    const [modules, compiled] = ["node_modules", "bin"].map((name) => join(projectFolder, name));
-    const file = this.home.at("kubeconfig");
+    const [modules, compiled] = ["node_modules", "bin"].map((name) => join(projectRoot, name));
+    const file = this.home.resolve("kubeconfig");
     this.home.write("kubeconfig", kubeconfig);
     const commands = {
       // Reuse the installed and compiled packages. CI tests a real `npm ci` in a separate clone.
@@ -36,14 +36,14 @@ class Workstation {
     for (const [name, script] of Object.entries(commands)) {
       this.home.write(`bin/${name}`, `#!/bin/sh\n${script}\n`, 0o755);
     }
-    const path = [this.home.at("bin"), dirname(process.execPath), "/usr/bin", "/bin"];
+    const path = [this.home.resolve("bin"), dirname(process.execPath), "/usr/bin", "/bin"];
     this.env = {
       HOME: this.home.path,
       PATH: path.join(delimiter),
       LANG: "C.UTF-8",
       ...{
         GIT_CONFIG_COUNT: "1",
-        GIT_CONFIG_KEY_0: `url.${projectFolder}.insteadOf`,
+        GIT_CONFIG_KEY_0: `url.${projectRoot}.insteadOf`,
       },
       ...{
         GIT_CONFIG_VALUE_0: repositoryUrl,
@@ -56,7 +56,7 @@ class Workstation {
   async type(line: string, stopAt?: string): Promise<string> {
     const cwd = line.startsWith("git clone")
       ? this.home.path
-      : this.home.at("opennebula-kubernetes");
+      : this.home.resolve("opennebula-kubernetes");
     const shell = spawn("bash", ["-c", line], { cwd, env: this.env, detached: true });
     let text = "";
     for (const stream of [shell.stdout, shell.stderr]) {
@@ -76,18 +76,18 @@ function interrupt({ pid }: ChildProcess): void {
 
 describe("the README's demo commands", function () {
   this.timeout(300_000);
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
 
   skipWithout("git", "bash");
 
   it("start Sunstone from a clean clone, and remove the demo", async () => {
-    cluster.makesApplied = true;
+    cluster.createsOnApply = true;
     const ready = ["oned", "fireedge"].map((name) => ({ name, started: true }));
     const metadata = { namespace: "opennebula-demo" };
     cluster.objects.push(
-      objectOf("Pod", "opennebula-0", { metadata, status: { containerStatuses: ready } }),
+      buildKubeObject("Pod", "opennebula-0", { metadata, status: { containerStatuses: ready } }),
     );
-    const workstation = new Workstation(kubeconfigOf(cluster.address, "kind-opennebula-demo"));
+    const workstation = new Workstation(buildKubeconfig(cluster.address, "kind-opennebula-demo"));
     const [demo = "", remove = ""] = readDemoCommands();
     await workstation.type(`git clone ${repositoryUrl} && cd opennebula-kubernetes && npm ci`);
     const output = await workstation.type(demo, "Press Ctrl+C");

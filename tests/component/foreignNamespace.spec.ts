@@ -2,15 +2,15 @@ import { expect } from "chai";
 import { up } from "../../cli/commands/up/command";
 import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
 import type { JsonObject } from "../../cli/lib/util/json";
-import { operationOnCluster } from "../support/apiStub";
-import { rehearseFrontEnd } from "../support/declaredStack";
+import { useCliWithFakeCluster } from "../support/apiStub";
+import { evaluateFrontEnd } from "../support/declaredStack";
 
 describe("the first `up` with `retain: false` in an existing namespace", () => {
-  const { operation, cluster } = operationOnCluster();
+  const { operation, cluster } = useCliWithFakeCluster();
   let stack: DesiredState;
 
   before(async () => {
-    stack = await rehearseFrontEnd({ backup: undefined, storage: { retain: false } });
+    stack = await evaluateFrontEnd({ backup: undefined, storage: { retain: false } });
   });
 
   const managedLabels = { "app.kubernetes.io/managed-by": "opennebula-kubernetes" };
@@ -19,7 +19,7 @@ describe("the first `up` with `retain: false` in an existing namespace", () => {
     const metadata = { name: "one", labels };
     cluster.objects.splice(0, Infinity, { apiVersion: "v1", kind: "Namespace", metadata });
     operation.pulumi.backends["https://cloud"] = { dev: {} };
-    return (await operation.look(up, structuredClone(stack), "--yes")).text;
+    return (await operation.runWithState(up, structuredClone(stack), "--yes")).text;
   }
 
   it("rejects a namespace that this front-end didn't create", async () => {

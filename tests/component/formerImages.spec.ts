@@ -2,15 +2,20 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { runCommand } from "../support/command";
-import { declaredObjects, filesIn, type Given, givenBy } from "../support/imageContract";
+import {
+  deployContractCases,
+  getObjectFiles,
+  type ImageInputs,
+  extractImageInputs,
+} from "../support/imageContract";
 import { copyImageScripts } from "../support/imageScripts";
-import { projectFolder } from "../support/projectFiles";
-import { temporaryFolder } from "../support/scratch";
+import { projectRoot } from "../support/projectFiles";
+import { createTempDir } from "../support/scratch";
 import { skipBecause, skipWithout } from "../support/skip";
 import type { JsonObject } from "../support/wire";
 
-const contracts = join(projectFolder, "tests", "fixtures", "images");
-const manual = readFileSync(join(projectFolder, "contributing", "stored-formats.md"), "utf8");
+const contracts = join(projectRoot, "tests", "fixtures", "images");
+const manual = readFileSync(join(projectRoot, "contributing", "stored-formats.md"), "utf8");
 const releases = [...new Set(manual.match(/(?<=commit )[0-9a-f]{7}\b/g))];
 
 /** Maps each plan file to the Ruby library in the image that parses it. */
@@ -25,19 +30,19 @@ describe("the image of a previous release", () => {
   let current: Readonly<Record<string, readonly JsonObject[]>>;
 
   before(async () => {
-    current = await declaredObjects();
+    current = await deployContractCases();
   });
 
   for (const file of readdirSync(contracts)) {
     const commit = file.replace(".json", "");
     const previous = JSON.parse(readFileSync(join(contracts, file), "utf8")) as Record<
       string,
-      Given
+      ImageInputs
     >;
 
     it(`still receives every variable and file that the component of ${commit} provided`, () => {
       const missing = Object.entries(previous).flatMap(([deployment, roles]) => {
-        const given = givenBy(current[deployment] ?? []);
+        const given = extractImageInputs(current[deployment] ?? []);
         return Object.entries(roles).flatMap(([role, names]) =>
           splitNames(names)
             .filter((name) => !splitNames(given[role]).includes(name))
@@ -49,7 +54,9 @@ describe("the image of a previous release", () => {
 
     it(`isn't run with an entrypoint command that ${commit} lacks`, () => {
       const added = Object.entries(previous).flatMap(([deployment, roles]) =>
-        Object.keys(givenBy(current[deployment] ?? [])).filter((role) => !(role in roles)),
+        Object.keys(extractImageInputs(current[deployment] ?? [])).filter(
+          (role) => !(role in roles),
+        ),
       );
       expect(added).to.deep.equal([]);
     });
@@ -66,7 +73,7 @@ describe("the image of a previous release", () => {
         }
         const files = Object.values(current)
           .flat()
-          .flatMap((object) => Object.entries(filesIn(object)));
+          .flatMap((object) => Object.entries(getObjectFiles(object)));
         for (const [file, text] of files) {
           const reader = join(library, readers.get(file) ?? "none");
           if (typeof text === "string" && existsSync(`${reader}.rb`)) {
@@ -80,10 +87,10 @@ describe("the image of a previous release", () => {
 
 /** Extracts the image scripts of a commit and returns their directory, or undefined if the clone lacks the commit. */
 async function extractLibrary(commit: string): Promise<string | undefined> {
-  const directory = temporaryFolder();
+  const directory = createTempDir();
   const archive = `git archive ${commit} docker | tar -x -C "$0"`;
   const bash = ["-o", "pipefail", "-c", archive, directory];
-  const { code } = await runCommand("bash", bash, { cwd: projectFolder });
+  const { code } = await runCommand("bash", bash, { cwd: projectRoot });
   if (code !== 0) return undefined;
   copyImageScripts(join(directory, "installed"), join(directory, "docker"));
   return join(directory, "installed");

@@ -1,14 +1,14 @@
 import { expect } from "chai";
 import { getPackagedBuildContext } from "../../components/image/buildContext";
-import { containersOf, itDeploys, templateOf } from "../support/deploys";
-import { deploy, oneOf } from "../support/mocks";
-import { made } from "../support/providerAnswers";
+import { listTemplateContainers, itDeploys, getPodTemplate } from "../support/deploys";
+import { deploy, getOnlyResource } from "../support/mocks";
+import { generatedValues } from "../support/providerAnswers";
 import { canaries, minimal, scenarios } from "../support/scenarios";
-import { isKnown, valueOf } from "../support/settle";
-import { textAt } from "../support/wire";
+import { isKnown, resolveOutput } from "../support/settle";
+import { getStringAt } from "../support/wire";
 
 const built = scenarios["build"] ?? minimal;
-const reference = `localhost:5000/cloud/opennebula@${made.digest}`;
+const reference = `localhost:5000/cloud/opennebula@${generatedValues.digest}`;
 const image = "Image one-image";
 
 describe("the container image", () => {
@@ -18,11 +18,11 @@ describe("the container image", () => {
   ] as const) {
     it(`is referenced by digest in every container (${title})`, async () => {
       const deployment = await deploy(args);
-      const { inputs } = oneOf(deployment, "kubernetes:apps/v1:StatefulSet");
-      for (const container of containersOf(templateOf(inputs))) {
+      const { inputs } = getOnlyResource(deployment, "kubernetes:apps/v1:StatefulSet");
+      for (const container of listTemplateContainers(getPodTemplate(inputs))) {
         expect(container["image"]).to.equal(expected);
       }
-      expect(await valueOf(deployment.result.imageReference)).to.equal(expected);
+      expect(await resolveOutput(deployment.result.imageReference)).to.equal(expected);
     });
   }
 
@@ -61,15 +61,15 @@ describe("the container image", () => {
 
   it("is referenced by tag with `skipPush`", async () => {
     const deployment = await deploy({ ...minimal, image: { build: { skipPush: true } } });
-    const { inputs } = oneOf(deployment, "docker:index/image:Image");
+    const { inputs } = getOnlyResource(deployment, "docker:index/image:Image");
     expect(inputs).to.include({ skipPush: true }).and.not.to.have.property("registry");
-    expect(await valueOf(deployment.result.imageReference)).to.equal(inputs["imageName"]);
+    expect(await resolveOutput(deployment.result.imageReference)).to.equal(inputs["imageName"]);
   });
 
   it("has a content-based tag that is known in a preview, and a digest only after the push", async () => {
     const [preview, update] = [await deploy(built, { preview: true }), await deploy(built)];
     const [name, updatedName] = [preview, update].map((deployment) =>
-      textAt(oneOf(deployment, "docker:index/image:Image").inputs, "imageName"),
+      getStringAt(getOnlyResource(deployment, "docker:index/image:Image").inputs, "imageName"),
     );
     expect(name).to.match(/^localhost:5000\/cloud\/opennebula:7\.4\.0-[0-9a-f]{12}$/);
     expect(updatedName).to.equal(name);

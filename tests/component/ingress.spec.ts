@@ -11,9 +11,9 @@ import { request } from "node:https";
 import type { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect } from "chai";
-import { Authority } from "../support/authority";
-import { listen, shut } from "../support/listen";
-import { Scratch, temporaryFolder } from "../support/scratch";
+import { TestCa } from "../support/authority";
+import { listen, closeServer } from "../support/listen";
+import { TempDir, createTempDir } from "../support/scratch";
 import { skipWithout } from "../support/skip";
 import { Traefik } from "../support/traefik";
 
@@ -50,12 +50,12 @@ function readDocumentedSettings(entryPoint: string): string[] {
 
 describe("Traefik in front of Sunstone", () => {
   skipWithout("traefik", "openssl");
-  const authority = new Authority();
+  const authority = new TestCa();
   let traefik: Traefik | undefined;
 
   before(async () => {
     const server = await listen(sunstone);
-    traefik = new Traefik(new Scratch(temporaryFolder()));
+    traefik = new Traefik(new TempDir(createTempDir()));
     const limits = ["readTimeout", "writeTimeout", "idleTimeout"].map((name) => `${name}=2s`);
     await traefik.start(host, server, await authority.issue([host]), {
       web: readDocumentedSettings("web"),
@@ -65,7 +65,7 @@ describe("Traefik in front of Sunstone", () => {
   });
   after(async () => {
     await traefik?.stop();
-    shut(sunstone);
+    closeServer(sunstone);
   });
 
   /** Starts a request to a Traefik entry point. */

@@ -2,13 +2,13 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { rootCertificates } from "node:tls";
 import { expect } from "chai";
-import { projectFolder } from "../support/projectFiles";
-import { publicKeyNamed } from "../support/sampleKeys";
-import { scratchForEach } from "../support/scratch";
+import { projectRoot } from "../support/projectFiles";
+import { buildFakePublicKey } from "../support/sampleKeys";
+import { useTempDir } from "../support/scratch";
 import { expectSnapshot } from "../support/snapshot";
-import { answerToFile } from "../support/stackFile";
+import { validateConfigFile } from "../support/stackFile";
 
-const hostKey = publicKeyNamed("kvm1");
+const hostKey = buildFakePublicKey("kvm1");
 const withHostKey = (value: string): string =>
   `hypervisors:\n  - name: kvm1\n    sshHostKey: ${value}`;
 const withBucket = (name: string): string =>
@@ -173,8 +173,8 @@ const editingMistakes: Readonly<Record<string, readonly [invalid: string, correc
 };
 
 describe("validation of a stack configuration file", () => {
-  const directory = scratchForEach();
-  const getError = (config: string): Promise<string> => answerToFile(directory, config);
+  const directory = useTempDir();
+  const getError = (config: string): Promise<string> => validateConfigFile(directory, config);
 
   for (const [invalid, suggestion, corrected] of nearMisses) {
     it(`suggests the correct value for ${invalid.replace(/\s+/g, " ").slice(0, 70)}`, async () => {
@@ -209,7 +209,7 @@ describe("validation of a stack configuration file", () => {
 
   it("rejects every sample of invalid configuration without printing a secret", async () => {
     const samples = readFileSync(
-      join(projectFolder, "tests/fixtures/invalidStackConfigs.txt"),
+      join(projectRoot, "tests/fixtures/invalidStackConfigs.txt"),
       "utf8",
     );
     for (const config of samples.trimEnd().split("\n")) {

@@ -1,93 +1,99 @@
 import { expect } from "chai";
 import {
-  type Applied,
-  type Check,
-  deployedScenarios,
-  givenLater,
+  type ScenarioResource,
+  type Invariant,
+  getDeployedScenarios,
+  runtimeLabels,
   itHolds,
-  lookedUp,
-  missing,
-  objectAt,
-  portsOf,
+  scenarioLookups,
+  findMismatches,
+  getObjectAt,
+  listContainerPorts,
   resolvesPort,
-  selected,
+  selectPods,
 } from "../support/invariants";
-import { at, isObject, type JsonObject, listAt, textAt } from "../support/wire";
+import { getAt, isObject, type JsonObject, getListAt, getStringAt } from "../support/wire";
 
-const filterByKind = (objects: readonly Applied[], ...kinds: readonly string[]): Applied[] =>
-  objects.filter(({ kind }) => kinds.includes(kind));
+const filterByKind = (
+  objects: readonly ScenarioResource[],
+  ...kinds: readonly string[]
+): ScenarioResource[] => objects.filter(({ kind }) => kinds.includes(kind));
 
 /** Returns the names of the objects that fail a check. */
 const findViolations = (
-  passes: (object: Applied) => boolean,
-  objects: readonly Applied[],
+  passes: (object: ScenarioResource) => boolean,
+  objects: readonly ScenarioResource[],
 ): string[] => objects.filter((object) => !passes(object)).map(({ object }) => object);
 
 /** Services with a cluster IP, for clients and Ingress controllers. The other Services only provide DNS names. */
 const addressedServices = ["Service one", "Service one-udp", "Service one-fireedge"];
 
-const network: Readonly<Record<string, Check>> = {
+const network: Readonly<Record<string, Invariant>> = {
   "Services target only ports of the pods that they select": (objects, pods) =>
     filterByKind(objects, "Service").flatMap(({ object, inputs }) => {
-      const backends = selected(pods, objectAt(inputs, "spec.selector"));
+      const backends = selectPods(pods, getObjectAt(inputs, "spec.selector"));
       const isResolved = ({ targetPort, protocol }: JsonObject): boolean =>
         resolvesPort(backends, targetPort, protocol);
-      const unknown = listAt(inputs, "spec.ports").filter((port) => !isResolved(port));
+      const unknown = getListAt(inputs, "spec.ports").filter((port) => !isResolved(port));
       return unknown.map((port) => `${object} ${JSON.stringify(port)}`);
     }),
   "the headless Service lists every front-end port except the exporter's": (objects, pods) => {
     const service = objects.find(({ object }) => object === "Service one-headless");
-    const podPorts = portsOf(pods.filter(({ owner }) => owner.object === "StatefulSet one"));
-    const getNames = (ports: readonly JsonObject[]) => ports.map((port) => textAt(port, "name"));
+    const podPorts = listContainerPorts(
+      pods.filter(({ owner }) => owner.object === "StatefulSet one"),
+    );
+    const getNames = (ports: readonly JsonObject[]) =>
+      ports.map((port) => getStringAt(port, "name"));
     const names = getNames(podPorts).filter((name) => name !== "metrics");
-    const listed = getNames(listAt(service?.inputs, "spec.ports"));
+    const listed = getNames(getListAt(service?.inputs, "spec.ports"));
     return listed.sort().join() === names.sort().join() ? [] : names;
   },
   "each Service is headless or selects the serving pod": (objects) => {
-    const isReplicated = objects.some(({ inputs }) => Number(at(inputs, "spec.replicas")) > 1);
+    const isReplicated = objects.some(({ inputs }) => Number(getAt(inputs, "spec.replicas")) > 1);
     const serving = isReplicated
-      ? { [givenLater.leader]: "true" }
-      : { [givenLater.podName]: "one-0" };
+      ? { [runtimeLabels.leader]: "true" }
+      : { [runtimeLabels.podName]: "one-0" };
     return filterByKind(objects, "Service").flatMap(({ object, inputs }) =>
       addressedServices.includes(object)
-        ? missing(object, objectAt(inputs, "spec.selector"), serving)
-        : missing(object, objectAt(inputs, "spec"), { clusterIP: "None" }),
+        ? findMismatches(object, getObjectAt(inputs, "spec.selector"), serving)
+        : findMismatches(object, getObjectAt(inputs, "spec"), { clusterIP: "None" }),
     );
   },
   "front-end Services publish addresses of pods that aren't ready": (objects) =>
     findViolations(
       ({ object, inputs }) =>
-        object === "Service one-database" || at(inputs, "spec.publishNotReadyAddresses") === true,
+        object === "Service one-database" ||
+        getAt(inputs, "spec.publishNotReadyAddresses") === true,
       filterByKind(objects, "Service"),
     ),
   "a Service or StatefulSet selects pods of one StatefulSet, and none of a Job": (objects, pods) =>
     findViolations(
       ({ kind, inputs }) => {
         const path = kind === "Service" ? "spec.selector" : "spec.selector.matchLabels";
-        const found = selected(pods, objectAt(inputs, path));
+        const found = selectPods(pods, getObjectAt(inputs, path));
         return found.length === 1 && found[0]?.owner.kind === "StatefulSet";
       },
       filterByKind(objects, "Service", "StatefulSet"),
     ),
   "the governing Service of each StatefulSet exists": (objects) =>
     filterByKind(objects, "StatefulSet")
-      .map(({ inputs }) => `Service ${textAt(inputs, "spec.serviceName")}`)
+      .map(({ inputs }) => `Service ${getStringAt(inputs, "spec.serviceName")}`)
       .filter((service) => !objects.some(({ object }) => object === service)),
   "Ingresses and HTTPRoutes refer to existing Service ports": (objects) =>
     findViolations(
       ({ inputs }) => {
-        const rules = listAt(inputs, "spec.rules");
-        const paths = rules.flatMap((rule) => listAt(rule, "http.paths"));
+        const rules = getListAt(inputs, "spec.rules");
+        const paths = rules.flatMap((rule) => getListAt(rule, "http.paths"));
         const backends = [
-          ...paths.map((path) => objectAt(path, "backend.service")),
-          ...rules.flatMap((rule) => listAt(rule, "backendRefs")),
+          ...paths.map((path) => getObjectAt(path, "backend.service")),
+          ...rules.flatMap((rule) => getListAt(rule, "backendRefs")),
         ];
         const isRoutable = (backend: JsonObject): boolean => {
-          const name = `Service ${textAt(backend, "name")}`;
+          const name = `Service ${getStringAt(backend, "name")}`;
           const service = objects.find(({ object }) => object === name);
           const { port = null } = backend;
-          const targetPort = at(port, "name") ?? at(port, "number") ?? port;
-          const ports = listAt(service?.inputs, "spec.ports");
+          const targetPort = getAt(port, "name") ?? getAt(port, "number") ?? port;
+          const ports = getListAt(service?.inputs, "spec.ports");
           return ports.some(
             (servicePort) =>
               servicePort["name"] === targetPort || servicePort["port"] === targetPort,
@@ -100,8 +106,8 @@ const network: Readonly<Record<string, Check>> = {
   "NetworkPolicies select existing pods and ports": (objects, pods) =>
     findViolations(
       ({ inputs }) => {
-        const selectedPods = selected(pods, objectAt(inputs, "spec.podSelector.matchLabels"));
-        const named = listAt(inputs, "spec.ingress").flatMap((rule) => listAt(rule, "ports"));
+        const selectedPods = selectPods(pods, getObjectAt(inputs, "spec.podSelector.matchLabels"));
+        const named = getListAt(inputs, "spec.ingress").flatMap((rule) => getListAt(rule, "ports"));
         return (
           selectedPods.length > 0 &&
           named.every(({ port, protocol }) => resolvesPort(selectedPods, port, protocol))
@@ -113,12 +119,14 @@ const network: Readonly<Record<string, Check>> = {
 
 const retainedKinds = /^(NamespacePatch|PersistentVolumeClaimPatch|SecretPatch) /;
 
-const resources: Readonly<Record<string, Check>> = {
+const resources: Readonly<Record<string, Invariant>> = {
   "RoleBindings refer to an existing Role and ServiceAccount": (objects) =>
     filterByKind(objects, "RoleBinding")
       .flatMap(({ inputs }) => [
-        `Role ${textAt(inputs, "roleRef.name")}`,
-        ...listAt(inputs, "subjects").map((subject) => `ServiceAccount ${textAt(subject, "name")}`),
+        `Role ${getStringAt(inputs, "roleRef.name")}`,
+        ...getListAt(inputs, "subjects").map(
+          (subject) => `ServiceAccount ${getStringAt(subject, "name")}`,
+        ),
       ])
       .filter((name) => !objects.some(({ object }) => object === name)),
   "all values of a Secret are Pulumi secrets": (objects) =>
@@ -133,8 +141,9 @@ const resources: Readonly<Record<string, Check>> = {
     const containsSecret = (values: JsonObject) =>
       /canary|PRIVATE KEY/.test(JSON.stringify(values));
     return findViolations(
-      ({ kind, inputs, open }) =>
-        !containsSecret(inputs) && (["", "Secret"].includes(kind) || !containsSecret(open)),
+      ({ kind, inputs, revealedInputs }) =>
+        !containsSecret(inputs) &&
+        (["", "Secret"].includes(kind) || !containsSecret(revealedInputs)),
       objects,
     );
   },
@@ -159,7 +168,7 @@ const resources: Readonly<Record<string, Check>> = {
   ) =>
     findViolations(
       ({ inputs, lifecycle }) =>
-        at(inputs, "metadata.name") === undefined ||
+        getAt(inputs, "metadata.name") === undefined ||
         lifecycle?.ignoreChanges?.includes("spec") === true,
       filterByKind(objects, "Pod", "Job"),
     ),
@@ -167,7 +176,7 @@ const resources: Readonly<Record<string, Check>> = {
   // that depends on one of its properties.
   "no input depends on a fixed-name Secret or ConfigMap": (objects) => {
     const fixedName = filterByKind(objects, "Secret", "ConfigMap")
-      .filter(({ inputs }) => at(inputs, "metadata.name") !== undefined)
+      .filter(({ inputs }) => getAt(inputs, "metadata.name") !== undefined)
       .filter(({ inputs: { data, stringData } }) => (data ?? stringData) !== undefined);
     const urnSuffixes = fixedName.map(({ type, name }) => `${type}::${name}`);
     return findViolations(
@@ -181,8 +190,8 @@ const resources: Readonly<Record<string, Check>> = {
   "every object is in the front-end's namespace and has the managed-by label": (objects) =>
     findViolations(
       ({ inputs }) =>
-        at(inputs, "metadata.labels.app.kubernetes.io/managed-by") === "opennebula-kubernetes" &&
-        ["one", "cloud"].includes(textAt(inputs, "metadata.namespace")),
+        getAt(inputs, "metadata.labels.app.kubernetes.io/managed-by") === "opennebula-kubernetes" &&
+        ["one", "cloud"].includes(getStringAt(inputs, "metadata.namespace")),
       objects.filter(({ kind }) => !["", "Namespace"].includes(kind)),
     ),
 };
@@ -192,24 +201,26 @@ describe("in every scenario", () => {
 });
 
 describe("across all scenarios", () => {
-  let deployed: Awaited<ReturnType<typeof deployedScenarios>>;
+  let deployed: Awaited<ReturnType<typeof getDeployedScenarios>>;
 
   before(async () => {
-    deployed = await deployedScenarios();
+    deployed = await getDeployedScenarios();
   });
 
   it("the StatefulSet's immutable fields are identical", () => {
     const immutableFields = [...deployed.values()].map((objects) => {
       const { inputs } = objects.find(({ object }) => object === "StatefulSet one") ?? {};
       const paths = ["spec.selector", "spec.serviceName", "spec.podManagementPolicy"];
-      return JSON.stringify(paths.map((path) => at(inputs, path)));
+      return JSON.stringify(paths.map((path) => getAt(inputs, path)));
     });
     expect([...new Set(immutableFields)]).to.have.length(1);
   });
 
   // A preview skips a read whose dependency will be replaced, so pods that use the value would appear to change.
   it("resource reads have no dependencies", () => {
-    const waiting = [...lookedUp.values()].flat().filter(({ dependencies }) => dependencies.length);
+    const waiting = [...scenarioLookups.values()]
+      .flat()
+      .filter(({ dependencies }) => dependencies.length);
     expect(waiting.map(({ name }) => name)).to.deep.equal([]);
   });
 
@@ -218,8 +229,8 @@ describe("across all scenarios", () => {
     ["restored", "one-restored-credentials", "Job one-restore"],
   ] as const) {
     it(`${name} is read after ${job} has finished`, () => {
-      const lookup = lookedUp.get(scenario)?.find((resource) => resource.name === name);
-      expect(lookup?.made).to.include(job);
+      const lookup = scenarioLookups.get(scenario)?.find((resource) => resource.name === name);
+      expect(lookup?.createdBefore).to.include(job);
     });
   }
 
@@ -228,7 +239,7 @@ describe("across all scenarios", () => {
     for (const { name, inputs } of [...deployed.values()].flatMap((all) =>
       filterByKind(all, "Role"),
     )) {
-      const rules = listAt(inputs, "rules").map(
+      const rules = getListAt(inputs, "rules").map(
         ({ resources: kinds, resourceNames = "all", verbs }) =>
           [verbs, kinds, resourceNames].map(String).join(" "),
       );

@@ -1,16 +1,19 @@
 import { expect } from "chai";
 import type { KeyRotation } from "../../index";
 import { itDeploys } from "../support/deploys";
-import { planIn } from "../support/enrolmentJob";
+import { getEnrollmentPlan } from "../support/enrolmentJob";
 import { deploy } from "../support/mocks";
-import { made } from "../support/providerAnswers";
-import { publicKeyNamed } from "../support/sampleKeys";
+import { generatedValues } from "../support/providerAnswers";
+import { buildFakePublicKey } from "../support/sampleKeys";
 import { minimal } from "../support/scenarios";
-import { valueOf } from "../support/settle";
-import { at } from "../support/wire";
+import { resolveOutput } from "../support/settle";
+import { getAt } from "../support/wire";
 
 const deployWithRotation = (keyRotation: KeyRotation) => deploy({ ...minimal, keyRotation });
-const [firstKey, secondKey] = [made.publicKey("one-ssh-key"), made.publicKey("one-ssh-key-2")];
+const [firstKey, secondKey] = [
+  generatedValues.publicKey("one-ssh-key"),
+  generatedValues.publicKey("one-ssh-key-2"),
+];
 const serveradmin = "env.OPENNEBULA_SERVERADMIN_GENERATION";
 
 describe("password rotation", () => {
@@ -40,7 +43,7 @@ describe("password rotation", () => {
         "RandomPassword one-backup-password-2": {},
         "RandomPassword one-backup-password": {},
         "Secret one-database-server": { "stringData.start.sql": / OR / },
-        "Secret one-backup": { "stringData.former-password": made.password },
+        "Secret one-backup": { "stringData.former-password": generatedValues.password },
       },
     },
     "accepts a user-supplied previous backup password": {
@@ -61,12 +64,12 @@ describe("two-step key rotation", () => {
         "PrivateKey one-ssh-key": {},
         "PrivateKey one-ssh-key-2": {},
         "Secret one-credentials": {
-          "stringData.ssh-private-key": made.privateKey("one-ssh-key"),
+          "stringData.ssh-private-key": generatedValues.privateKey("one-ssh-key"),
           "stringData.further-ssh-public-keys": `${secondKey}\n`,
         },
         // After a failed update, this may be the only key that the front-end accepts.
         "Secret one-next-keys": {
-          "stringData.next-ssh-private-key-0": made.privateKey("one-ssh-key-2"),
+          "stringData.next-ssh-private-key-0": generatedValues.privateKey("one-ssh-key-2"),
         },
         "CronJob one-showback": { "pod.volumes.credentials.projected": /one-next-keys/ },
       },
@@ -77,7 +80,7 @@ describe("two-step key rotation", () => {
       objects: {
         "PrivateKey one-ssh-key": undefined,
         "Secret one-credentials": {
-          "stringData.ssh-private-key": made.privateKey("one-ssh-key-2"),
+          "stringData.ssh-private-key": generatedValues.privateKey("one-ssh-key-2"),
           "stringData.further-ssh-public-keys": undefined,
         },
       },
@@ -87,8 +90,8 @@ describe("two-step key rotation", () => {
       objects: {
         "Secret one-host-key": {
           stringData: {
-            ssh_host_key: made.privateKey("one-host-key-2"),
-            "ssh_host_key.pub": made.publicKey("one-host-key-2"),
+            ssh_host_key: generatedValues.privateKey("one-host-key-2"),
+            "ssh_host_key.pub": generatedValues.publicKey("one-host-key-2"),
           },
         },
       },
@@ -104,20 +107,20 @@ describe("two-step key rotation", () => {
   for (const [keyRotation, ssh, host] of [
     [{ sshKeyGenerations: [1, 2] }, [secondKey], []],
     [{ sshKeyGenerations: [2] }, [], []],
-    [{ hostKeyGenerations: [2, 1] }, [], [made.publicKey("one-host-key")]],
+    [{ hostKeyGenerations: [2, 1] }, [], [generatedValues.publicKey("one-host-key")]],
     [
       {
-        furtherSshPublicKeys: [`${publicKeyNamed("next")} ${comment}`],
-        furtherHostPublicKeys: [publicKeyNamed("host")],
+        furtherSshPublicKeys: [`${buildFakePublicKey("next")} ${comment}`],
+        furtherHostPublicKeys: [buildFakePublicKey("host")],
       },
-      [publicKeyNamed("next")],
-      [publicKeyNamed("host")],
+      [buildFakePublicKey("next")],
+      [buildFakePublicKey("host")],
     ],
   ] satisfies readonly (readonly [KeyRotation, string[], string[]])[]) {
     it(`sends the additional keys to hypervisors: ${JSON.stringify(keyRotation)}`, async () => {
       const deployment = await deployWithRotation(keyRotation);
-      expect(at(planIn(deployment), "furtherKeys")).to.deep.equal({ ssh, host });
-      const command = await valueOf(deployment.result.enrolCommand);
+      expect(getAt(getEnrollmentPlan(deployment), "furtherKeys")).to.deep.equal({ ssh, host });
+      const command = await resolveOutput(deployment.result.enrolCommand);
       for (const key of ssh) expect(command).to.contain(key);
       expect(command).not.to.contain("broken");
     });

@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
 import { computePlan } from "../../cli/lib/plan/plan";
-import { sideInProcess } from "../support/inProcess";
-import { stepNames, texts } from "../support/plans";
-import { lifecycleProgram, replacements } from "../support/replacements";
+import { snapshotInProcess } from "../support/inProcess";
+import { listStepNames, listItemTexts } from "../support/plans";
+import { lifecycleProgram, expectedReplacements } from "../support/replacements";
 
 const plainProgram = `
 const { core } = require("@pulumi/kubernetes");
@@ -14,7 +14,7 @@ describe("the plan for resource options that control replacement", () => {
   let deployed: StackSnapshot;
 
   const evaluateWith = (text: string, directory = "files"): Promise<StackSnapshot> =>
-    sideInProcess(lifecycleProgram, { "cloud:args": { text, folder: directory } });
+    snapshotInProcess(lifecycleProgram, { "cloud:args": { text, folder: directory } });
 
   before(async () => {
     deployed = await evaluateWith("a");
@@ -22,8 +22,8 @@ describe("the plan for resource options that control replacement", () => {
 
   it("lists the replaced and retained resources, with reasons", async () => {
     const plan = computePlan(deployed, await evaluateWith("b"));
-    expect(stepNames(plan)).to.deep.equal([...replacements.lifecycle].sort());
-    expect(texts(plan)).to.include.members([
+    expect(listStepNames(plan)).to.deep.equal([...expectedReplacements.lifecycle].sort());
+    expect(listItemTexts(plan)).to.include.members([
       "!Provider cluster is replaced (activeCluster).",
       "!Deployment any is replaced (replaceOnChanges spec.template.spec.containers[*].image).",
       "!Role companion is replaced (replaceWith Deployment field, which is replaced).",
@@ -36,8 +36,8 @@ describe("the plan for resource options that control replacement", () => {
 
   it("replaces the resources of a provider whose target changes", async () => {
     const plan = computePlan(deployed, await evaluateWith("a", "others"));
-    expect(stepNames(plan)).to.deep.equal([...replacements.moved].sort());
-    expect(texts(plan)).to.include.members([
+    expect(listStepNames(plan)).to.deep.equal([...expectedReplacements.moved].sort());
+    expect(listItemTexts(plan)).to.include.members([
       "!Provider files is replaced (renderYamlToDirectory).",
       "!Role rooted is replaced (its provider files differs in renderYamlToDirectory).",
     ]);
@@ -49,12 +49,12 @@ describe("the plan for resource options that control replacement", () => {
 
   it("reads the default provider's settings from the stack configuration file", async () => {
     const evaluateWithDirectory = (directory: string): Promise<StackSnapshot> =>
-      sideInProcess(plainProgram, { "kubernetes:renderYamlToDirectory": directory });
+      snapshotInProcess(plainProgram, { "kubernetes:renderYamlToDirectory": directory });
     const plan = computePlan(
       await evaluateWithDirectory("files"),
       await evaluateWithDirectory("others"),
     );
-    expect(texts(plan)).to.deep.equal([
+    expect(listItemTexts(plan)).to.deep.equal([
       "!ServiceAccount one is replaced (its provider default differs in renderYamlToDirectory).",
     ]);
   });

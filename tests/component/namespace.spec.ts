@@ -3,9 +3,9 @@ import { expect } from "chai";
 import { rejectUnmanagedNamespace } from "../../components/kubernetes/namespace";
 import { itDeploys } from "../support/deploys";
 import { expectError } from "../support/errors";
-import { deploy, oneOf } from "../support/mocks";
+import { deploy, getOnlyResource } from "../support/mocks";
 import { minimal } from "../support/scenarios";
-import { at } from "../support/wire";
+import { getAt } from "../support/wire";
 
 /** Labels of a namespace that this front-end created. */
 const labels = {
@@ -83,7 +83,11 @@ describe("a change of `storage.retain`", () => {
         ["PersistentVolumeClaim", "one-data"],
         ["PersistentVolumeClaim", "one-datastores"],
       ] as const) {
-        const { aliases, parent } = oneOf(deployment, `kubernetes:core/v1:${type}${suffix}`, name);
+        const { aliases, parent } = getOnlyResource(
+          deployment,
+          `kubernetes:core/v1:${type}${suffix}`,
+          name,
+        );
         const alias = { name: "", type: `kubernetes:core/v1:${type}${previousSuffix}`, parent };
         expect(aliases).to.deep.equal([alias]);
       }
@@ -122,7 +126,7 @@ describe("an existing namespace with `retain: false`", () => {
   it("is a dependency of every namespaced object, so a rejected namespace stays unchanged", async () => {
     const deployment = await deploy(args, { namespace });
     const inside = deployment.resources.filter(
-      ({ inputs, type }) => type.startsWith("kubernetes:") && at(inputs, "metadata.namespace"),
+      ({ inputs, type }) => type.startsWith("kubernetes:") && getAt(inputs, "metadata.namespace"),
     );
     expect(inside.length).to.be.greaterThan(4);
     for (const { dependencies, name } of inside) {

@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { templateOf } from "../support/deploys";
+import { getPodTemplate } from "../support/deploys";
 import { deploy } from "../support/mocks";
-import { loosely } from "../support/refusals";
+import { withMinimalArgs } from "../support/refusals";
 import { sampleKeys } from "../support/sampleKeys";
 import { minimal, scenarios } from "../support/scenarios";
-import { at, textAt } from "../support/wire";
+import { getAt, getStringAt } from "../support/wire";
 
 const everything = scenarios["everything"] ?? minimal;
 
@@ -12,11 +12,13 @@ describe("the front-end's Kubernetes objects", () => {
   it("have the custom labels and annotations, including pod templates", async () => {
     const { resources } = await deploy(everything);
     const objects = resources.filter(({ type }) => type.startsWith("kubernetes:"));
-    const pods = objects.map(({ inputs }) => templateOf(inputs)).filter((pod) => at(pod, "spec"));
+    const pods = objects
+      .map(({ inputs }) => getPodTemplate(inputs))
+      .filter((pod) => getAt(pod, "spec"));
     expect(pods).not.to.be.empty;
     for (const object of [...objects.map(({ inputs }) => inputs), ...pods]) {
-      expect(at(object, "metadata.labels.team")).to.equal("cloud");
-      expect(at(object, "metadata.annotations.example.net/owner")).to.equal("cloud");
+      expect(getAt(object, "metadata.labels.team")).to.equal("cloud");
+      expect(getAt(object, "metadata.annotations.example.net/owner")).to.equal("cloud");
     }
   });
 
@@ -30,13 +32,13 @@ describe("the front-end's Kubernetes objects", () => {
     // Kubernetes derives longer names from these kinds and uses them as label values.
     const maxLengths: Readonly<Record<string, number>> = { CronJob: 52, StatefulSet: 52 };
     for (const args of [...Object.values(scenarios), withAllJobs]) {
-      const { errors, resources } = await deploy(loosely({ ...args }), {}, "a".repeat(42));
+      const { errors, resources } = await deploy(withMinimalArgs({ ...args }), {}, "a".repeat(42));
       expect(errors).to.deep.equal([]);
       for (const { inputs, name: resourceName } of resources) {
-        const kind = textAt(inputs, "kind");
+        const kind = getStringAt(inputs, "kind");
         // A Job's name becomes a pod label, and Pulumi's auto-naming adds a suffix.
         const autoName = kind === "Job" ? `${resourceName}-1a2b3c4d` : "";
-        const name = textAt(inputs, "metadata.name") || autoName;
+        const name = getStringAt(inputs, "metadata.name") || autoName;
         expect(name.length, `${kind} ${name}`).to.be.at.most(maxLengths[kind] ?? 63);
       }
     }
@@ -44,8 +46,9 @@ describe("the front-end's Kubernetes objects", () => {
 
   it("don't depend on the order of the inputs", async () => {
     const reversed = Object.fromEntries(Object.entries(everything).reverse());
-    const [first, second] = [await deploy(everything), await deploy(loosely(reversed))].map(
-      ({ resources }) => resources.map(({ type, name, open }) => ({ type, name, open })),
+    const [first, second] = [await deploy(everything), await deploy(withMinimalArgs(reversed))].map(
+      ({ resources }) =>
+        resources.map(({ type, name, revealedInputs }) => ({ type, name, open: revealedInputs })),
     );
     expect(second).to.have.deep.members(first ?? []);
   });

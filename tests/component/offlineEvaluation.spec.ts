@@ -6,9 +6,9 @@ import { expect } from "chai";
 import { load } from "js-yaml";
 import { formatEvaluation, formatEvaluationJson } from "../../cli/commands/manifests/summary";
 import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
-import { rehearseFunction, rehearseHere } from "../support/inProcess";
-import { fixture, projectFolder } from "../support/projectFiles";
-import { ownProgram } from "../support/rehearsed";
+import { evaluateFunction, evaluateInProcess } from "../support/inProcess";
+import { readFixture, projectRoot } from "../support/projectFiles";
+import { repositoryProgram } from "../support/rehearsed";
 
 const createConfigMap = (data: pulumi.Input<object>, opts?: pulumi.CustomResourceOptions): void => {
   const metadata = { name: "a" };
@@ -28,24 +28,24 @@ function getAllOutput(evaluation: Evaluation): string {
 }
 
 async function getFailureMessage(program: () => unknown, files = {}): Promise<string> {
-  const error: unknown = await rehearseFunction(program, files).catch((reason: unknown) => reason);
+  const error: unknown = await evaluateFunction(program, files).catch((reason: unknown) => reason);
   return error instanceof Error ? error.message : "";
 }
 
 describe("offline evaluation of a program with many resource kinds", () => {
-  const cwd = join(projectFolder, "tests", "fixtures", "everything");
+  const cwd = join(projectRoot, "tests", "fixtures", "everything");
   let evaluation: Evaluation;
   let withSecrets: Evaluation;
 
   before(async () => {
-    evaluation = await rehearseHere({ cwd });
-    withSecrets = await rehearseHere({ cwd, withSecrets: true });
+    evaluation = await evaluateInProcess({ cwd });
+    withSecrets = await evaluateInProcess({ cwd, withSecrets: true });
   });
 
   it("preserves every field of a manifest", () => {
     // The names of the ConfigMap and the Secret end in a hash of their content.
     const text = getManifestText(evaluation, /statefulset/).replace(/-[0-9a-f]{8}$/gm, "-<hash>");
-    expect(text).to.equal(fixture("everything/statefulset.yaml"));
+    expect(text).to.equal(readFixture("everything/statefulset.yaml"));
   });
 
   it("uses placeholders for secrets, and writes configured secrets on request", () => {
@@ -141,7 +141,7 @@ describe("offline evaluation of a custom program", () => {
         super("cloud:index:Bucket", name, { arn: undefined });
       }
     }
-    const evaluation = await rehearseFunction(() => {
+    const evaluation = await evaluateFunction(() => {
       const { arn } = new Bucket("b");
       createConfigMap({ arn, part: arn.part });
       return { arn };
@@ -155,7 +155,7 @@ describe("offline evaluation of a custom program", () => {
   });
 
   it("warns about values that it can't render accurately", async () => {
-    const { warnings } = await rehearseFunction(() => {
+    const { warnings } = await evaluateFunction(() => {
       createConfigMap(pulumi.secret({ b: "hunter22", none: pulumi.output(undefined) }));
       new k8s.helm.v3.Release("chart", { chart: "nginx" });
       const spec = { type: "NodePort", ports: [{ port: 1 }] };
@@ -168,7 +168,7 @@ describe("offline evaluation of a custom program", () => {
   });
 
   it("applies the provider's namespace, and resolves a resource read by its name", async () => {
-    const evaluation = await rehearseFunction(() => {
+    const evaluation = await evaluateFunction(() => {
       const { metadata } = k8s.core.v1.Service.get("found", "there/service");
       const provider = new k8s.Provider("p", { namespace: "home" });
       createConfigMap({ name: metadata.name, space: metadata.namespace }, { provider });
@@ -182,9 +182,9 @@ describe("offline evaluation of a custom program", () => {
 describe("offline evaluation of a front-end", () => {
   const evaluate = (password: string, withSecrets = false): Promise<Evaluation> => {
     const stack = `config:\n  image: { reference: "registry.example/one:7.4.0" }\n  credentials: { oneadminPassword: ${password} }\n`;
-    const project = readFileSync(join(projectFolder, "Pulumi.yaml"), "utf8");
+    const project = readFileSync(join(projectRoot, "Pulumi.yaml"), "utf8");
     const files = { "Pulumi.yaml": project, "Pulumi.dev.yaml": stack };
-    return rehearseFunction(undefined, files, { withSecrets, program: ownProgram });
+    return evaluateFunction(undefined, files, { withSecrets, program: repositoryProgram });
   };
 
   it("hides the oneadmin password, and writes a plaintext one on request", async () => {

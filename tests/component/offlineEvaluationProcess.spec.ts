@@ -1,14 +1,14 @@
 import { expect } from "chai";
 import { evaluateProgram } from "../../cli/lib/evaluate/evaluate";
 import { expectRejection } from "../support/errors";
-import { RehearsalProject } from "../support/rehearsalProject";
+import { UserProject } from "../support/rehearsalProject";
 
 // offlineEvaluation.spec.ts covers results and errors in-process, which is faster.
 describe("offline evaluation in a child process", () => {
-  let project: RehearsalProject;
+  let project: UserProject;
 
   function write(files: Readonly<Record<string, string>>): void {
-    project = new RehearsalProject(files);
+    project = new UserProject(files);
   }
 
   it("writes manifests, and prints one JSON document and nothing else", async () => {
@@ -19,18 +19,18 @@ describe("offline evaluation in a child process", () => {
         return { b: "c" };
       };`;
     write({ "index.js": program });
-    const { code, stdout, stderr } = await project.rehearse("--json");
+    const { code, stdout, stderr } = await project.render("--json");
     expect(code, stderr).to.equal(0);
     expect(stderr).to.equal("hello\n");
     expect(JSON.parse(stdout)).to.deep.include({ project: "sample", stack: "dev" });
-    expect(project.manifests()).to.have.all.keys("40-configmap-a.yaml");
+    expect(project.readManifests()).to.have.all.keys("40-configmap-a.yaml");
   });
 
   it("reports the full message of an error in an ES module", async () => {
     const program = `import "@pulumi/pulumi"; throw new Error("2 problems:\\n  - a at b\\n  - c");`;
     write({ "index.js": program, "package.json": '{ "type": "module" }' });
     const { message } = await expectRejection(
-      evaluateProgram({ cwd: project.folder }),
+      evaluateProgram({ cwd: project.directory }),
       "ProgramFailed",
     );
     expect(message).to.equal("2 problems:\n  - a at b\n  - c");
@@ -41,7 +41,7 @@ describe("offline evaluation in a child process", () => {
       "index.ts": `import * as pulumi from "@pulumi/pulumi";\npulumi.output(1).apply(() => { throw new Error("too late"); });\n`,
     });
     const fail = (traces: boolean) =>
-      expectRejection(evaluateProgram({ cwd: project.folder, traces }), "ProgramFailed");
+      expectRejection(evaluateProgram({ cwd: project.directory, traces }), "ProgramFailed");
     expect((await fail(false)).message).to.equal("too late");
     expect((await fail(true)).message).to.match(/too late.*index\.ts:2.*applyHelperAsync/s);
   });
@@ -49,7 +49,7 @@ describe("offline evaluation in a child process", () => {
   it("serves the monitor to a TypeScript program under Pulumi's runner", async () => {
     const program = `import * as pulumi from "@pulumi/pulumi";\nexport const a: unknown = pulumi.output("b");\n`;
     write({ "index.ts": program });
-    const { outputs } = await evaluateProgram({ cwd: project.folder });
+    const { outputs } = await evaluateProgram({ cwd: project.directory });
     expect(outputs).to.deep.equal({ a: "b" });
   });
 });

@@ -1,9 +1,21 @@
 import { expect } from "chai";
 import { ControlPlane, controlPlaneCommands } from "../support/controlPlane";
 import { eventually } from "../support/docker";
-import { isOfKubernetes, type Manifest, rehearsed, shippedStacks } from "../support/rehearsed";
+import {
+  isBuiltInKind,
+  type Manifest,
+  renderStackManifests,
+  listShippedStacks,
+} from "../support/rehearsed";
 import { skipBecause, skipWithout } from "../support/skip";
-import { at, isObject, type Json, type JsonObject, listAt, textAt } from "../support/wire";
+import {
+  getAt,
+  isObject,
+  type Json,
+  type JsonObject,
+  getListAt,
+  getStringAt,
+} from "../support/wire";
 
 const oldestVersion = "1.29";
 const clusterScoped = ["Namespace", "ClusterRole", "ClusterRoleBinding"];
@@ -19,7 +31,7 @@ function buildPath({ apiVersion, kind, metadata }: Manifest): string {
 function findDroppedFields(sent: Json | undefined, stored: Json | undefined, path = ""): string[] {
   if (Array.isArray(sent) || isObject(sent)) {
     return Object.entries(sent).flatMap(([key, value]) =>
-      findDroppedFields(value, at(stored, key), `${path}.${key}`),
+      findDroppedFields(value, getAt(stored, key), `${path}.${key}`),
     );
   }
   // Kubernetes omits zero values.
@@ -38,10 +50,10 @@ describe(`the shipped stacks on a Kubernetes ${oldestVersion} control plane`, ()
     if (!gitVersion.startsWith(`v${oldestVersion}.`)) {
       skipBecause(this, `kube-apiserver on PATH is ${gitVersion}`);
     }
-    for (const [index, stack] of shippedStacks().entries()) {
+    for (const [index, stack] of listShippedStacks().entries()) {
       const namespace = `stack-${index}`;
       await apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
-      for (const manifest of (await rehearsed(stack)).filter(isOfKubernetes)) {
+      for (const manifest of (await renderStackManifests(stack)).filter(isBuiltInKind)) {
         if (clusterScoped.includes(manifest.kind)) continue;
         await apply({ ...manifest, metadata: { ...manifest.metadata, namespace } });
       }
@@ -58,7 +70,7 @@ describe(`the shipped stacks on a Kubernetes ${oldestVersion} control plane`, ()
   /** Reports the StatefulSet's first pod as a kubelet would, and labels it as a leader does. */
   async function markFirstPodReady(statefulSet: JsonObject): Promise<void> {
     const [namespace, name] = ["namespace", "name"].map((key) =>
-      textAt(statefulSet, `metadata.${key}`),
+      getStringAt(statefulSet, `metadata.${key}`),
     );
     const path = `/api/v1/namespaces/${namespace}/pods/${name}-0`;
     const labels = { "opennebula-kubernetes/leader": "true" };
@@ -71,13 +83,13 @@ describe(`the shipped stacks on a Kubernetes ${oldestVersion} control plane`, ()
   }
 
   async function listEndpointPorts(service: JsonObject): Promise<string[]> {
-    const path = `/apis/discovery.k8s.io/v1/namespaces/${textAt(service, "metadata.namespace")}`;
-    const selector = `kubernetes.io/service-name=${textAt(service, "metadata.name")}`;
+    const path = `/apis/discovery.k8s.io/v1/namespaces/${getStringAt(service, "metadata.namespace")}`;
+    const selector = `kubernetes.io/service-name=${getStringAt(service, "metadata.name")}`;
     const slices = await cluster.get<JsonObject>(
       `${path}/endpointslices?labelSelector=${selector}`,
     );
-    const ports = listAt(slices, "items").flatMap((slice) => listAt(slice, "ports"));
-    return ports.map((port) => textAt(port, "name"));
+    const ports = getListAt(slices, "items").flatMap((slice) => getListAt(slice, "ports"));
+    return ports.map((port) => getStringAt(port, "name"));
   }
 
   it("use only fields that this version stores", () => {
@@ -92,10 +104,10 @@ describe(`the shipped stacks on a Kubernetes ${oldestVersion} control plane`, ()
     const services = stored.filter(({ kind }) => kind === "Service");
     expect(services).not.to.be.empty;
     for (const service of services) {
-      const name = textAt(service, "metadata.name");
+      const name = getStringAt(service, "metadata.name");
       const hasEndpoints = async () => (await listEndpointPorts(service)).length > 0;
       await eventually(`Service ${name} has endpoints`, hasEndpoints);
-      const declared = listAt(service, "spec.ports").map((port) => textAt(port, "name"));
+      const declared = getListAt(service, "spec.ports").map((port) => getStringAt(port, "name"));
       expect(await listEndpointPorts(service), name).to.include.members(declared);
     }
   });

@@ -2,20 +2,20 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { OpenNebula } from "../../index";
-import { itDeploys, titleOf } from "../support/deploys";
-import { allOf, deploy, oneOf, run } from "../support/mocks";
-import { made } from "../support/providerAnswers";
-import { loosely } from "../support/refusals";
+import { itDeploys, formatResourceTitle } from "../support/deploys";
+import { listResourcesOfType, deploy, getOnlyResource, runWithMocks } from "../support/mocks";
+import { generatedValues } from "../support/providerAnswers";
+import { withMinimalArgs } from "../support/refusals";
 import { minimal, scenarios } from "../support/scenarios";
-import { unknownUntilUpdate } from "../support/settle";
-import { textAt } from "../support/wire";
+import { createUnknownOutput } from "../support/settle";
+import { getStringAt } from "../support/wire";
 
 const type = "opennebula-kubernetes:index:OpenNebula";
 
 describe("OpenNebula component", () => {
   it("deploys the base resources with only version and image", async () => {
     const { errors, resources, warnings } = await deploy(minimal);
-    expect(resources.map(titleOf)).to.have.members([
+    expect(resources.map(formatResourceTitle)).to.have.members([
       ...["OpenNebula one", "NamespacePatch one-namespace-exists", "NamespacePatch one-namespace"],
       ...["PersistentVolumeClaimPatch one-data", "Pod one-trial"],
       ...[
@@ -37,12 +37,14 @@ describe("OpenNebula component", () => {
       const { errors, resources } = await deploy(args);
       const preview = await deploy(args, { preview: true, balancer: "unknown" });
       expect([...errors, ...preview.errors]).to.deep.equal([]);
-      expect(preview.resources.map(titleOf)).to.have.members(resources.map(titleOf));
+      expect(preview.resources.map(formatResourceTitle)).to.have.members(
+        resources.map(formatResourceTitle),
+      );
     });
   }
 
   it("declares all resources while every Output input is unknown", async () => {
-    const unknown = unknownUntilUpdate();
+    const unknown = createUnknownOutput();
     const args = {
       ...minimal,
       image: { reference: unknown },
@@ -64,7 +66,7 @@ describe("OpenNebula component", () => {
   });
 
   it("coexists with a second instance in the same stack", async () => {
-    const { errors, resources } = await run(() => [
+    const { errors, resources } = await runWithMocks(() => [
       new OpenNebula("one", minimal),
       new OpenNebula("two", minimal),
     ]);
@@ -73,7 +75,10 @@ describe("OpenNebula component", () => {
     expect(new Set(names)).to.have.property("size", names.length);
     const objects = resources
       .filter((resource) => !resource.name.endsWith("-namespace-exists"))
-      .map(({ inputs }) => [textAt(inputs, "kind"), textAt(inputs, "metadata.name")] as const)
+      .map(
+        ({ inputs }) =>
+          [getStringAt(inputs, "kind"), getStringAt(inputs, "metadata.name")] as const,
+      )
       .filter(([, name]) => name !== "")
       .map((key) => key.join(" "));
     expect(new Set(objects)).to.have.property("size", objects.length);
@@ -81,16 +86,19 @@ describe("OpenNebula component", () => {
 
   it("coexists with a second instance in the same namespace, with distinct Service selectors", async () => {
     const args = { ...minimal, namespace: "cloud", createNamespace: false };
-    const deployment = await run(() => [new OpenNebula("one", args), new OpenNebula("two", args)]);
-    const selectors = allOf(deployment, "kubernetes:core/v1:Service").map(({ inputs }) =>
-      JSON.stringify((inputs["spec"] as { selector?: unknown }).selector),
+    const deployment = await runWithMocks(() => [
+      new OpenNebula("one", args),
+      new OpenNebula("two", args),
+    ]);
+    const selectors = listResourcesOfType(deployment, "kubernetes:core/v1:Service").map(
+      ({ inputs }) => JSON.stringify((inputs["spec"] as { selector?: unknown }).selector),
     );
     expect(selectors).to.have.length(4);
     expect(new Set(selectors)).to.have.property("size", 4);
   });
 
   it("passes an explicit Kubernetes provider to its children", async () => {
-    const deployment = await run(() => {
+    const deployment = await runWithMocks(() => {
       const provider = new k8s.Provider("cluster");
       return new OpenNebula("one", minimal, { providers: { kubernetes: provider } });
     });
@@ -101,9 +109,9 @@ describe("OpenNebula component", () => {
   });
 
   it("registers no resources if the inputs are invalid", async () => {
-    const { resources, result } = await run(() => {
+    const { resources, result } = await runWithMocks(() => {
       try {
-        new OpenNebula("one", loosely({ version: "6.10", hostname: "a b" }));
+        new OpenNebula("one", withMinimalArgs({ version: "6.10", hostname: "a b" }));
         return undefined;
       } catch (error) {
         return error;
@@ -126,8 +134,8 @@ describe("outputs of the component", () => {
     "include the namespace, the endpoints and the public keys": {
       outputs: {
         namespace: "one",
-        sshPublicKey: made.publicKey("one-ssh-key"),
-        sshHostKey: made.publicKey("one-host-key"),
+        sshPublicKey: generatedValues.publicKey("one-ssh-key"),
+        sshHostKey: generatedValues.publicKey("one-host-key"),
         endpoints: /"http:\/\/one\.one\.svc\.cluster\.local:2633\/RPC2"/,
       },
     },
@@ -157,7 +165,7 @@ describe("outputs of the component", () => {
 
   it("come with the inputs recorded on the component", async () => {
     const deployment = await deploy(minimal);
-    const { inputs } = oneOf(deployment, type);
+    const { inputs } = getOnlyResource(deployment, type);
     expect(inputs).to.deep.equal(minimal);
   });
 });

@@ -2,16 +2,16 @@ import { rootCertificates } from "node:tls";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../index";
-import { titleOf } from "../support/deploys";
-import { deploy, oneOf } from "../support/mocks";
+import { formatResourceTitle } from "../support/deploys";
+import { deploy, getOnlyResource } from "../support/mocks";
 import { minimal } from "../support/scenarios";
-import { unknownUntilUpdate } from "../support/settle";
+import { createUnknownOutput } from "../support/settle";
 
 type Wrap = <T>(value: T) => pulumi.Input<T>;
 
 const plain: Wrap = (value) => value;
 const output: Wrap = (value) => pulumi.output(Promise.resolve(value)) as never;
-const unknown: Wrap = () => unknownUntilUpdate() as never;
+const unknown: Wrap = () => createUnknownOutput() as never;
 
 const powerControl = { ipmi: "192.0.2.91", user: "admin", password: "canary" };
 const proxied = { servicePort: 80, remoteAddr: "192.0.2.80", remotePort: 8080 };
@@ -75,7 +75,12 @@ describe("arguments that are Outputs", () => {
         // The Job's deadline assumes many hosts if their list is an Output.
         const text = (value: object) =>
           JSON.stringify(value).replace(/(DeadlineSeconds|timeoutSeconds)":"?\d+/g, "");
-        return new Map(children.map((resource) => [titleOf(resource), text(resource.open)]));
+        return new Map(
+          children.map((resource) => [
+            formatResourceTitle(resource),
+            text(resource.revealedInputs),
+          ]),
+        );
       };
       const [expected, actual] = [await getChildInputs(plain), await getChildInputs(output)];
       expect(actual).to.have.all.keys([...expected.keys()]);
@@ -86,7 +91,7 @@ describe("arguments that are Outputs", () => {
       const preview = async (wrap: Wrap) => {
         const result = await deploy({ ...minimal, ...program(wrap) }, { preview: true });
         expect(result.errors).to.deep.equal([]);
-        return result.resources.map(titleOf);
+        return result.resources.map(formatResourceTitle);
       };
       expect(await preview(unknown)).to.have.members(await preview(plain));
     });
@@ -95,7 +100,9 @@ describe("arguments that are Outputs", () => {
   it("keep passwords secret", async () => {
     const hypervisors = output([{ name: "kvm1", powerControl }]);
     const { resources } = await deploy({ ...minimal, hypervisors, recovery: {}, database: login });
-    expect(JSON.stringify(resources.map(({ open }) => open))).to.contain("canary");
+    expect(JSON.stringify(resources.map(({ revealedInputs }) => revealedInputs))).to.contain(
+      "canary",
+    );
     expect(JSON.stringify(resources.map(({ inputs }) => inputs))).not.to.contain("canary");
   });
 
@@ -157,7 +164,7 @@ describe("arguments that are Outputs", () => {
     it(`are validated before ${blocked} changes: ${property}`, async () => {
       const { errors, resources } = await deploy({ ...minimal, ...args });
       expect(errors.join("\n")).to.contain(property).and.not.to.contain("canary");
-      expect(resources.map(titleOf)).not.to.include(blocked);
+      expect(resources.map(formatResourceTitle)).not.to.include(blocked);
     });
   }
 });
@@ -165,10 +172,16 @@ describe("arguments that are Outputs", () => {
 describe("a database login in the arguments", () => {
   it("is stored in a Secret that the check and the front-end mount", async () => {
     const deployment = await deploy({ ...minimal, database: login });
-    const secret = oneOf(deployment, "kubernetes:core/v1:Secret", "one-database-login");
-    expect(secret.open["stringData"]).to.deep.equal({ username: "one", password: "canary" });
-    const check = oneOf(deployment, "kubernetes:batch/v1:Job", "one-database-check");
-    for (const { inputs } of [check, oneOf(deployment, "kubernetes:apps/v1:StatefulSet")]) {
+    const secret = getOnlyResource(deployment, "kubernetes:core/v1:Secret", "one-database-login");
+    expect(secret.revealedInputs["stringData"]).to.deep.equal({
+      username: "one",
+      password: "canary",
+    });
+    const check = getOnlyResource(deployment, "kubernetes:batch/v1:Job", "one-database-check");
+    for (const { inputs } of [
+      check,
+      getOnlyResource(deployment, "kubernetes:apps/v1:StatefulSet"),
+    ]) {
       expect(JSON.stringify(inputs)).to.contain('"secretName":"one-database-login-');
     }
   });

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { portTable } from "../../components/daemons/ports";
 import { ServiceType } from "../../index";
-import { deploy, oneOf } from "../support/mocks";
-import { containersOf, type PlainPod } from "../support/podParts";
-import { projectFolder } from "../support/projectFiles";
+import { deploy, getOnlyResource } from "../support/mocks";
+import { listPodContainers, type PlainPod } from "../support/podParts";
+import { projectRoot } from "../support/projectFiles";
 import { minimal } from "../support/scenarios";
-import { at, listAt } from "../support/wire";
+import { getAt, getListAt } from "../support/wire";
 
 /** The inputs that the diagram shows: a front-end with TLS and metrics behind a load balancer. */
 const diagramArgs = {
@@ -20,7 +20,7 @@ const diagramArgs = {
 };
 
 describe("the deployment diagram", () => {
-  const svg = readFileSync(join(projectFolder, "docs", "deployment.svg"), "utf8");
+  const svg = readFileSync(join(projectRoot, "docs", "deployment.svg"), "utf8");
   const texts = [...svg.matchAll(/<text[^>]*>([^<]*)<\/text>/g)].map(([, text = ""]) => text);
   const labels = texts.flatMap((text) => text.split(", "));
   let pod: PlainPod;
@@ -28,15 +28,16 @@ describe("the deployment diagram", () => {
 
   before(async () => {
     const deployment = await deploy(diagramArgs, {}, "opennebula");
-    const getInputs = (type: string, name: string) => oneOf(deployment, type, name).open;
+    const getInputs = (type: string, name: string) =>
+      getOnlyResource(deployment, type, name).revealedInputs;
     const statefulSet = getInputs("kubernetes:apps/v1:StatefulSet", "opennebula");
-    pod = at(statefulSet, "spec.template.spec") as PlainPod;
+    pod = getAt(statefulSet, "spec.template.spec") as PlainPod;
     // The diagram shows TLS listeners under the numbers of the plain ports.
     const tlsPorts = portTable
       .filter(({ secures }) => secures !== undefined)
       .map(({ name }) => name);
     ports = ["opennebula", "opennebula-headless"]
-      .flatMap((name) => listAt(getInputs("kubernetes:core/v1:Service", name), "spec.ports"))
+      .flatMap((name) => getListAt(getInputs("kubernetes:core/v1:Service", name), "spec.ports"))
       .filter(({ name }) => !tlsPorts.some((port) => port === name))
       .map(({ port, protocol }) =>
         `${JSON.stringify(port)}/${JSON.stringify(protocol)}`.replaceAll('"', ""),
@@ -44,7 +45,7 @@ describe("the deployment diagram", () => {
   });
 
   it("shows exactly the containers of the pod", () => {
-    const names = containersOf(pod).map(({ name }) => name);
+    const names = listPodContainers(pod).map(({ name }) => name);
     expect(labels).to.include.members(names);
     expect(svg.match(/class="(main|sidecar|init)"/g)).to.have.length(names.length);
   });
@@ -54,7 +55,7 @@ describe("the deployment diagram", () => {
   });
 
   it("shows each volume by name or mount path", () => {
-    const mounts = containersOf(pod).flatMap(({ volumeMounts = [] }) => volumeMounts);
+    const mounts = listPodContainers(pod).flatMap(({ volumeMounts = [] }) => volumeMounts);
     for (const { name, secret } of pod.volumes ?? []) {
       const volumeMounts = mounts.filter((mount) => mount.name === name);
       const expected =

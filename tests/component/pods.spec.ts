@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../components/util";
-import { itHolds, missing, objectAt, twice } from "../support/invariants";
-import { at, type JsonObject, listAt, textAt } from "../support/wire";
+import { itHolds, findMismatches, getObjectAt, findDuplicates } from "../support/invariants";
+import { getAt, type JsonObject, getListAt, getStringAt } from "../support/wire";
 
 const restricted = {
   allowPrivilegeEscalation: false,
@@ -24,12 +24,12 @@ const externalNames = ["db-login", "wildcard", "one-tls", "kept", "nas", "kube-r
 
 /** Returns the kind and name of each Secret, ConfigMap and PVC that a volume refers to. */
 function listVolumeSources(volume: JsonObject): string[] {
-  const parts = [volume, ...listAt(volume, "projected.sources")];
+  const parts = [volume, ...getListAt(volume, "projected.sources")];
   return parts.flatMap((part) =>
     [
-      `Secret ${textAt(part, "secret.secretName") || textAt(part, "secret.name")}`,
-      `ConfigMap ${textAt(part, "configMap.name")}`,
-      `PersistentVolumeClaim ${textAt(part, "persistentVolumeClaim.claimName")}`,
+      `Secret ${getStringAt(part, "secret.secretName") || getStringAt(part, "secret.name")}`,
+      `ConfigMap ${getStringAt(part, "configMap.name")}`,
+      `PersistentVolumeClaim ${getStringAt(part, "persistentVolumeClaim.claimName")}`,
     ].filter((name) => !name.endsWith(" ")),
   );
 }
@@ -53,7 +53,7 @@ describe("in every scenario, each pod", () => {
       pods.flatMap(({ owner: { object }, spec, containers }) => {
         const user = object.endsWith("-database") ? 999 : 9869;
         return [
-          ...missing(object, objectAt(spec, "securityContext"), {
+          ...findMismatches(object, getObjectAt(spec, "securityContext"), {
             runAsNonRoot: true,
             runAsUser: user,
             runAsGroup: user,
@@ -61,9 +61,9 @@ describe("in every scenario, each pod", () => {
             seccompProfile: { type: "RuntimeDefault" },
           }),
           ...containers.flatMap((container) =>
-            missing(
-              `${object} ${textAt(container, "name")}`,
-              objectAt(container, "securityContext"),
+            findMismatches(
+              `${object} ${getStringAt(container, "name")}`,
+              getObjectAt(container, "securityContext"),
               restricted,
             ),
           ),
@@ -71,23 +71,25 @@ describe("in every scenario, each pod", () => {
       }),
     "mounts exactly its declared volumes, each at a distinct path": (_, pods) =>
       pods.flatMap(({ owner, spec, containers }) => {
-        const volumes = listAt(spec, "volumes").map((volume) => textAt(volume, "name"));
-        const mounts = containers.map((container) => listAt(container, "volumeMounts"));
-        const used = mounts.flat().map((mount) => textAt(mount, "name"));
-        const paths = mounts.map((list) => list.map((mount) => textAt(mount, "mountPath")));
+        const volumes = getListAt(spec, "volumes").map((volume) => getStringAt(volume, "name"));
+        const mounts = containers.map((container) => getListAt(container, "volumeMounts"));
+        const used = mounts.flat().map((mount) => getStringAt(mount, "name"));
+        const paths = mounts.map((list) => list.map((mount) => getStringAt(mount, "mountPath")));
         return [
           ...used.filter((name) => !volumes.includes(name)),
           ...volumes.filter((name) => !used.includes(name)),
-          ...paths.flatMap(twice),
+          ...paths.flatMap(findDuplicates),
         ].map((name) => `${owner.object} ${name}`);
       }),
     "has only mount paths and variables that the image's scripts use": (_, pods) =>
       pods.flatMap(({ owner, containers }) =>
         containers.flatMap((container) => {
-          const paths = listAt(container, "volumeMounts").map((mount) =>
-            textAt(mount, "mountPath"),
+          const paths = getListAt(container, "volumeMounts").map((mount) =>
+            getStringAt(mount, "mountPath"),
           );
-          const names = listAt(container, "env").map((variable) => textAt(variable, "name"));
+          const names = getListAt(container, "env").map((variable) =>
+            getStringAt(variable, "name"),
+          );
           return [...paths, ...names]
             .flatMap((text) => /^\/etc\/opennebula\/[^/]+|^OPENNEBULA_.*/.exec(text) ?? [])
             .filter((name) => !namesInScripts.has(name))
@@ -97,28 +99,28 @@ describe("in every scenario, each pod", () => {
     "refers only to existing Secrets, ConfigMaps and PVCs": (objects, pods) => {
       const declared = objects.map(({ object }) => object.replace("ClaimPatch", "Claim"));
       return pods
-        .flatMap(({ spec }) => listAt(spec, "volumes").flatMap(listVolumeSources))
+        .flatMap(({ spec }) => getListAt(spec, "volumes").flatMap(listVolumeSources))
         .filter(
           (name) => !declared.includes(name) && !externalNames.includes(name.split(" ")[1] ?? ""),
         );
     },
     "mounts Secrets and tokens with mode 0440": (_, pods) =>
       pods.flatMap(({ owner, spec }) =>
-        listAt(spec, "volumes")
+        getListAt(spec, "volumes")
           .filter(({ secret, projected }) => secret !== undefined || projected !== undefined)
-          .filter(({ secret, projected }) => at(secret ?? projected, "defaultMode") !== 0o440)
-          .map((volume) => `${owner.object} ${textAt(volume, "name")}`),
+          .filter(({ secret, projected }) => getAt(secret ?? projected, "defaultMode") !== 0o440)
+          .map((volume) => `${owner.object} ${getStringAt(volume, "name")}`),
       ),
     "is probed on a declared container port or with a command": (_, pods) =>
       pods.flatMap(({ owner, containers }) =>
         containers.flatMap((container) =>
           ["startupProbe", "readinessProbe", "livenessProbe"].flatMap((name) => {
-            const probe = objectAt(container, name);
-            const port = at(probe, "tcpSocket.port") ?? at(probe, "httpGet.port");
-            const known = listAt(container, "ports").flatMap((containerPort) =>
+            const probe = getObjectAt(container, name);
+            const port = getAt(probe, "tcpSocket.port") ?? getAt(probe, "httpGet.port");
+            const known = getListAt(container, "ports").flatMap((containerPort) =>
               Object.values(containerPort),
             );
-            const works = port === undefined ? at(probe, "exec.command") : known.includes(port);
+            const works = port === undefined ? getAt(probe, "exec.command") : known.includes(port);
             const isEmpty = Object.keys(probe).length === 0;
             return isEmpty || works ? [] : [`${owner.object} ${name} ${JSON.stringify(port)}`];
           }),
@@ -126,7 +128,9 @@ describe("in every scenario, each pod", () => {
       ),
     "runs only entrypoint commands that the image has": (_, pods) =>
       pods
-        .flatMap(({ containers }) => containers.map((container) => textAt(container, "args.0")))
+        .flatMap(({ containers }) =>
+          containers.map((container) => getStringAt(container, "args.0")),
+        )
         .filter(
           (command) => /^[a-z-]+$/.test(command) && !existsSync(join(entrypointCommands, command)),
         ),
@@ -134,21 +138,23 @@ describe("in every scenario, each pod", () => {
       pods
         .filter(({ owner }) => owner.object === "StatefulSet one")
         .flatMap(({ containers }) => containers)
-        .filter((container) => at(container, "args.0") !== container["name"])
-        .map((container) => textAt(container, "name")),
+        .filter((container) => getAt(container, "args.0") !== container["name"])
+        .map((container) => getStringAt(container, "name")),
     "has only volumes that Pod Security allows": (_, pods) =>
       pods
-        .flatMap(({ spec }) => listAt(spec, "volumes").flatMap((volume) => Object.keys(volume)))
+        .flatMap(({ spec }) => getListAt(spec, "volumes").flatMap((volume) => Object.keys(volume)))
         .filter((key) => !allowedVolumeKeys.includes(key)),
     "has no duplicate environment variables": (_, pods) =>
       pods.flatMap(({ owner, containers }) =>
         containers.flatMap((container) => {
-          const names = listAt(container, "env").map((variable) => textAt(variable, "name"));
-          return twice(names).map((name) => `${owner.object} ${name}`);
+          const names = getListAt(container, "env").map((variable) =>
+            getStringAt(variable, "name"),
+          );
+          return findDuplicates(names).map((name) => `${owner.object} ${name}`);
         }),
       ),
     "uses an existing ServiceAccount": (objects, pods) => {
-      const accounts = pods.map(({ spec }) => textAt(spec, "serviceAccountName"));
+      const accounts = pods.map(({ spec }) => getStringAt(spec, "serviceAccountName"));
       // Every namespace has the ServiceAccount "default".
       return accounts.filter(
         (name) =>

@@ -2,12 +2,12 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { diff } from "../../cli/commands/diff/command";
+import { runDiff } from "../../cli/commands/diff/command";
 import type { CompareOptions } from "../../cli/commands/diff/compare";
-import { outputOf } from "../support/command";
+import { runForOutput } from "../support/command";
 import { DiffProject } from "../support/diffProject";
-import { projectFolder } from "../support/projectFiles";
-import { temporaryFolder } from "../support/scratch";
+import { projectRoot } from "../support/projectFiles";
+import { createTempDir } from "../support/scratch";
 
 interface Action {
   readonly inputs: Readonly<Record<string, { readonly default: string }>>;
@@ -23,7 +23,7 @@ function expandAction(
   actionInputs: Readonly<Record<string, string>>,
   contexts: Readonly<Record<string, string>>,
 ): { readonly script: string; readonly env: Record<string, string> } {
-  const file = join(projectFolder, "action.yml");
+  const file = join(projectRoot, "action.yml");
   const { inputs, runs } = load(readFileSync(file, "utf8")) as Action;
   const expand = (text: string): string =>
     text.replace(/\$\{\{\s*([a-z0-9._| -]+?)\s*\}\}/gi, (_, names: string) => {
@@ -43,7 +43,7 @@ function expandAction(
 
 /** Runs a CI step with a stub `npx` that records its arguments. */
 class Job {
-  private readonly commands = temporaryFolder();
+  private readonly commands = createTempDir();
   private readonly seen = join(this.commands, "seen");
 
   constructor(private readonly cwd: string) {
@@ -56,14 +56,14 @@ class Job {
   async run(script: string, env: NodeJS.ProcessEnv = {}): Promise<string[]> {
     const PATH = [this.commands, process.env["PATH"]].join(delimiter);
     const flags = ["--noprofile", "--norc", "-eo", "pipefail", "-c", script];
-    await outputOf("bash", flags, { cwd: this.cwd, env: { PATH, ...env } });
+    await runForOutput("bash", flags, { cwd: this.cwd, env: { PATH, ...env } });
     return readFileSync(this.seen, "utf8").trim().split("\n");
   }
 }
 
 /** Returns the code blocks in docs/guides/pull-requests.md that have the given language and contain `text`. */
 function findCodeBlocks(language: string, text: string): string[] {
-  const page = readFileSync(join(projectFolder, "docs", "guides/pull-requests.md"), "utf8");
+  const page = readFileSync(join(projectRoot, "docs", "guides/pull-requests.md"), "utf8");
   const blocks = page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, "gms"));
   return [...blocks].map(([, block = ""]) => block).filter((block) => block.includes(text));
 }
@@ -83,16 +83,16 @@ describe("the pull request preview", () => {
     project.commit("moved");
     project.git("checkout", "--quiet", "-b", "merged");
     project.git("merge", "--quiet", "--no-ff", "--no-edit", "change");
-    job = new Job(project.folder);
+    job = new Job(project.directory);
   });
 
   /** Returns the options that `diff` derives from the recorded arguments. */
   async function parseCompareOptions(argv: readonly string[]): Promise<CompareOptions> {
     const comparisons: CompareOptions[] = [];
-    const context = { execOptions: { cwd: project.folder, env: {} }, log: () => undefined };
+    const context = { execOptions: { cwd: project.directory, env: {} }, log: () => undefined };
     const flags = argv.slice(argv.findIndex((arg) => /^(opennebula-)?diff$/.test(arg)) + 1, -1);
     const args = flags.filter((flag, i) => ![flag, flags[i - 1]].includes("--comment"));
-    await diff([...args, "--cwd", project.folder], context, (comparison) => {
+    await runDiff([...args, "--cwd", project.directory], context, (comparison) => {
       comparisons.push(comparison);
       return Promise.resolve([]);
     });
@@ -236,7 +236,7 @@ describe("the pull request preview", () => {
       project.write("index.js", "");
       project.write("Pulumi.dev.yaml", "config: {}");
       project.commit();
-      const { code, stdout, stderr } = await project.diffWith({}, "--base", "main");
+      const { code, stdout, stderr } = await project.runDiff({}, "--base", "main");
       expect({ code, stdout }, stderr).to.deep.equal({
         code: 0,
         stdout: "Stack dev: no changes.\n",

@@ -4,9 +4,9 @@ import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { formatProgressLine, progressVariable, showProgress } from "../../components/progress";
-import { run } from "../support/mocks";
-import { temporaryFolder } from "../support/scratch";
-import { valueOf } from "../support/settle";
+import { runWithMocks } from "../support/mocks";
+import { createTempDir } from "../support/scratch";
+import { resolveOutput } from "../support/settle";
 
 describe("Job progress during an update", () => {
   const { info } = pulumi.log;
@@ -14,12 +14,12 @@ describe("Job progress during an update", () => {
   let shown: string[];
 
   beforeEach(() => {
-    file = join(temporaryFolder(), "lines");
+    file = join(createTempDir(), "lines");
     writeFileSync(file, "");
     process.env[progressVariable] = file;
     shown = [];
     const record: typeof info = async (text, resource, _, ephemeral) => {
-      const urn = resource && (await valueOf(resource.urn));
+      const urn = resource && (await resolveOutput(resource.urn));
       shown.push(`${urn ?? ""} ${text} ${String(ephemeral)}`);
     };
     Object.assign(pulumi.log, { info: record });
@@ -33,7 +33,7 @@ describe("Job progress during an update", () => {
 
   /** Creates two components that display progress, and returns their URNs. */
   async function createComponents(preview: boolean): Promise<string[]> {
-    const { result } = await run(
+    const { result } = await runWithMocks(
       () =>
         ["one", "two"].map((name) => {
           const component = new pulumi.ComponentResource("sample:index:Part", name);
@@ -42,7 +42,7 @@ describe("Job progress during an update", () => {
         }),
       { preview },
     );
-    return Promise.all(result.map((urn) => valueOf(urn)));
+    return Promise.all(result.map((urn) => resolveOutput(urn)));
   }
 
   it("is logged once, on the Job's row, by the component that owns the Job", async () => {

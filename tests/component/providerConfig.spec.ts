@@ -2,9 +2,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { OpenNebula } from "../../index";
 import { Provider } from "../fixtures/opennebula";
-import { deploy, oneOf, run } from "../support/mocks";
+import { deploy, getOnlyResource, runWithMocks } from "../support/mocks";
 import { minimal } from "../support/scenarios";
-import { isKnown, valueOf } from "../support/settle";
+import { isKnown, resolveOutput } from "../support/settle";
 
 /** Configuration schema of version 1.5.0 of the OpenNebula provider, from its opennebula/provider.go. */
 const providerSchema: Readonly<Record<string, readonly [type: string, isRequired: boolean]>> = {
@@ -28,7 +28,7 @@ describe("the providerConfig output", () => {
     it(`${title}, and is a secret`, async () => {
       const { result } = await deploy({ ...minimal, services });
       expect(await pulumi.isSecret(result.providerConfig)).to.equal(true);
-      const config = await valueOf(result.providerConfig);
+      const config = await resolveOutput(result.providerConfig);
       expect(config).to.have.all.keys(...endpoints, "username", "password");
       for (const [name, value] of Object.entries(config)) {
         expect(typeof value, name).to.equal(providerSchema[name]?.[0]);
@@ -46,11 +46,11 @@ describe("the providerConfig output", () => {
   });
 
   it("makes the provider depend on the front-end, so that its resources are deleted first", async () => {
-    const deployment = await run(
+    const deployment = await runWithMocks(
       () => new Provider("cloud", new OpenNebula("one", minimal).providerConfig),
     );
     expect(deployment.errors).to.deep.equal([]);
-    const { dependencies } = oneOf(deployment, "pulumi:providers:opennebula");
+    const { dependencies } = getOnlyResource(deployment, "pulumi:providers:opennebula");
     const names = dependencies.map((urn) => urn.split("$").at(-1));
     expect(names).to.include.members([
       "kubernetes:batch/v1:Job::one-start",

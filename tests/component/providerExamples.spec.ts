@@ -1,43 +1,43 @@
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { outputOf } from "../support/command";
-import { rehearseHere } from "../support/inProcess";
-import { projectFolder } from "../support/projectFiles";
-import { temporaryFolder } from "../support/scratch";
+import { runForOutput } from "../support/command";
+import { evaluateInProcess } from "../support/inProcess";
+import { projectRoot } from "../support/projectFiles";
+import { createTempDir } from "../support/scratch";
 
 const examples = ["managed-services", "provider-hosts", "explicit-provider"];
 const cloudSdk = "@pulumi/digitalocean";
 
 describe("the examples that use other providers", () => {
-  const root = temporaryFolder();
+  const root = createTempDir();
 
   // The cloud SDK is no dependency of this package: Pulumi would download its plugin for every stack in a clone.
   before(async () => {
     const modules = join(root, "node_modules");
     mkdirSync(join(modules, cloudSdk), { recursive: true });
-    symlinkSync(projectFolder, join(modules, "opennebula-kubernetes"));
+    symlinkSync(projectRoot, join(modules, "opennebula-kubernetes"));
     for (const name of ["@types", "@pulumi/pulumi", "@pulumi/kubernetes", "@pulumi/tls"]) {
-      symlinkSync(join(projectFolder, "node_modules", name), join(modules, name));
+      symlinkSync(join(projectRoot, "node_modules", name), join(modules, name));
     }
     for (const name of examples) {
-      cpSync(join(projectFolder, "examples", name), join(root, name), { recursive: true });
+      cpSync(join(projectRoot, "examples", name), join(root, name), { recursive: true });
     }
     const { dependencies } = JSON.parse(
       readFileSync(join(root, "managed-services", "package.json"), "utf8"),
     ) as { dependencies: Record<string, string> };
     const pack = ["pack", "--silent", "--prefer-offline", `${cloudSdk}@${dependencies[cloudSdk]}`];
-    const archive = (await outputOf("npm", pack, { cwd: root, seconds: 150 })).trim();
+    const archive = (await runForOutput("npm", pack, { cwd: root, seconds: 150 })).trim();
     const unpack = ["xzf", archive, "--strip-components=1", "-C", join(modules, cloudSdk)];
-    await outputOf("tar", unpack, { cwd: root });
+    await runForOutput("tar", unpack, { cwd: root });
   });
 
   it("type-check against the providers' SDKs", async () => {
     const config = { extends: "./managed-services/tsconfig.json", include: examples };
     writeFileSync(join(root, "tsconfig.json"), JSON.stringify(config));
-    const compiler = join(projectFolder, "node_modules/typescript-native/lib/tsc.js");
+    const compiler = join(projectRoot, "node_modules/typescript-native/lib/tsc.js");
     const args = [compiler, "--noEmit", "-p", root];
-    expect(await outputOf(process.execPath, args, { seconds: 170 })).to.equal("");
+    expect(await runForOutput(process.execPath, args, { seconds: 170 })).to.equal("");
   });
 
   for (const [name, expected] of Object.entries({
@@ -46,7 +46,7 @@ describe("the examples that use other providers", () => {
     "explicit-provider": ["one-fireedge"],
   })) {
     it(`evaluate offline: ${name}`, async () => {
-      const { resources } = await rehearseHere({ cwd: join(root, name), stack: "dev" });
+      const { resources } = await evaluateInProcess({ cwd: join(root, name), stack: "dev" });
       expect(resources.map((resource) => resource.name)).to.include.members(["one", ...expected]);
     });
   }

@@ -5,26 +5,26 @@ import type { AddressInfo } from "node:net";
 import { promisify } from "node:util";
 import { expect } from "chai";
 import { buildProxyVariables } from "../../components/image";
-import { Authority } from "../support/authority";
-import { freeAddress, shut } from "../support/listen";
-import { Programs } from "../support/programs";
-import { scratchForEach } from "../support/scratch";
-import { valueOf } from "../support/settle";
+import { TestCa } from "../support/authority";
+import { findFreeLoopbackAddress, closeServer } from "../support/listen";
+import { ServerProcesses } from "../support/programs";
+import { useTempDir } from "../support/scratch";
+import { resolveOutput } from "../support/settle";
 import { skipBecause, skipWithout } from "../support/skip";
 
 const run = promisify(execFile);
 
 /** Returns a URL with a name that only Squid resolves and an unused port. */
 async function getUnreachableUrl(scheme: string): Promise<string> {
-  const { port } = new URL(`http://${await freeAddress()}`);
+  const { port } = new URL(`http://${await findFreeLoopbackAddress()}`);
   return `${scheme}://far.test:${port}/`;
 }
 
 describe("Squid as the internet proxy", () => {
   skipWithout("squid", "curl", "ruby", "openssl");
-  const directory = scratchForEach();
+  const directory = useTempDir();
   const servers: Server[] = [];
-  const programs = new Programs();
+  const programs = new ServerProcesses();
   let url = "";
 
   /** Starts an HTTP server that responds with "direct", and returns its URL. */
@@ -37,7 +37,7 @@ describe("Squid as the internet proxy", () => {
 
   /** Starts Squid with the given `http_port` options and additional configuration lines. */
   async function startSquid(options = "", ...extraLines: readonly string[]): Promise<void> {
-    const address = await freeAddress();
+    const address = await findFreeLoopbackAddress();
     url = `http://${address}`;
     chmodSync(directory.path, 0o777);
     const lines = [
@@ -57,13 +57,15 @@ describe("Squid as the internet proxy", () => {
 
   afterEach(async () => {
     await programs.stop();
-    for (const server of servers.splice(0)) shut(server);
+    for (const server of servers.splice(0)) closeServer(server);
   });
 
   /** Fetches a URL with Ruby and curl, which oned uses for downloads, and classifies each response. */
   async function findResponders(address = "", trust: NodeJS.ProcessEnv = {}): Promise<string[]> {
     const except = ["127.0.1.0/24"];
-    const variables = await valueOf(buildProxyVariables({ url, except }, "localhost,127.0.0.1"));
+    const variables = await resolveOutput(
+      buildProxyVariables({ url, except }, "localhost,127.0.0.1"),
+    );
     const env = { ...process.env, ...trust, ...variables };
     const script = "print Net::HTTP.get(URI(ARGV[0]))";
     const responses = [
@@ -86,7 +88,7 @@ describe("Squid as the internet proxy", () => {
   it("can inspect TLS if its CA is trusted", async function () {
     const { stdout } = await run("squid", ["-v"]);
     if (!stdout.includes("--with-openssl")) skipBecause(this, "squid is built without OpenSSL");
-    const authority = new Authority();
+    const authority = new TestCa();
     const { "tls.crt": certificate, "tls.key": key } = await authority.issue(["far.test"]);
     const file = directory.write("squid.pem", certificate + key);
     await startSquid(

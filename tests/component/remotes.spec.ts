@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import type { RemotesFile } from "../../index";
 import { itDeploys } from "../support/deploys";
-import { jobEnvironmentIn } from "../support/enrolmentJob";
+import { getEnrollmentEnv } from "../support/enrolmentJob";
 import { deploy } from "../support/mocks";
 import { minimal } from "../support/scenarios";
 
@@ -71,7 +71,7 @@ describe("custom files in the remotes directory", () => {
   it("trigger a new enrollment Job when they change", async () => {
     const getDigest = async (existingConfigMap: string): Promise<string | undefined> => {
       const remotes: RemotesFile[] = [{ path: "hooks/a", existingConfigMap }];
-      return jobEnvironmentIn(await deploy({ ...minimal, remotes }))["OPENNEBULA_SETTINGS_DIGEST"];
+      return getEnrollmentEnv(await deploy({ ...minimal, remotes }))["OPENNEBULA_SETTINGS_DIGEST"];
     };
     expect(await getDigest("a")).not.to.equal(await getDigest("b"));
   });

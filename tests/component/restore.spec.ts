@@ -2,12 +2,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import type { OpenNebulaArgs, Restore } from "../../index";
 import { itDeploys } from "../support/deploys";
-import { forMembers } from "../support/members";
+import { replicaTestArgs } from "../support/members";
 import { deploy } from "../support/mocks";
-import { made, restored } from "../support/providerAnswers";
+import { generatedValues, restoredCredentials } from "../support/providerAnswers";
 import { sampleKeys } from "../support/sampleKeys";
 import { minimal } from "../support/scenarios";
-import { listAt, textAt } from "../support/wire";
+import { getListAt, getStringAt } from "../support/wire";
 
 const restore: Restore = {
   repository: { volume: { existingClaim: "nas" } },
@@ -16,7 +16,7 @@ const restore: Restore = {
 };
 const keyless = { bucket: "backups", existingServiceAccount: "backups" };
 const args: OpenNebulaArgs = { ...minimal, restore };
-const oneadminPassword = restored["oneadmin-password"];
+const oneadminPassword = restoredCredentials["oneadmin-password"];
 const snapshot = { name: "one-restored-1a2b3c", key: "snapshot" };
 
 describe("a restore", () => {
@@ -26,7 +26,7 @@ describe("a restore", () => {
         args: { ...args, hypervisors: [{ name: "kvm1" }] },
         objects: {
           "Secret one-hypervisors-former-keys": {
-            "stringData.key-1": made.privateKey("one-ssh-key"),
+            "stringData.key-1": generatedValues.privateKey("one-ssh-key"),
           },
           "Job one-hypervisors": {
             "pod.volumes.former-keys.secret.secretName": "one-hypervisors-former-keys-1a2b3c",
@@ -55,7 +55,7 @@ describe("a restore", () => {
       args: { ...minimal, backup: {}, restore: { snapshot: "latest" } },
       objects: {
         "Pod one-trial": { "spec.containers.0.env.0": { name: "CLAIM_0", value: "one-backup" } },
-        "Secret one-restore": { "stringData.password": made.password },
+        "Secret one-restore": { "stringData.password": generatedValues.password },
         "Job one-restore": {
           "pod.volumes.repository.persistentVolumeClaim.claimName": "one-backup",
           "pod.volumes.kept-passwords.secret.secretName": "one-backup-passwords",
@@ -72,7 +72,7 @@ describe("a restore", () => {
     "uses that ServiceAccount for several replicas too": {
       args: {
         ...args,
-        ...forMembers,
+        ...replicaTestArgs,
         replicas: 3,
         restore: { ...restore, repository: { s3: keyless } },
       },
@@ -88,14 +88,16 @@ describe("a restore", () => {
     "restores the monitoring encryption key": {
       args: { ...args, encryptMonitoring: true },
       objects: {
-        "Secret one-monitor-key": { "stringData.private-key": restored["monitor-private-key"] },
+        "Secret one-monitor-key": {
+          "stringData.private-key": restoredCredentials["monitor-private-key"],
+        },
       },
     },
     "skips a key if another generation is configured": {
       args: { ...args, encryptMonitoring: true, keyRotation: { monitorKeyGeneration: 2 } },
       objects: {
         "Secret one-monitor-key": {
-          "stringData.private-key": made.privateKeyPem("one-monitor-key-2"),
+          "stringData.private-key": generatedValues.privateKeyPem("one-monitor-key-2"),
         },
       },
     },
@@ -119,8 +121,8 @@ describe("a restore", () => {
   it("runs as the first init container", async () => {
     const { resources } = await deploy(args);
     const { inputs } = resources.find(({ type }) => type.endsWith(":StatefulSet")) ?? {};
-    const names = listAt(inputs, "spec.template.spec.initContainers").map((container) =>
-      textAt(container, "name"),
+    const names = getListAt(inputs, "spec.template.spec.initContainers").map((container) =>
+      getStringAt(container, "name"),
     );
     expect(names.slice(0, 2)).to.deep.equal(["restore", "prepare"]);
   });

@@ -4,7 +4,7 @@ import type { OpenNebulaArgs } from "../../index";
 import { deploy } from "../support/mocks";
 import { sampleKeys } from "../support/sampleKeys";
 import { canaries, minimal } from "../support/scenarios";
-import { opened } from "../support/wire";
+import { withRevealedSecrets } from "../support/wire";
 
 // Returns a line from the middle of a key, which any leak would contain regardless of escaping.
 const getMiddleLine = (key: string): string => key.split("\n")[2] ?? "";
@@ -54,7 +54,9 @@ describe("secrets", () => {
 
   it("are present in the unmasked inputs, which shows that the search works", async () => {
     const { resources } = await deploy(args);
-    const all = JSON.stringify(resources.map(({ open }) => opened(open)));
+    const all = JSON.stringify(
+      resources.map(({ revealedInputs }) => withRevealedSecrets(revealedInputs)),
+    );
     for (const secret of suppliedSecrets) expect(all.includes(secret), secret).to.equal(true);
   });
 

@@ -1,5 +1,9 @@
 import { expect } from "chai";
-import { historyOf, play, type Up } from "../support/settingsHistory";
+import {
+  generateUpdateSequence,
+  runUpdateSequence,
+  type ModelUpdate,
+} from "../support/settingsHistory";
 
 const ssh = (...sshKeyGenerations: number[]) => ({
   "keyRotation.sshKeyGenerations": sshKeyGenerations,
@@ -17,7 +21,7 @@ const saved = { isSaved: true };
 const notRetained = { "storage.retain": false };
 
 /** Update sequences that caused data loss or a lockout in the past. */
-const sequences: Readonly<Record<string, readonly Up[]>> = {
+const sequences: Readonly<Record<string, readonly ModelUpdate[]>> = {
   "a backup password that is rotated before any backup uses it": [
     [{ backup: {} }, saved],
     [passwords(2, 1)],
@@ -125,14 +129,14 @@ describe("sequences of configuration changes", function () {
 
   for (const [title, updates] of Object.entries(sequences)) {
     it(`lose no data or access: ${title}`, async () => {
-      const { log, broken: violations } = await play(updates);
+      const { log, broken: violations } = await runUpdateSequence(updates);
       expect(violations, log.join("\n")).to.deep.equal([]);
     });
   }
 
   it("lose no data or access with random failures and reverts", async () => {
     for (let seed = 1; seed <= 4; seed += 1) {
-      const { log, broken: violations } = await play(historyOf(seed));
+      const { log, broken: violations } = await runUpdateSequence(generateUpdateSequence(seed));
       expect(violations, `history ${String(seed)}\n${log.join("\n")}`).to.deep.equal([]);
     }
   });

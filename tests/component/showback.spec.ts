@@ -1,5 +1,5 @@
 import { itDeploys } from "../support/deploys";
-import { forMembers } from "../support/members";
+import { replicaTestArgs } from "../support/members";
 
 describe("showback", () => {
   itDeploys({
@@ -13,7 +13,7 @@ describe("showback", () => {
       },
     },
     "reaches the leader through the Service if there are several replicas": {
-      args: { replicas: 3, ...forMembers },
+      args: { replicas: 3, ...replicaTestArgs },
       objects: {
         "CronJob one-showback": {
           "containers.showback.env.OPENNEBULA_FRONT_END": "one.one.svc.cluster.local",

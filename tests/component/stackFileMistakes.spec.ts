@@ -1,8 +1,8 @@
-import { itLeads } from "../support/stackFile";
+import { describeConfigMistakes } from "../support/stackFile";
 
 const tls = "{ selfSigned: {} }";
 
-itLeads("a stack configuration key with a misspelled name or namespace", [
+describeConfigMistakes("a stack configuration key with a misspelled name or namespace", [
   [
     `opennebula-kubernets:tls: ${tls}`,
     "Use `opennebula-kubernetes:tls` instead",
@@ -28,7 +28,7 @@ itLeads("a stack configuration key with a misspelled name or namespace", [
   ["kubernetes:kube-config: a", "Use `kubernetes:kubeconfig` instead", "kubernetes:kubeconfig: a"],
 ]);
 
-itLeads("a malformed stack configuration file", [
+describeConfigMistakes("a malformed stack configuration file", [
   ["runtime: nodejs\nconfig:\n  replicas: 1", "belongs in the project file", "replicas: 1"],
   [
     "config:\n  storage:size: 9Gi",

@@ -10,9 +10,9 @@ import { packageRoot } from "../../components/util";
 import { getArgsSpec } from "../../components/validation";
 import { readSchema } from "../../scripts/docs/schema";
 import { keysEnabledWhenEmpty, readComponentConfig } from "../../stack/config";
-import { oneOf, run, type Deployment } from "../support/mocks";
-import { valueOf } from "../support/settle";
-import { at } from "../support/wire";
+import { getOnlyResource, runWithMocks, type Deployment } from "../support/mocks";
+import { resolveOutput } from "../support/settle";
+import { getAt } from "../support/wire";
 
 type Config = Readonly<Record<string, unknown>>;
 type Outputs = Readonly<Record<string, pulumi.Output<unknown>>>;
@@ -44,7 +44,7 @@ const defaults: Config = Object.fromEntries(
 const image = { reference: "registry.example.net/opennebula:7.4" };
 
 async function stackConfig(config: Config): Promise<ReturnType<typeof readComponentConfig>> {
-  const { result } = await run(() => {
+  const { result } = await runWithMocks(() => {
     configure({ ...defaults, image, ...config });
     return readComponentConfig();
   });
@@ -56,7 +56,7 @@ function resolveArgs(args: object): Promise<unknown> {
   const settings = new Promise((resolve) => {
     resolve(resolveSettings("one", { version: "7.4.0", image, ...args }));
   });
-  return settings.then((resolved) => valueOf(pulumi.output(resolved)));
+  return settings.then((resolved) => resolveOutput(pulumi.output(resolved)));
 }
 
 function getFailure(config: Config): Promise<string> {
@@ -66,7 +66,7 @@ function getFailure(config: Config): Promise<string> {
 /** Runs a fresh copy of the program that `pulumi up` runs. */
 function deployStack(config: Config): Promise<Deployment<Outputs>> {
   const require = createRequire(__filename);
-  return run(() => {
+  return runWithMocks(() => {
     configure({ ...defaults, image, ...config });
     for (const file of Object.keys(require.cache)) {
       if (/\/stack\/(start|index)\.[jt]s$/.test(file)) Reflect.deleteProperty(require.cache, file);
@@ -83,8 +83,8 @@ describe("the built-in stack's configuration", () => {
   it("has the same defaults as the component", async () => {
     const { name, args } = await stackConfig({});
     expect(name).to.equal("opennebula");
-    expect(await valueOf(pulumi.output(resolveSettings("one", args)))).to.deep.equal(
-      await valueOf(pulumi.output(resolveSettings("one", { version: "7.4.0", image }))),
+    expect(await resolveOutput(pulumi.output(resolveSettings("one", args)))).to.deep.equal(
+      await resolveOutput(pulumi.output(resolveSettings("one", { version: "7.4.0", image }))),
     );
   });
 
@@ -156,8 +156,8 @@ describe("the built-in stack's program", () => {
   it("deploys one front-end under the configured name", async () => {
     const deployment = await deployStack({ name: "cloud" });
     expect(deployment.errors).to.deep.equal([]);
-    const { inputs } = oneOf(deployment, "kubernetes:apps/v1:StatefulSet", "cloud");
-    expect(at(inputs, "metadata.namespace")).to.equal("cloud");
+    const { inputs } = getOnlyResource(deployment, "kubernetes:apps/v1:StatefulSet", "cloud");
+    expect(getAt(inputs, "metadata.namespace")).to.equal("cloud");
   });
 
   it("exports all component outputs, and marks passwords and long values as secret", async () => {

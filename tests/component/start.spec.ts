@@ -1,15 +1,15 @@
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../index";
-import { deploy, oneOf } from "../support/mocks";
+import { deploy, getOnlyResource } from "../support/mocks";
 import { minimal, scenarios } from "../support/scenarios";
-import { textAt } from "../support/wire";
+import { getStringAt } from "../support/wire";
 
 const replicas = scenarios["replicas"] ?? minimal;
 
 async function getRolloutDigest(args: Partial<OpenNebulaArgs> = {}): Promise<string> {
   const deployment = await deploy({ ...minimal, ...args });
-  const { inputs } = oneOf(deployment, "kubernetes:batch/v1:Job", "one-start");
-  return textAt(inputs, "spec.template.spec.containers.0.env.OPENNEBULA_ROLLOUT.value");
+  const { inputs } = getOnlyResource(deployment, "kubernetes:batch/v1:Job", "one-start");
+  return getStringAt(inputs, "spec.template.spec.containers.0.env.OPENNEBULA_ROLLOUT.value");
 }
 
 describe("the startup Job", () => {

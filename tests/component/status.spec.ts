@@ -4,16 +4,16 @@ import type { StackStatus } from "../../cli/commands/status/stackStatus";
 import { getName } from "../../cli/lib/kubernetes/objectMeta";
 import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
 import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
-import { operationOnCluster } from "../support/apiStub";
-import { frontEndStack, objectOf } from "../support/declaredStack";
-import { freeAddress } from "../support/listen";
+import { useCliWithFakeCluster } from "../support/apiStub";
+import { getFrontEndDesiredState, buildKubeObject } from "../support/declaredStack";
+import { findFreeLoopbackAddress } from "../support/listen";
 
 describe("the `status` command", () => {
-  const { operation, cluster } = operationOnCluster();
+  const { operation, cluster } = useCliWithFakeCluster();
   let stack: DesiredState;
 
   before(async () => {
-    stack = await frontEndStack();
+    stack = await getFrontEndDesiredState();
   });
 
   /** Fills the fake cluster with the stack's desired objects and a ready pod. */
@@ -22,11 +22,11 @@ describe("the `status` command", () => {
       .map(({ object }) => object)
       .filter((object) => object !== undefined);
     const status = { conditions: [{ type: "Ready", status: "True" }] };
-    cluster.objects.push(...structuredClone(objects), objectOf("Pod", "one-0", { status }));
+    cluster.objects.push(...structuredClone(objects), buildKubeObject("Pod", "one-0", { status }));
   }
 
   function runCli(line = "", env: NodeJS.ProcessEnv = {}): Promise<CommandResult> {
-    return operation.look(runStatus, stack, line, env);
+    return operation.runWithState(runStatus, stack, line, env);
   }
 
   it("reports a front-end without drift, and changes nothing", async () => {
@@ -64,7 +64,7 @@ describe("the `status` command", () => {
     const missing = await runCli("", { KUBECONFIG: "" });
     expect(missing.code).to.equal(1);
     expect(missing.text).to.match(/^No cluster to connect to: .*\n$/);
-    operation.writeKubeconfig(`http://${await freeAddress()}`);
+    operation.writeKubeconfig(`http://${await findFreeLoopbackAddress()}`);
     const unreachable = await runCli();
     expect(unreachable.code).to.equal(1);
     expect(unreachable.text).to.match(/^.*kube context "sample" .*ECONNREFUSED.*\n$/);

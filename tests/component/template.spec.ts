@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
 import { runCommand } from "../support/command";
-import { projectFolder } from "../support/projectFiles";
-import { Scratch, temporaryFolder } from "../support/scratch";
+import { projectRoot } from "../support/projectFiles";
+import { TempDir, createTempDir } from "../support/scratch";
 
-const templateDir = join(projectFolder, "examples", "template");
+const templateDir = join(projectRoot, "examples", "template");
 const readTemplateFile = (name: string): string => readFileSync(join(templateDir, name), "utf8");
 
 interface Template {
@@ -24,13 +24,13 @@ describe("the `pulumi new` template", () => {
     const required = [...readTemplateFile("index.ts").matchAll(/\.require\("([^"]+)"\)/g)];
     expect(Object.keys(template.config)).to.deep.equal(required.map(([, key]) => key));
     const { dependencies } = JSON.parse(readTemplateFile("package.json")) as Manifest;
-    const packageJson = readFileSync(join(projectFolder, "package.json"), "utf8");
+    const packageJson = readFileSync(join(projectRoot, "package.json"), "utf8");
     const { version } = JSON.parse(packageJson) as Manifest;
     expect(dependencies["opennebula-kubernetes"]).to.equal(`^${version}`);
   });
 
   it("produces a project that evaluates without errors", async () => {
-    const project = new Scratch(temporaryFolder());
+    const project = new TempDir(createTempDir());
     for (const name of readdirSync(templateDir)) {
       const text = readTemplateFile(name)
         .replace("${PROJECT}", "cloud")
@@ -39,12 +39,12 @@ describe("the `pulumi new` template", () => {
     }
     project.write("Pulumi.dev.yaml", "config: { cloud:registry: registry.example.net/cloud }\n");
     project.write("node_modules/.keep");
-    const modules = join(projectFolder, "node_modules");
-    symlinkSync(projectFolder, project.at("node_modules", "opennebula-kubernetes"));
+    const modules = join(projectRoot, "node_modules");
+    symlinkSync(projectRoot, project.resolve("node_modules", "opennebula-kubernetes"));
     for (const name of ["@pulumi", "typescript"]) {
-      symlinkSync(join(modules, name), project.at("node_modules", name));
+      symlinkSync(join(modules, name), project.resolve("node_modules", name));
     }
-    const cli = join(projectFolder, "bin", "cli", "opennebulaRehearse.js");
+    const cli = join(projectRoot, "bin", "cli", "opennebulaRehearse.js");
     const { code, stdout, stderr } = await runCommand(process.execPath, [cli], {
       cwd: project.path,
     });

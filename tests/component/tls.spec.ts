@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { itDeploys } from "../support/deploys";
 import { deploy } from "../support/mocks";
-import { made } from "../support/providerAnswers";
+import { generatedValues } from "../support/providerAnswers";
 import { minimal } from "../support/scenarios";
 
 const expose = { type: "LoadBalancer" } as const;
@@ -29,13 +29,13 @@ describe("the TLS certificate", () => {
           "metadata.name": "one-tls",
           type: "kubernetes.io/tls",
           stringData: {
-            "tls.crt": made.certificate("one-tls"),
-            "tls.key": made.privateKeyPem("one-tls"),
-            "ca.crt": made.certificate("one-tls-ca"),
+            "tls.crt": generatedValues.certificate("one-tls"),
+            "tls.key": generatedValues.privateKeyPem("one-tls"),
+            "ca.crt": generatedValues.certificate("one-tls-ca"),
           },
         },
       },
-      outputs: { caCertificate: made.certificate("one-tls-ca") },
+      outputs: { caCertificate: generatedValues.certificate("one-tls-ca") },
     },
     "comes from an existing Secret with `certificateSecret`": {
       args: { tls: { certificateSecret: "wildcard" } },

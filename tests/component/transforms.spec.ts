@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { load } from "js-yaml";
 import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
-import { rehearseFunction } from "../support/inProcess";
+import { evaluateFunction } from "../support/inProcess";
 
 function getManifestData({ files }: Evaluation): unknown {
   return (load(files[0]?.text ?? "") as { data?: unknown }).data;
@@ -17,7 +17,7 @@ describe("offline evaluation of resource transforms", () => {
         const data = { ...(props["data"] as object), [key]: "b" };
         return type.includes("ConfigMap") ? { props: { ...props, data }, opts } : undefined;
       };
-    const evaluation = await rehearseFunction(() => {
+    const evaluation = await evaluateFunction(() => {
       pulumi.runtime.registerResourceTransform(addKey("stack"));
       const transforms = [addKey("parent")];
       const parent = new pulumi.ComponentResource("a:b:C", "parent", {}, { transforms });
@@ -32,7 +32,7 @@ describe("offline evaluation of resource transforms", () => {
   });
 
   it("omits a property that a transform removes", async () => {
-    const evaluation = await rehearseFunction(() => {
+    const evaluation = await evaluateFunction(() => {
       const { data } = new ConfigMap(
         "a",
         { data: { b: "c" } },
@@ -47,7 +47,7 @@ describe("offline evaluation of resource transforms", () => {
   const identity: pulumi.ResourceTransform = ({ props, opts }) => ({ props, opts });
   for (const transforms of [[], [identity]]) {
     it(`records the resource options after ${transforms.length} transforms`, async () => {
-      const { resources } = await rehearseFunction(() => {
+      const { resources } = await evaluateFunction(() => {
         const other = new pulumi.ComponentResource("a:b:C", "other");
         const options = {
           additionalSecretOutputs: ["key"],

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
 import { computePlan } from "../../cli/lib/plan/plan";
-import { expectTexts, texts } from "../support/plans";
+import { expectItemTexts, listItemTexts } from "../support/plans";
 import {
   expectCompletePlan,
   furtherChanges,
@@ -25,7 +25,7 @@ describe("the plan", () => {
     it(`describes ${title}`, async () => {
       const snapshot = await snapshotWith(args, place);
       if (Object.keys(place).length === 0) snapshots.push(snapshot);
-      expectTexts(computePlan(base, snapshot), plan);
+      expectItemTexts(computePlan(base, snapshot), plan);
     });
   }
 
@@ -45,21 +45,23 @@ describe("the plan", () => {
     expect(withoutRestart).to.have.length.above(8);
     for (const { title, args } of withoutRestart) {
       const plan = computePlan(base, await snapshotWith({ ...args, timeZone: "Europe/Berlin" }));
-      expect(texts(plan).join("\n"), title).to.contain("restarts because `timeZone` changes. ");
+      expect(listItemTexts(plan).join("\n"), title).to.contain(
+        "restarts because `timeZone` changes. ",
+      );
     }
   });
 
   for (const { title, from, args, plan } of furtherChanges) {
     it(`describes ${title}`, async () => {
       const previous = from === undefined ? base : await snapshotWith(from);
-      expectTexts(computePlan(previous, await snapshotWith(args)), plan);
+      expectItemTexts(computePlan(previous, await snapshotWith(args)), plan);
     });
   }
 
   it("doesn't attribute a restart to inputs left pending by a failed update", async () => {
     const failed = { ...base, open: { one: ["database.host", "image.reference", "labels.team"] } };
     const plan = computePlan(failed, await snapshotWith({ timeZone: "Europe/Berlin" }));
-    expect(texts(plan).join("\n")).to.contain("restarts because `timeZone` changes. ");
+    expect(listItemTexts(plan).join("\n")).to.contain("restarts because `timeZone` changes. ");
   });
 
   it("replaces the credentials Secret and the dependent Jobs for a new password", async () => {

@@ -1,6 +1,6 @@
 import { rootCertificates } from "node:tls";
 import { itDeploys } from "../support/deploys";
-import { forMembers } from "../support/members";
+import { replicaTestArgs } from "../support/members";
 
 const s3 = {
   endpoint: "https://s3.example.net",
@@ -85,7 +85,7 @@ describe("VM backups", () => {
     },
     "use a ReadWriteMany volume for several replicas": {
       args: {
-        ...forMembers,
+        ...replicaTestArgs,
         replicas: 3,
         vmBackup: { repository: { volume: { accessMode: "ReadWriteMany" } } },
       },

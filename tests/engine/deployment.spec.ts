@@ -1,15 +1,15 @@
 import { expect } from "chai";
-import { changesOf } from "../support/changes";
-import { read } from "../support/kubectl";
-import { type EngineProject, engineForChapter, rolesOfTestImage } from "../support/project";
-import { answers, declaredOutput } from "../support/reachability";
+import { recordResourceChanges } from "../support/changes";
+import { readJsonPath } from "../support/kubectl";
+import { type EngineProject, useEngineProject, testImageServicesConfig } from "../support/project";
+import { isPortOpen, getStringOutput } from "../support/reachability";
 
 const namespace = "engine-test";
 const password = "A-canary-of-the-engine-test";
 
 // The tests share one deployment and run in order.
 describe("front-end deployed by the Pulumi engine", () => {
-  const engine = engineForChapter(namespace, rolesOfTestImage);
+  const engine = useEngineProject(namespace, testImageServicesConfig);
   let project: EngineProject;
 
   before(async () => {
@@ -19,13 +19,13 @@ describe("front-end deployed by the Pulumi engine", () => {
 
   it("listens on every port of the load balancer after one `up`, and leaks no secret", async () => {
     const { outputs, stdout } = await project.stack.up();
-    const address = declaredOutput(outputs, "hostname");
-    expect(declaredOutput(outputs, "monitorAddress")).to.equal(address);
+    const address = getStringOutput(outputs, "hostname");
+    expect(getStringOutput(outputs, "monitorAddress")).to.equal(address);
     for (const port of [2633, 2634, 2616, 2474, 5030, 4124, 22]) {
-      expect(await answers(address, port), `port ${port}`).to.equal(true);
+      expect(await isPortOpen(address, port), `port ${port}`).to.equal(true);
     }
-    expect(declaredOutput(outputs, "imageReference")).to.match(/@sha256:[0-9a-f]{64}$/);
-    const state = project.stateText();
+    expect(getStringOutput(outputs, "imageReference")).to.match(/@sha256:[0-9a-f]{64}$/);
+    const state = project.readBackendFiles();
     expect(state).to.contain(`data-${namespace}-0`);
     expect(stdout + state).not.to.contain(password);
     expect(state).not.to.contain("PRIVATE KEY-----");
@@ -33,7 +33,7 @@ describe("front-end deployed by the Pulumi engine", () => {
 
   it("updates the hostname in place and propagates it to the hypervisors", async () => {
     await project.configure({ hostname: "one.example.net" });
-    expect(await changesOf((options) => project.stack.up(options))).to.deep.equal([
+    expect(await recordResourceChanges((options) => project.stack.up(options))).to.deep.equal([
       `replace ConfigMap ${namespace}-hypervisors`,
       `replace Job ${namespace}-hypervisors`,
       `replace Job ${namespace}-start`,
@@ -44,8 +44,8 @@ describe("front-end deployed by the Pulumi engine", () => {
 
   it("retains the data volume on `destroy`", async () => {
     const pvc = ["pvc", `data-${namespace}-0`, "-n", namespace];
-    const before = await read("{.metadata.uid}", ...pvc);
+    const before = await readJsonPath("{.metadata.uid}", ...pvc);
     await project.stack.destroy();
-    expect(await read("{.metadata.uid}", ...pvc)).to.equal(before);
+    expect(await readJsonPath("{.metadata.uid}", ...pvc)).to.equal(before);
   });
 });

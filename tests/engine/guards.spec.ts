@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { componentType, packageName } from "../../components/util";
-import { kubectl, listOf, removeNamespace } from "../support/kubectl";
+import { kubectl, serializeList, removeNamespace } from "../support/kubectl";
 import { RoutedStack } from "../support/routes";
 
 const name = "guards-test";
@@ -59,7 +59,7 @@ describe("the component's guards under the real engine", () => {
       },
     };
     const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name } };
-    await kubectl(["apply", "-f", "-"], { input: listOf([namespace, statefulSet]) });
+    await kubectl(["apply", "-f", "-"], { input: serializeList([namespace, statefulSet]) });
     stack.declare({ name, args, kubeconfig: "secret" });
     const { code, output } = await stack.run("plugin", ["preview"]);
     expect(output).to.contain(`Front-end ${name} already exists`).and.contain("`aliases`");

@@ -11,15 +11,15 @@ import {
   replaceDeep,
   getString,
 } from "../../cli/lib/util/json";
-import { changesOf } from "../support/changes";
-import { kubectl, listOf } from "../support/kubectl";
-import { claimClass, PlannedStack } from "../support/plannedStack";
-import { builtImage } from "../support/project";
-import { projectFolder } from "../support/projectFiles";
+import { recordResourceChanges } from "../support/changes";
+import { kubectl, serializeList } from "../support/kubectl";
+import { expandableStorageClass, TypicalChangeStack } from "../support/plannedStack";
+import { getTestImageConfig } from "../support/project";
+import { projectRoot } from "../support/projectFiles";
 
 // The state of the base front-end of the typical changes, as the last release deployed it (before the first release: as
 // the recording commit did). Record it again for each release with UPDATE_RECORDED_STATE=1.
-const file = join(projectFolder, "tests", "recorded-state.json");
+const file = join(projectRoot, "tests", "recorded-state.json");
 const name = "recorded-test";
 // Each run uses a unique StorageClass name, which the recording replaces with this name.
 const recordedClass = "outcome-grows";
@@ -102,26 +102,26 @@ function listStrings(value: unknown): string[] {
 
 describe("upgrade from the recorded state of the last release", function () {
   this.timeout(900_000);
-  let stack: PlannedStack;
+  let stack: TypicalChangeStack;
 
   before(async () => {
     if (process.env["UPDATE_RECORDED_STATE"] === "1") await record();
-    stack = await PlannedStack.prepare(name, await builtImage());
+    stack = await TypicalChangeStack.prepare(name, await getTestImageConfig());
   });
 
-  after(() => stack.end());
+  after(() => stack.remove());
 
   async function record(): Promise<void> {
-    const deployed = await PlannedStack.deploy(name);
+    const deployed = await TypicalChangeStack.deploy(name);
     const text = redactSecrets(await deployed.project.stack.exportStack());
     const inOneLine = JSON.stringify(JSON.parse(text));
-    writeFileSync(file, `${inOneLine.replaceAll(claimClass, recordedClass)}\n`);
-    await deployed.end();
+    writeFileSync(file, `${inOneLine.replaceAll(expandableStorageClass, recordedClass)}\n`);
+    await deployed.remove();
   }
 
   it("doesn't replace the StatefulSet, the PVC or the Secrets", async () => {
     expect(existsSync(file)).to.equal(true);
-    const text = readFileSync(file, "utf8").replaceAll(recordedClass, claimClass);
+    const text = readFileSync(file, "utf8").replaceAll(recordedClass, expandableStorageClass);
     const state = JSON.parse(mergeFieldManagers(text)) as Deployment;
     const all = listManagedObjects(state);
     for (const manager of new Set(all.map((resource) => resource.manager))) {
@@ -129,10 +129,10 @@ describe("upgrade from the recorded state of the last release", function () {
         .filter((resource) => resource.manager === manager)
         .map(({ object }) => object);
       const args = ["apply", "--server-side", `--field-manager=${manager}`, "-f", "-"];
-      await kubectl(args, { input: listOf(objects) });
+      await kubectl(args, { input: serializeList(objects) });
     }
     await stack.project.stack.importStack(state);
-    const changes = await changesOf((options) => stack.project.stack.preview(options));
+    const changes = await recordResourceChanges((options) => stack.project.stack.preview(options));
     expect(changes).to.include(`update StatefulSet ${name}`);
     expect(changes.filter((change) => destructiveChange.test(change))).to.deep.equal([]);
   });

@@ -1,5 +1,5 @@
 import { docker, eventually, tryDocker } from "../support/docker";
-import { fixture } from "../support/projectFiles";
+import { readFixture } from "../support/projectFiles";
 import type { Pod } from "./pod";
 
 const createServiceAccountFiles = `
@@ -20,7 +20,7 @@ export class ApiServer {
     const addHostsEntry = "echo 127.0.0.1 kubernetes.default.svc >>/etc/hosts";
     await docker(["exec", "--user", "0", pod.name, "sh", "-c", addHostsEntry]);
     const options = ["-d", "--user", "0", "--label", pod.name, "-v", `${pod.name}:/pod`];
-    const ruby = ["--entrypoint", "/usr/bin/ruby", pod.image, "-e", fixture("api-server.rb")];
+    const ruby = ["--entrypoint", "/usr/bin/ruby", pod.image, "-e", readFixture("api-server.rb")];
     const network = ["--network", `container:${pod.name}`];
     const id = (await docker(["run", ...options, ...network, ...ruby])).trim();
     await eventually("the API server listens", async () => {
@@ -29,7 +29,7 @@ export class ApiServer {
     return new ApiServer(id);
   }
 
-  async asked(): Promise<string> {
+  async readRequests(): Promise<string> {
     const { stdout, stderr } = await tryDocker(["logs", this.container]);
     return stdout + stderr;
   }

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import type { CommandResult } from "../support/command";
 import { skipBecause } from "../support/skip";
-import { testImage } from "../support/testImage";
-import { Cloud } from "./cloud";
+import { getTestImage } from "../support/testImage";
+import { TestFrontEnd } from "./cloud";
 import type { Environment } from "./pod";
-import { backupEnvironment, makeRepository, withRestic } from "./repositoryPlace";
+import { backupEnvironment, createFastRepository, withRestic } from "./repositoryPlace";
 
 const password = "a-password-of-the-repository";
 
@@ -15,12 +15,12 @@ head -c 3000000 /dev/urandom >1/0a1b && echo disk >0/7/disk.0 && chown -R 9869:9
 `;
 
 describe("front-end backup", () => {
-  const cloud = Cloud.forChapter();
+  const cloud = TestFrontEnd.forSuite();
   const { pod } = cloud;
 
   before(async () => {
     await pod.write("repository-secrets/password", password);
-    await makeRepository(pod, password);
+    await createFastRepository(pod, password);
     await pod.asRoot(createImages);
   });
 
@@ -125,7 +125,7 @@ describe("front-end backup", () => {
     ],
   ] as const) {
     it(`reports in the verification that the database ${condition}`, async function () {
-      if (!(await testImage()).standin && change.startsWith("INSERT")) {
+      if (!(await getTestImage()).isStub && change.startsWith("INSERT")) {
         skipBecause(this, "only the stand-in simulates a fault based on the user name");
       }
       const verification = await verifyModifiedDatabase(change);

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { docker, tryDocker } from "../support/docker";
-import { imageForChapter } from "./testPod";
+import { useTestImage } from "./testPod";
 
 const tools =
   "awk curl file genisoimage jq mysql mysqldump nc oned onecfg onedb oneuser qemu-img rsync " +
@@ -9,7 +9,7 @@ const protectedDirectories =
   "/usr/local/bin /usr/local/lib/opennebula-kubernetes /etc/ssh/ssh_config.d";
 
 describe("container image", () => {
-  const image = imageForChapter();
+  const image = useTestImage();
 
   it("exposes its ports and runs as oneadmin (9869) under tini", async () => {
     const json = await docker(["inspect", "-f", "{{json .Config}}", image.reference]);

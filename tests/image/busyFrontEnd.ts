@@ -1,10 +1,10 @@
 import type { CommandResult } from "../support/command";
 import { docker, eventually, tryDocker } from "../support/docker";
-import { type TestImage, testImage } from "../support/testImage";
+import { type TestImage, getTestImage } from "../support/testImage";
 import { Writers } from "../support/writers";
 import { type Environment, Pod } from "./pod";
-import { backupEnvironment, repositoryPlace } from "./repositoryPlace";
-import type { Running } from "./running";
+import { backupEnvironment, repositoryEnvironment } from "./repositoryPlace";
+import type { RunningContainer } from "./running";
 
 const busyBackupEnvironment: Environment = {
   ...backupEnvironment,
@@ -12,12 +12,12 @@ const busyBackupEnvironment: Environment = {
 };
 
 /** SQL that makes a database look like that of the previous OpenNebula version. */
-export const older =
+export const downgradeSchemaSql =
   "UPDATE local_db_versioning SET version = '7.2.0'; DROP TABLE IF EXISTS migrated";
 
 /** An external database server for the front-end. */
 export interface DatabaseServer {
-  readonly start: (pod: Pod) => Promise<Running>;
+  readonly start: (pod: Pod) => Promise<RunningContainer>;
   readonly environment: Environment;
 }
 
@@ -35,7 +35,7 @@ export interface FrontEndOptions {
 }
 
 /** The result that the `backup` command reports. */
-export interface Made {
+export interface BackupResult {
   /** Size of the backed-up files, in bytes. */
   readonly size: number;
   /** Bytes added to the repository. */
@@ -44,25 +44,25 @@ export interface Made {
 
 /** A front-end whose clients keep writing while faults are injected. */
 export class BusyFrontEnd {
-  private oned: Running | undefined;
-  private sshd: Running | undefined;
+  private oned: RunningContainer | undefined;
+  private sshd: RunningContainer | undefined;
   private restores = 0;
 
   private constructor(
     readonly pod: Pod,
     private readonly image: TestImage,
     /** The MariaDB container, unless the front-end uses SQLite. */
-    readonly server: Running | undefined,
-    readonly history: Writers,
+    readonly server: RunningContainer | undefined,
+    readonly writers: Writers,
     private readonly environment: Environment,
   ) {}
 
   /** Starts a front-end on empty volumes, and its writers unless `write` is false. */
-  static async begin(options: FrontEndOptions = {}): Promise<BusyFrontEnd> {
+  static async start(options: FrontEndOptions = {}): Promise<BusyFrontEnd> {
     const { megabytes, database, write = true } = options;
-    const image = await testImage();
+    const image = await getTestImage();
     const pod = new Pod();
-    await pod.make(options.image ?? image.reference, megabytes);
+    await pod.create(options.image ?? image.reference, megabytes);
     await pod.write("repository-secrets/password", "a-password-of-the-repository");
     const server = await database?.start(pod);
     // The interval is short so that every fault interrupts a write.
@@ -85,15 +85,15 @@ export class BusyFrontEnd {
 
   /** Whether the image contains stand-ins instead of OpenNebula's packages. */
   get standin(): boolean {
-    return this.image.standin;
+    return this.image.isStub;
   }
 
   get version(): string {
     return this.image.version;
   }
 
-  async end(): Promise<void> {
-    await this.history.stop();
+  async remove(): Promise<void> {
+    await this.writers.stop();
     await this.pod.remove();
   }
 
@@ -105,12 +105,12 @@ export class BusyFrontEnd {
       await this.sshd.waitUntilHealthy("sshd");
     }
     for (let attempt = 1; attempt < 8; attempt += 1) {
-      if (await this.starts()) return;
+      if (await this.tryStartOned()) return;
     }
-    if (!(await this.starts())) throw new Error(await this.oned?.log());
+    if (!(await this.tryStartOned())) throw new Error(await this.oned?.log());
   }
 
-  private async starts(): Promise<boolean> {
+  private async tryStartOned(): Promise<boolean> {
     const oned = await this.pod.start("oned", this.environment, "no");
     this.oned = oned;
     await eventually(
@@ -123,7 +123,7 @@ export class BusyFrontEnd {
 
   /** Stops oned gracefully ("ends") or with SIGKILL ("killed"). */
   async down(how: "ends" | "killed"): Promise<void> {
-    if (how === "ends") await this.oned?.end();
+    if (how === "ends") await this.oned?.stop();
     else await tryDocker(["kill", this.oned?.container ?? ""]);
   }
 
@@ -140,7 +140,7 @@ export class BusyFrontEnd {
   }
 
   /** Starts an entrypoint command and kills it after `delayMs`, unless it has already exited. */
-  async cut(command: string, delayMs: number): Promise<void> {
+  async interrupt(command: string, delayMs: number): Promise<void> {
     const environment = command === "backup" ? busyBackupEnvironment : this.environment;
     const running = await this.pod.start(command, environment, "no");
     await new Promise((resolve) => setTimeout(resolve, delayMs));
@@ -148,15 +148,15 @@ export class BusyFrontEnd {
     await docker(["rm", "-f", running.container]);
   }
 
-  async backUp(): Promise<Made> {
+  async backUp(): Promise<BackupResult> {
     const { code, stdout, stderr } = await this.pod.run("backup", busyBackupEnvironment);
     if (code !== 0) throw new Error(`The backup failed: ${stderr}`);
-    return JSON.parse(/^result: (.*)$/m.exec(stdout)?.[1] ?? "{}") as Made;
+    return JSON.parse(/^result: (.*)$/m.exec(stdout)?.[1] ?? "{}") as BackupResult;
   }
 
   /** Makes the SQLite database look like that of the previous version, for the stand-in's migrator. */
-  async makeOlder(): Promise<void> {
-    await this.pod.asRoot(`sqlite3 /pod/data/home/one.db "${older}" && {
+  async downgradeSchema(): Promise<void> {
+    await this.pod.asRoot(`sqlite3 /pod/data/home/one.db "${downgradeSchemaSql}" && {
       sqlite3 /pod/data/home/one.db "ALTER TABLE user_pool DROP COLUMN migrated" 2>/dev/null || true; }`);
   }
 
@@ -172,7 +172,7 @@ export class BusyFrontEnd {
   restore(): Promise<CommandResult> {
     this.restores += 1;
     return this.pod.run("restore", {
-      ...repositoryPlace,
+      ...repositoryEnvironment,
       ...this.environment,
       OPENNEBULA_RESTORE_REQUEST: `the ${this.restores}th`,
       OPENNEBULA_RESTORE_FORCE: "yes",

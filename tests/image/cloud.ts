@@ -1,51 +1,55 @@
-import { made } from "../support/made";
-import { Hypervisor } from "./hypervisor";
+import { requireInitialized } from "../support/made";
+import { HypervisorContainer } from "./hypervisor";
 import type { Environment, Pod } from "./pod";
-import type { Running } from "./running";
-import { podForChapter } from "./testPod";
-import { answerOf, type RpcValue } from "./xmlRpc";
+import type { RunningContainer } from "./running";
+import { usePod } from "./testPod";
+import { callAsOneadmin, type RpcValue } from "./xmlRpc";
 
 /** A running front-end with sshd, and optionally a hypervisor that it can reach. */
-export class Cloud {
-  private oned: Running | undefined;
-  private machine: Hypervisor | undefined;
+export class TestFrontEnd {
+  private oned: RunningContainer | undefined;
+  private host: HypervisorContainer | undefined;
   /** IP address of the front-end. */
   address = "";
 
   private constructor(readonly pod: Pod) {}
 
   /** Registers the hooks that run a front-end for the current suite. */
-  static forChapter(withHypervisor = true): Cloud {
-    const pod = podForChapter();
-    const cloud = new Cloud(pod);
+  static forSuite(withHypervisor = true): TestFrontEnd {
+    const pod = usePod();
+    const cloud = new TestFrontEnd(pod);
     before(async () => {
       await pod.complete("prepare");
       const sshd = await pod.start("sshd");
       for (const service of ["sshd", "ssh-agent"]) await sshd.waitUntilHealthy(service);
       cloud.oned = await pod.boot();
-      if (withHypervisor) cloud.machine = await Hypervisor.add(pod);
+      if (withHypervisor) cloud.host = await HypervisorContainer.add(pod);
       cloud.address = await pod.address();
     });
     return cloud;
   }
 
-  get hypervisor(): Hypervisor {
-    return made(this.machine);
+  get hypervisor(): HypervisorContainer {
+    return requireInitialized(this.host);
   }
 
   /** The hypervisor as an entry of the `hypervisors` input. */
-  get declared(): { name: string; address: string } {
+  get hypervisorInput(): { name: string; address: string } {
     return { name: "kvm1", address: this.hypervisor.address };
   }
 
   /** Calls an XML-RPC method as oneadmin and returns the result. */
   call(method: string, ...params: readonly RpcValue[]): Promise<string> {
-    return answerOf({ address: this.address, password: this.pod.password }, method, ...params);
+    return callAsOneadmin(
+      { address: this.address, password: this.pod.password },
+      method,
+      ...params,
+    );
   }
 
   /** Stops oned gracefully. */
   async stop(): Promise<void> {
-    await made(this.oned).end();
+    await requireInitialized(this.oned).stop();
   }
 
   /** Restarts the front-end with the given environment variables. */

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { podForChapter } from "./testPod";
+import { usePod } from "./testPod";
 
 const checksumAllFiles = "cd /pod/etc && find . /pod/remotes -type f | sort | xargs sha256sum";
 
@@ -20,7 +20,7 @@ const environment = {
 };
 
 describe("entrypoint command prepare", () => {
-  const pod = podForChapter();
+  const pod = usePod();
 
   before(async () => {
     await pod.write("database/username", "nebula");
@@ -79,7 +79,7 @@ describe("entrypoint command prepare", () => {
     await pod.complete("prepare", environment);
     expect(await pod.asRoot(checksumAllFiles)).to.equal(first);
     await pod.write("settings/settings", '/etc/one/oned.conf rm "NO SUCH/KEY"\n');
-    const output = await pod.refusal("prepare", environment);
+    const output = await pod.expectFailure("prepare", environment);
     expect(output).to.contain("Modifications not saved");
     expect(output).to.contain('settings, line 1 (/etc/one/oned.conf rm "NO SUCH/KEY"): onecfg');
     expect(await pod.asRoot(checksumAllFiles)).to.equal(first);

@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { administer, serverEnvironment, startServer } from "./databaseServer";
-import type { Running } from "./running";
-import { podForChapter } from "./testPod";
+import { runSqlAsRoot, mariaDbEnvironment, startMariaDb } from "./databaseServer";
+import type { RunningContainer } from "./running";
+import { usePod } from "./testPod";
 
 const resetUser = "ALTER USER oneadmin IDENTIFIED BY 'Database-1' REQUIRE NONE";
 const environment = {
-  ...serverEnvironment,
+  ...mariaDbEnvironment,
   OPENNEBULA_DB_SECRET: "db-login",
   OPENNEBULA_WAIT_SECONDS: "2",
 };
@@ -22,15 +22,15 @@ const passwords: readonly (readonly [password: string, carried: boolean])[] = [
 ];
 
 describe("database credentials check", () => {
-  const pod = podForChapter({ standin: true });
-  let server: Running;
+  const pod = usePod({ standin: true });
+  let server: RunningContainer;
 
   before(async () => {
-    server = await startServer(pod);
-    await pod.complete("prepare", serverEnvironment);
+    server = await startMariaDb(pod);
+    await pod.complete("prepare", mariaDbEnvironment);
   });
 
-  const asRoot = (statements: string): Promise<string> => administer(server, statements);
+  const asRoot = (statements: string): Promise<string> => runSqlAsRoot(server, statements);
 
   async function runCheck(overrides: Record<string, string> = {}): Promise<string> {
     const { code, stderr } = await pod.run("database-check", { ...environment, ...overrides });
@@ -112,8 +112,8 @@ describe("database credentials check", () => {
       const output = await runCheck();
       if (isSupported) {
         expect(output).to.match(/^0 /);
-        await pod.complete("prepare", serverEnvironment);
-        await pod.complete("database", serverEnvironment);
+        await pod.complete("prepare", mariaDbEnvironment);
+        await pod.complete("database", mariaDbEnvironment);
       } else {
         expect(output).to.match(
           /^1 .*password: OpenNebula's scripts don't support this password; use printable/,

@@ -1,9 +1,9 @@
 import { createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { expect } from "chai";
-import { messageText } from "../outside-host/messages";
+import { encodeMonitorMessage } from "../outside-host/messages";
 import { eventually } from "../support/docker";
-import { podForChapter } from "./testPod";
-import { answerOf } from "./xmlRpc";
+import { usePod } from "./testPod";
+import { callAsOneadmin } from "./xmlRpc";
 
 const generateRsaKeys = () => generateKeyPairSync("rsa", { modulusLength: 2048 });
 
@@ -18,11 +18,13 @@ const reports = {
 
 /** Builds a hypervisor's reports in the monitor daemon's wire format, encrypted if a key is given. */
 function buildMonitorMessages(host: number, publicKey?: string): string[] {
-  return Object.entries(reports).map(([type, text]) => messageText(type, host, text, publicKey));
+  return Object.entries(reports).map(([type, text]) =>
+    encodeMonitorMessage(type, host, text, publicKey),
+  );
 }
 
 describe("monitoring encryption", () => {
-  const pod = podForChapter();
+  const pod = usePod();
 
   afterEach(async () => {
     await pod.asRoot("rm -f /pod/monitor-key/*");
@@ -61,20 +63,22 @@ describe("monitoring encryption", () => {
   it("rejects a non-RSA key and a placeholder from rendered manifests", async () => {
     const { privateKey } = generateKeyPairSync("ed25519");
     await pod.write("monitor-key/private-key", toPem(privateKey, "pkcs8"));
-    expect(await pod.refusal("prepare")).to.contain(
+    expect(await pod.expectFailure("prepare")).to.contain(
       "isn't an RSA private key without a passphrase",
     );
     await pod.write("monitor-key/private-key", "placeholder-for-monitor-key");
-    expect(await pod.refusal("prepare")).to.contain("is a placeholder from rendered manifests");
+    expect(await pod.expectFailure("prepare")).to.contain(
+      "is a placeholder from rendered manifests",
+    );
   });
 
   it("decrypts the reports of a hypervisor", async () => {
     await pod.write("monitor-key/private-key", toPem(generateRsaKeys().privateKey, "pkcs1"));
     const oned = await pod.boot();
     const access = { address: await pod.address(), password: pod.password };
-    await answerOf(access, "host.allocate", "nowhere", "kvm", "kvm", -1);
+    await callAsOneadmin(access, "host.allocate", "nowhere", "kvm", "kvm", -1);
     const hasState = async (state: string) =>
-      (await answerOf(access, "host.info", 0)).includes(`<STATE>${state}<`);
+      (await callAsOneadmin(access, "host.info", 0)).includes(`<STATE>${state}<`);
     // The host's probes can't start, so only this test sends reports for the host.
     await eventually("the host is in the ERROR state", () => hasState("3"));
     const publicKey = createPublicKey(await pod.read("etc/monitor/public.pem"));

@@ -1,16 +1,18 @@
 import { expect } from "chai";
 import { eventually } from "../support/docker";
 import { ApiServer } from "./apiServer";
-import { Cloud } from "./cloud";
-import { enrol } from "./plan";
+import { TestFrontEnd } from "./cloud";
+import { runEnrollment } from "./plan";
 import type { Environment } from "./pod";
 
 describe("hypervisor enrollment", () => {
-  const cloud = Cloud.forChapter();
+  const cloud = TestFrontEnd.forSuite();
   const { pod } = cloud;
 
   it("creates a declared host and waits until it is monitored", async () => {
-    const { code, stdout, stderr, hosts } = await enrol(pod, { hosts: [cloud.declared] });
+    const { code, stdout, stderr, hosts } = await runEnrollment(pod, {
+      hosts: [cloud.hypervisorInput],
+    });
     expect(code, stdout + stderr).to.equal(0);
     expect(stdout).to.contain("kvm1: created (host ID 0)");
     expect(hosts).to.have.length(1);
@@ -25,8 +27,8 @@ describe("hypervisor enrollment", () => {
     await cloud.call("cluster.allocate", "rack");
     await cloud.call("host.allocate", "kvm2", "qemu", "qemu", -1);
     const unreachable = { name: "kvm2", cluster: "rack" };
-    const plan = { hosts: [cloud.declared, unreachable], timeoutSeconds: 3 };
-    const { code, stdout, hosts } = await enrol(pod, { ...plan, onFailure: "warn" });
+    const plan = { hosts: [cloud.hypervisorInput, unreachable], timeoutSeconds: 3 };
+    const { code, stdout, hosts } = await runEnrollment(pod, { ...plan, onFailure: "warn" });
     expect(code, stdout).to.equal(0);
     expect(stdout).to.match(/^kvm2: MANAGED_BY, IM_MAD, VM_MAD, CLUSTER of host 1 changed$/m);
     expect(stdout).to.match(/^warning: kvm2: err after 3 s: Could not update remotes; ssh kvm2: /m);
@@ -37,7 +39,7 @@ describe("hypervisor enrollment", () => {
   it("removes no host if one of the hosts to remove has VMs", async () => {
     await cloud.call("vm.allocate", "NAME=guest\nCPU=1\nMEMORY=64");
     await cloud.call("vm.deploy", 0, 0, false, -1, "");
-    const { code, stdout } = await enrol(pod, { hosts: [] });
+    const { code, stdout } = await runEnrollment(pod, { hosts: [] });
     expect(code).to.equal(1);
     expect(stdout).to.contain("kvm1 (VMs 0) can't be removed");
     const pool = await cloud.call("hostpool.info");
@@ -47,7 +49,7 @@ describe("hypervisor enrollment", () => {
 
   it("removes hosts that are no longer declared, but keeps manually created hosts", async () => {
     const id = await cloud.call("host.allocate", "by-hand", "kvm", "kvm", -1);
-    const { code, stdout } = await enrol(pod, { hosts: [cloud.declared] });
+    const { code, stdout } = await runEnrollment(pod, { hosts: [cloud.hypervisorInput] });
     expect(code, stdout).to.equal(0);
     const pool = await cloud.call("hostpool.info");
     expect(pool).to.contain("<NAME>kvm1<").and.to.contain("<NAME>by-hand<");
@@ -57,17 +59,17 @@ describe("hypervisor enrollment", () => {
 
   it("accepts only the pinned SSH host key of a host", async () => {
     const wrongKey = {
-      ...cloud.declared,
+      ...cloud.hypervisorInput,
       sshHostKey: (await pod.read("hostkey/ssh_host_key.pub")).trim(),
     };
-    const pinned = { ...cloud.declared, sshHostKey: cloud.hypervisor.hostKey };
-    const preflight = await enrol(pod, { hosts: [wrongKey], preflight: true });
+    const pinned = { ...cloud.hypervisorInput, sshHostKey: cloud.hypervisor.hostKey };
+    const preflight = await runEnrollment(pod, { hosts: [wrongKey], preflight: true });
     expect(preflight.code).to.equal(1);
     expect(preflight.stdout).to.match(/the SSH host key has changed to .*set its `sshHostKey`/);
-    const monitored = await enrol(pod, { hosts: [wrongKey] });
+    const monitored = await runEnrollment(pod, { hosts: [wrongKey] });
     expect(monitored.code, monitored.stdout).to.equal(1);
     expect(monitored.stdout).to.contain("the SSH host key has changed to");
-    expect((await enrol(pod, { hosts: [pinned] })).code).to.equal(0);
+    expect((await runEnrollment(pod, { hosts: [pinned] })).code).to.equal(0);
     // `prepare` has run twice by now, and must not have added the line twice.
     const configuration = await pod.read("data/home/.ssh/config");
     expect(configuration.match(/^Include hypervisors\.conf$/gm)).to.have.length(1);
@@ -79,7 +81,11 @@ describe("hypervisor enrollment", () => {
   it("fails if the front-end presents a different SSH host key", async () => {
     const key = await pod.read("hostkey/ssh_host_key.pub");
     await pod.write("hostkey/ssh_host_key.pub", cloud.hypervisor.hostKey);
-    const { code, stderr } = await enrol(pod, { hosts: [] }, { OPENNEBULA_WAIT_SECONDS: "1" });
+    const { code, stderr } = await runEnrollment(
+      pod,
+      { hosts: [] },
+      { OPENNEBULA_WAIT_SECONDS: "1" },
+    );
     await pod.write("hostkey/ssh_host_key.pub", key);
     expect(code).to.equal(1);
     expect(stderr).to.contain("over SSH: Host key verification failed.");
@@ -97,20 +103,20 @@ describe("hypervisor enrollment", () => {
     await pod.write("own-remotes/hooks/ft/fence_host.sh", "#!/bin/bash\nexit 0 # mine\n");
     await cloud.restart(buildTproxyEnvironment("192.0.2.1"));
     expect(await pod.read("run/one/hosts")).to.contain(`${cloud.hypervisor.address} kvm1\n`);
-    const first = await enrol(pod, {});
+    const first = await runEnrollment(pod, {});
     expect(first.stdout).to.match(/^kvm1: synchronized$/m);
     const { stdout } = await cloud.hypervisor.run(
       "cat /var/tmp/one/etc/vnm/OpenNebulaNetwork.conf",
     );
     expect(stdout).to.contain("192.0.2.1");
     expect(await readFenceHook()).to.contain("# mine");
-    expect((await enrol(pod, {})).stdout).to.equal("result: []\n");
+    expect((await runEnrollment(pod, {})).stdout).to.equal("result: []\n");
   });
 
   it("reverts removed custom hooks, and restarts monitoring when the monitor address changes", async () => {
     await pod.asRoot("rm -r /pod/own-remotes/*");
     await cloud.restart({ OPENNEBULA_MONITOR_ADDRESS: cloud.address });
-    const { code, stdout } = await enrol(pod, { hosts: [cloud.declared] });
+    const { code, stdout } = await runEnrollment(pod, { hosts: [cloud.hypervisorInput] });
     expect(code, stdout).to.equal(0);
     expect(stdout).to.match(/^kvm1: synchronized, monitoring restarted$/m);
     expect(await readFenceHook()).to.contain("exit 1");
@@ -121,12 +127,14 @@ describe("hypervisor enrollment", () => {
     const resolve = async (name: string): Promise<string> =>
       (await guacd.run("getent", "hosts", name)).stdout.split(" ")[0] ?? "";
     expect(await resolve("kvm1")).to.equal(cloud.hypervisor.address);
-    await enrol(pod, { hosts: [cloud.declared, { ...cloud.declared, name: "kvm2" }] });
+    await runEnrollment(pod, {
+      hosts: [cloud.hypervisorInput, { ...cloud.hypervisorInput, name: "kvm2" }],
+    });
     expect(await resolve("kvm2")).to.equal(cloud.hypervisor.address);
-    await enrol(pod, { hosts: [cloud.declared] });
+    await runEnrollment(pod, { hosts: [cloud.hypervisorInput] });
     expect(await resolve("kvm2")).to.equal("");
     expect(await resolve("localhost")).to.match(/^(127\.0\.0\.1|::1)$/);
-    await guacd.end();
+    await guacd.stop();
   });
 
   it("authorizes every valid SSH key on the hosts, and removes retired keys", async () => {
@@ -136,8 +144,8 @@ describe("hypervisor enrollment", () => {
     const nextKey = "ssh-ed25519 AAAAnext";
     const readAuthorizedKeys = async () =>
       (await cloud.hypervisor.run(`cat ${file}`)).stdout.split("\n");
-    const plan = { hosts: [cloud.declared], hostname: "one.example.net" };
-    const first = await enrol(pod, { ...plan, furtherKeys: [nextKey] });
+    const plan = { hosts: [cloud.hypervisorInput], hostname: "one.example.net" };
+    const first = await runEnrollment(pod, { ...plan, furtherKeys: [nextKey] });
     expect(first.code, first.stdout + first.stderr).to.equal(0);
     expect(first.stdout).to.match(/^kvm1: its SSH keys are up to date$/m);
     expect(await readAuthorizedKeys()).to.include.members([
@@ -149,26 +157,26 @@ describe("hypervisor enrollment", () => {
       "ssh-keygen -F one.example.net -f ~/.ssh/known_hosts",
     );
     expect(knownHost.stdout).to.contain((await pod.read("hostkey/ssh_host_key.pub")).split(" ")[1]);
-    const second = await enrol(pod, plan);
+    const second = await runEnrollment(pod, plan);
     expect(second.stdout).to.match(/^kvm1: its SSH keys are up to date$/m);
     expect(await readAuthorizedKeys()).to.include.members([
       currentKey,
       "ssh-ed25519 AAAAadmin admin",
     ]);
     expect(await readAuthorizedKeys()).not.to.include(nextKey);
-    expect((await enrol(pod, plan)).stdout).to.match(/^result: .*\n$/);
+    expect((await runEnrollment(pod, plan)).stdout).to.match(/^result: .*\n$/);
   });
 
   it("warns about an offline host that misses changes, and updates it later", async () => {
-    const plan = { hosts: [cloud.declared], hostname: "two.example.net" };
+    const plan = { hosts: [cloud.hypervisorInput], hostname: "two.example.net" };
     await cloud.call("host.status", 0, 2);
-    const first = await enrol(pod, plan);
+    const first = await runEnrollment(pod, plan);
     expect(first.code, first.stdout).to.equal(0);
     expect(first.stdout).to.match(
       /^warning: kvm1: is offline and doesn't have the latest changes/m,
     );
     await cloud.call("host.status", 0, 0);
-    const second = await enrol(pod, plan);
+    const second = await runEnrollment(pod, plan);
     expect(second.code, second.stdout).to.equal(0);
     expect(second.stdout).to.match(/^kvm1: its SSH keys are up to date$/m);
   });
@@ -181,9 +189,13 @@ describe("hypervisor enrollment", () => {
       OPENNEBULA_NAMESPACE: "clouds",
       OPENNEBULA_STATEFULSET: "one",
     };
-    const { code, stdout, stderr } = await enrol(pod, { hosts: [cloud.declared] }, environment);
+    const { code, stdout, stderr } = await runEnrollment(
+      pod,
+      { hosts: [cloud.hypervisorInput] },
+      environment,
+    );
     expect(code, stdout + stderr).to.equal(0);
-    const requests = await server.asked();
+    const requests = await server.readRequests();
     const path = "/api/v1/namespaces/clouds/configmaps/result";
     expect(requests).to.contain(`PATCH ${path}?fieldManager=opennebula-enrolment&force=true`);
     expect(requests).to.match(/^Authorization: Bearer a-token\r?$/im);

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { exported, serverEnvironment, startServer } from "./databaseServer";
-import type { Running } from "./running";
-import { podForChapter } from "./testPod";
+import { formatExports, mariaDbEnvironment, startMariaDb } from "./databaseServer";
+import type { RunningContainer } from "./running";
+import { usePod } from "./testPod";
 
 const library = "/usr/local/lib/opennebula-kubernetes/mysql/failures.so";
 
@@ -29,18 +29,18 @@ const clientScript = `
   end`;
 
 describe("oned's handling of MySQL server failures (failures.so)", () => {
-  const pod = podForChapter();
-  let server: Running;
+  const pod = usePod();
+  let server: RunningContainer;
 
   before(async () => {
-    server = await startServer(pod);
+    server = await startMariaDb(pod);
   });
 
   /** Returns the error codes that the client sees, followed by its exit code and log if it was killed. */
   async function runStatements(...statements: string[]): Promise<string> {
     const client = `$(ldconfig -p | grep -oE '/[^ ]*lib(mariadb|mysqlclient)\\.so\\.[0-9]+' | head -n 1)`;
-    const { stdout, stderr } = await pod.script(
-      `${exported(serverEnvironment)}
+    const { stdout, stderr } = await pod.runScript(
+      `${formatExports(mariaDbEnvironment)}
       LD_PRELOAD="${library} ${client}" ruby -r fiddle - ${statements.map((statement) => `"${statement}"`).join(" ")} <<'RUBY' || echo "ended with $?"${clientScript}\nRUBY`,
     );
     return stdout.trim().replaceAll("\n", " ") + stderr.replace(/^(?!oned:).*\n/gm, "");

@@ -1,6 +1,6 @@
 import type { CommandResult } from "../support/command";
 import { docker, eventually, tryDocker } from "../support/docker";
-import { outsideImage } from "../support/otherImages";
+import { buildHypervisorImage } from "../support/otherImages";
 import type { Pod } from "./pod";
 
 const startServices = `
@@ -9,7 +9,7 @@ const startServices = `
   exec /usr/sbin/sshd -D -e`;
 
 /** A container that the front-end can reach over SSH. It is removed together with the pod. */
-export class Hypervisor {
+export class HypervisorContainer {
   private constructor(
     readonly container: string,
     readonly address: string,
@@ -17,8 +17,8 @@ export class Hypervisor {
     readonly hostKey: string,
   ) {}
 
-  static async add(pod: Pod): Promise<Hypervisor> {
-    const command = [await outsideImage(), "sh", "-c", startServices];
+  static async add(pod: Pod): Promise<HypervisorContainer> {
+    const command = [await buildHypervisorImage(), "sh", "-c", startServices];
     const id = (await docker(["run", "-d", "--label", pod.name, ...command])).trim();
     const key = await pod.read("credentials/ssh-public-key");
     const file = "/var/lib/one/.ssh/authorized_keys";
@@ -31,7 +31,7 @@ export class Hypervisor {
       return (await tryDocker(["exec", id, "test", "-s", keyFile])).code === 0;
     });
     const hostKey = await docker(["exec", id, "cat", keyFile]);
-    return new Hypervisor(id, address, hostKey.trim());
+    return new HypervisorContainer(id, address, hostKey.trim());
   }
 
   run(command: string): Promise<CommandResult> {

@@ -1,24 +1,24 @@
 import { expect } from "chai";
 import { docker, eventually } from "../support/docker";
 import type { Pod } from "./pod";
-import type { Running } from "./running";
-import { podForChapter } from "./testPod";
+import type { RunningContainer } from "./running";
+import { usePod } from "./testPod";
 
 // A running oned rewrites these two files periodically.
 const skipVolatileFiles = "! -name given ! -name reserve";
 const checksumVolume = `cd /pod/data && find . ${skipVolatileFiles} | sort && find . -type f ${skipVolatileFiles} | sort | xargs sha256sum`;
 
 describe("data volume lock", () => {
-  const pod = podForChapter();
+  const pod = usePod();
   let other: Pod;
-  let oned: Running;
+  let oned: RunningContainer;
 
   before(async () => {
     await addPodDnsName();
     await pod.complete("prepare");
     oned = await pod.start("oned", { OPENNEBULA_POD: "one-0" }, "no");
     await oned.waitUntilHealthy("oned");
-    other = await pod.neighbour();
+    other = await pod.createNeighbor();
   });
 
   after(() => other.remove());
@@ -70,7 +70,7 @@ describe("data volume lock", () => {
     const { code, stderr } = await pod.run("prepare");
     expect(code).to.equal(75);
     expect(stderr).to.contain("the data volume is in use by pod ");
-    await next.end();
+    await next.stop();
   });
 
   it("rejects a second replica of a single-replica StatefulSet", async () => {

@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import { eventually } from "../support/docker";
-import { memberOf, podForChapter } from "./testPod";
+import { buildReplicaEnvironment, usePod } from "./testPod";
 
-const [first, second] = [memberOf(0), memberOf(1)];
+const [first, second] = [buildReplicaEnvironment(0), buildReplicaEnvironment(1)];
 
 describe("replica of a highly available front-end", () => {
-  const pod = podForChapter();
+  const pod = usePod();
 
   before(() => pod.complete("prepare", second));
 
@@ -18,7 +18,7 @@ describe("replica of a highly available front-end", () => {
       configuration,
       "blocked client calls can't use up the connections that replicas need",
     ).to.match(/^MAX_CONN\s*=\s*"?100"?$/m);
-    await pod.complete("prepare", memberOf(2));
+    await pod.complete("prepare", buildReplicaEnvironment(2));
     const thirdConfiguration = await pod.read("etc/oned.conf");
     expect(
       thirdConfiguration,
@@ -59,15 +59,15 @@ describe("replica of a highly available front-end", () => {
     await eventually("guacd has stopped", async () => {
       return (await guacd.run("nc", "-z", "127.0.0.1", "4822")).code !== 0;
     });
-    expect(await guacd.end()).to.equal(0);
+    expect(await guacd.stop()).to.equal(0);
   });
 });
 
 describe("front-end that was scaled down to one replica", () => {
-  const pod = podForChapter();
+  const pod = usePod();
 
   before(async () => {
-    await (await pod.boot()).end();
+    await (await pod.boot()).stop();
     const table = "logdb (log_index INTEGER, timestamp INTEGER, applied TEXT, sqlcmd TEXT)";
     await pod.asRoot(`sqlite3 /pod/data/home/one.db "CREATE TABLE IF NOT EXISTS ${table}"`);
     await pod.asRoot("echo 'joined 12ab' >/pod/data/home/.opennebula-kubernetes/raft");
@@ -75,7 +75,7 @@ describe("front-end that was scaled down to one replica", () => {
 
   it("doesn't start unless its database is marked as complete", async () => {
     await pod.complete("prepare");
-    expect(await pod.refusal("oned")).to.match(
+    expect(await pod.expectFailure("oned")).to.match(
       /this database is one of several, .* set replicas back/,
     );
   });
@@ -87,17 +87,17 @@ describe("front-end that was scaled down to one replica", () => {
     );
     const oned = await pod.boot();
     expect(await pod.asRoot(`ls ${stateDirectory}`)).not.to.match(/^raft(-complete)?$/m);
-    await oned.end();
+    await oned.stop();
   });
 });
 
 describe("database upgrade with several replicas", () => {
-  const pod = podForChapter();
+  const pod = usePod();
   const runDirectory = "/pod/run/one/raft";
   const stateDirectory = "/pod/data/home/.opennebula-kubernetes";
 
   before(async () => {
-    await (await pod.boot()).end();
+    await (await pod.boot()).stop();
     await pod.asRoot(
       `echo 'joined 12ab' >${stateDirectory}/raft && chown 9869 ${stateDirectory}/raft`,
     );

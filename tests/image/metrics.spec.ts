@@ -1,15 +1,15 @@
 import { expect } from "chai";
 import { eventually } from "../support/docker";
-import { podForChapter } from "./testPod";
-import { answerOf } from "./xmlRpc";
+import { usePod } from "./testPod";
+import { callAsOneadmin } from "./xmlRpc";
 
 describe("metrics exporter", () => {
-  const pod = podForChapter();
+  const pod = usePod();
 
   it("exports metrics from a running oned, and serves no other path", async () => {
     await pod.boot();
     const access = { address: await pod.address(), password: pod.password };
-    await answerOf(access, "host.allocate", "lost.example.net", "kvm", "kvm", -1);
+    await callAsOneadmin(access, "host.allocate", "lost.example.net", "kvm", "kvm", -1);
     const exporter = await pod.start("metrics", { OPENNEBULA_FRONT_END: "cloud/one" });
     const scrape = async (): Promise<string> =>
       (await exporter.run("curl", "-s", "http://127.0.0.1:9925/metrics")).stdout;

@@ -1,16 +1,17 @@
 import { expect } from "chai";
-import { changedPassword } from "./homes";
-import { podForChapter } from "./testPod";
+import { passwordRotationScript } from "./homes";
+import { usePod } from "./testPod";
 
 describe("serveradmin password rotation", () => {
-  const pod = podForChapter({ standin: true });
+  const pod = usePod({ standin: true });
 
   before(async () => {
-    await (await pod.boot()).end();
+    await (await pod.boot()).stop();
     await pod.complete("prepare", { OPENNEBULA_SERVERADMIN_GENERATION: "2" });
   });
 
-  const runScript = (script: string): Promise<string[]> => pod.lines(changedPassword + script);
+  const runScript = (script: string): Promise<string[]> =>
+    pod.readScriptLines(passwordRotationScript + script);
 
   it("updates the database and every credential file once per generation", async () => {
     const states = await runScript("state; role; state; role; state");

@@ -1,8 +1,8 @@
 /** Maps directories of the test pod to mount paths in a container. */
-export type Places = Readonly<Record<string, string>>;
+export type PodMounts = Readonly<Record<string, string>>;
 
 /** Shell script that creates the volumes as a kubelet does: owned by root, with the fsGroup as their group. */
-export const layOut = `
+export const createPodDirectories = `
 cd /pod
 mkdir data remotes etc run tmp vartmp credentials hostkey settings secret-settings database hypervisors monitor-key account own-remotes repository repository-secrets tls
 mkdir -p job/run job/tmp job/log
@@ -15,22 +15,22 @@ chown root:9869 credentials/* hostkey/* && chmod 0440 credentials/* hostkey/*
 `;
 
 /** Returns the mounts of an entrypoint command's container. */
-export function mountsOf(command: string): Places {
+export function getCommandMounts(command: string): PodMounts {
   const job = jobMounts[command];
   if (job !== undefined) return job;
-  const data = makesHome(command) ? { data: "/data" } : dataMounts;
+  const data = createsHome(command) ? { data: "/data" } : dataMounts;
   if (command === "tls") return { tmp: "/tmp", tls: "/etc/opennebula/tls:ro" };
-  const extra: Places = command === "guacd" ? { "run/one/hosts": "/etc/hosts:ro" } : {};
+  const extra: PodMounts = command === "guacd" ? { "run/one/hosts": "/etc/hosts:ro" } : {};
   return { ...data, ...commonMounts, ...extra };
 }
 
 /** Returns whether a command mounts the volume roots, because it creates the home directory in them. */
-export function makesHome(command: string): boolean {
+export function createsHome(command: string): boolean {
   return ["prepare", "restore"].includes(command);
 }
 
 /** Returns whether a command runs in a separate Job pod. */
-export function isJob(command: string): boolean {
+export function isJobCommand(command: string): boolean {
   return jobMounts[command] !== undefined;
 }
 
@@ -67,7 +67,7 @@ const backupMounts = {
   account: "/var/run/secrets/kubernetes.io/serviceaccount:ro",
 };
 
-const jobMounts: Readonly<Record<string, Places | undefined>> = {
+const jobMounts: Readonly<Record<string, PodMounts | undefined>> = {
   backup: backupMounts,
   "backup-datastores": backupMounts,
   "backup-verify": { ...backupMounts, "job/log": "/var/log/one" },

@@ -2,7 +2,7 @@ import type { Enrolment, Hypervisor } from "../../index";
 import type { CommandResult } from "../support/command";
 import type { Environment, Pod } from "./pod";
 
-export interface Plan extends Enrolment {
+export interface EnrollmentPlan extends Enrolment {
   readonly hosts?: readonly Hypervisor[];
   readonly hostname?: string;
   /** Public keys of oneadmin that are valid in addition to the active key. */
@@ -18,18 +18,18 @@ export interface HostResult {
   readonly error: string | null;
 }
 
-export interface Enrolled extends CommandResult {
+export interface EnrollmentResult extends CommandResult {
   readonly hosts: HostResult[];
 }
 
 const defaults = { imDriver: "kvm", vmDriver: "kvm", cluster: "default" };
 
 /** Runs the `hypervisors` command as the enrollment Job does. If `hosts` is omitted, hosts aren't managed. */
-export async function enrol(
+export async function runEnrollment(
   pod: Pod,
-  { hosts, furtherKeys = [], ...plan }: Plan,
+  { hosts, furtherKeys = [], ...plan }: EnrollmentPlan,
   environment: Environment = {},
-): Promise<Enrolled> {
+): Promise<EnrollmentResult> {
   const document = {
     manage: hosts !== undefined,
     onFailure: "fail",

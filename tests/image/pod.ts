@@ -1,8 +1,15 @@
 import { randomBytes } from "node:crypto";
 import type { CommandResult } from "../support/command";
 import { docker, tryDocker } from "../support/docker";
-import { commonMounts, isJob, layOut, makesHome, mountsOf, type Places } from "./places";
-import { Running } from "./running";
+import {
+  commonMounts,
+  isJobCommand,
+  createPodDirectories,
+  createsHome,
+  getCommandMounts,
+  type PodMounts,
+} from "./places";
+import { RunningContainer } from "./running";
 
 export type Environment = Readonly<Record<string, string>>;
 
@@ -23,7 +30,7 @@ export class Pod {
   constructor(readonly password = randomBytes(12).toString("hex")) {}
 
   /** Creates the pod. If `megabytes` is given, its volumes are a tmpfs of that size. */
-  async make(image: string, megabytes?: number): Promise<void> {
+  async create(image: string, megabytes?: number): Promise<void> {
     const { name, password } = this;
     await docker(["volume", "create", ...buildTmpfsOptions(megabytes), name]);
     const root = await docker(["volume", "inspect", "-f", "{{.Mountpoint}}", name]);
@@ -33,13 +40,13 @@ export class Pod {
     // A tmpfs volume keeps its contents only while a container mounts it.
     const volume = ["-v", `${name}:/pod`];
     await docker(["run", "-d", "--name", name, "--label", name, ...volume, ...sysctl, ...wait]);
-    await this.asRoot(`PASSWORD=${password}\n${layOut}`);
+    await this.asRoot(`PASSWORD=${password}\n${createPodDirectories}`);
   }
 
   /** Creates a second pod that shares this pod's data volume, password and keys. */
-  async neighbour(): Promise<Pod> {
+  async createNeighbor(): Promise<Pod> {
     const pod = new Pod(this.password);
-    await pod.make(this.image);
+    await pod.create(this.image);
     await pod.asRoot("rm -r /pod/credentials/* /pod/hostkey/*");
     for (const directory of ["data", "credentials", "hostkey"]) {
       pod.shared.set(directory, this.root);
@@ -48,7 +55,7 @@ export class Pod {
   }
 
   /** Attaches an empty datastores volume. If `megabytes` is given, the volume is a tmpfs of that size. */
-  async giveDatastores(megabytes?: number): Promise<void> {
+  async attachDatastores(megabytes?: number): Promise<void> {
     const fresh = "rm -rf /pod/datastores && install -d -g 9869 -m 2775 /pod/datastores";
     await this.asRoot(fresh);
     this.datastores = `${this.root}/datastores`;
@@ -59,14 +66,14 @@ export class Pod {
   }
 
   /** Detaches the datastores volume. */
-  loseDatastores(): void {
+  detachDatastores(): void {
     this.datastores = undefined;
   }
 
   /** Removes the pod's containers and volumes, if it was created. */
   async remove(): Promise<void> {
     if (this.root === "") return;
-    this.loseDatastores();
+    this.detachDatastores();
     const ids = await docker(["ps", "-aq", "--filter", `label=${this.name}`]);
     const containers = ids.split("\n").filter((id) => id !== "");
     await docker(["rm", "-f", ...containers]);
@@ -112,7 +119,7 @@ export class Pod {
   }
 
   /** Runs an entrypoint command that must exit with code 1, and returns its output. */
-  refusal(command: string, environment: Environment = {}): Promise<string> {
+  expectFailure(command: string, environment: Environment = {}): Promise<string> {
     return this.complete(command, environment, 1);
   }
 
@@ -124,21 +131,21 @@ export class Pod {
     command: string,
     environment: Environment = {},
     restart: "on-failure:5" | "no" = "on-failure:5",
-  ): Promise<Running> {
+  ): Promise<RunningContainer> {
     const options = this.options(command, environment);
     const run = ["run", "-d", "--label", this.name, "--restart", restart, ...options];
     const id = await docker([...run, this.image, command]);
-    return new Running(id.trim());
+    return new RunningContainer(id.trim());
   }
 
   /** Runs a script with the mounts of an entrypoint command. */
-  asRole(command: string, text: string): Promise<CommandResult> {
+  runWithMountsOf(command: string, text: string): Promise<CommandResult> {
     const bash = ["--entrypoint", "/bin/bash", this.image, "-euo", "pipefail", "-c", text];
     return tryDocker(["run", "--rm", ...this.options(command, {}), ...bash]);
   }
 
   /** Runs a script as oneadmin, with a small tmpfs as its home directory. The pod's home directory is at /seed. */
-  script(text: string, megabytes = 16): Promise<CommandResult> {
+  runScript(text: string, megabytes = 16): Promise<CommandResult> {
     const size = `/var/lib/one:uid=9869,gid=9869,mode=0750,size=${megabytes}m`;
     const mounts = this.mounts({ "data/home": "/seed:ro", ...commonMounts });
     const network = ["--network", `container:${this.name}`];
@@ -148,8 +155,8 @@ export class Pod {
   }
 
   /** Calls `runScript` and returns the output lines. Throws if the script fails. */
-  async lines(text: string, megabytes = 64): Promise<string[]> {
-    const { code, stdout, stderr } = await this.script(text, megabytes);
+  async readScriptLines(text: string, megabytes = 64): Promise<string[]> {
+    const { code, stdout, stderr } = await this.runScript(text, megabytes);
     if (code !== 0) {
       throw new Error(`The script exited with code ${String(code)}: ${stderr}${stdout}`);
     }
@@ -157,17 +164,21 @@ export class Pod {
   }
 
   /** Starts another image in the pod's network, with a tmpfs mount and the database Secret at /secrets. */
-  async companion(image: string, environment: Environment, tmpfs: string): Promise<Running> {
+  async startSidecar(
+    image: string,
+    environment: Environment,
+    tmpfs: string,
+  ): Promise<RunningContainer> {
     const mounts = this.mounts({ database: "/secrets:ro" });
     const variables = toEnvFlags(environment);
     const network = ["--network", `container:${this.name}`, "--group-add", "9869"];
     const memory = ["--tmpfs", tmpfs];
     const run = ["run", "-d", "--label", this.name, ...network, ...memory, ...mounts, ...variables];
-    return new Running((await docker([...run, image])).trim());
+    return new RunningContainer((await docker([...run, image])).trim());
   }
 
   /** Runs `prepare`, starts oned, and waits until it is healthy. */
-  async boot(environment: Environment = {}): Promise<Running> {
+  async boot(environment: Environment = {}): Promise<RunningContainer> {
     await this.complete("prepare", environment);
     const oned = await this.start("oned");
     await oned.waitUntilHealthy("oned");
@@ -175,19 +186,19 @@ export class Pod {
   }
 
   private options(command: string, environment: Environment): string[] {
-    const mounts = [...this.mounts(mountsOf(command)), ...this.datastoresMount(command)];
+    const mounts = [...this.mounts(getCommandMounts(command)), ...this.datastoresMount(command)];
     const variables = toEnvFlags(environment);
     const network = ["--network", `container:${this.name}`];
     return [...restrictions, ...network, ...mounts, ...variables];
   }
 
   private datastoresMount(command: string): string[] {
-    if (this.datastores === undefined || isJob(command)) return [];
-    const mountPath = makesHome(command) ? "/datastores" : "/var/lib/one/datastores";
+    if (this.datastores === undefined || isJobCommand(command)) return [];
+    const mountPath = createsHome(command) ? "/datastores" : "/var/lib/one/datastores";
     return ["-v", `${this.datastores}:${mountPath}`];
   }
 
-  private mounts(mounts: Places): string[] {
+  private mounts(mounts: PodMounts): string[] {
     return Object.entries(mounts).flatMap(([from, to]) => [
       "-v",
       `${this.shared.get(from.split("/", 1)[0] ?? from) ?? this.root}/${from}:${to}`,

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { podForChapter } from "./testPod";
+import { usePod } from "./testPod";
 
 describe("custom files in remotes", () => {
-  const pod = podForChapter();
+  const pod = usePod();
 
   afterEach(async () => {
     await pod.asRoot("rm -rf /pod/own-remotes/* /pod/own-remotes/..*");
@@ -55,12 +55,12 @@ describe("custom files in remotes", () => {
 
   it("fail the start if the path is a directory or its parent is a file", async () => {
     await mountRemotes({ "hooks/ft": "x" });
-    expect(await pod.refusal("prepare")).to.match(
+    expect(await pod.expectFailure("prepare")).to.match(
       /remotes: hooks\/ft is a directory in OpenNebula 7\.\S+ Specify a/,
     );
     await pod.asRoot("rm -rf /pod/own-remotes/* /pod/own-remotes/..*");
     await mountRemotes({ "VERSION/below": "x" });
-    expect(await pod.refusal("prepare")).to.match(
+    expect(await pod.expectFailure("prepare")).to.match(
       /remotes: a parent of VERSION\/below is a file in OpenNebula 7\./,
     );
   });

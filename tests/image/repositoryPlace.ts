@@ -1,18 +1,18 @@
 import { join } from "node:path";
-import { outputOf } from "../support/command";
-import { projectFolder } from "../support/projectFiles";
-import { temporaryFolder } from "../support/scratch";
+import { runForOutput } from "../support/command";
+import { projectRoot } from "../support/projectFiles";
+import { createTempDir } from "../support/scratch";
 import type { Environment, Pod } from "./pod";
 
 /** The path of the backup repository in the pod, and the front-end's restic host name. */
-export const repositoryPlace: Environment = {
+export const repositoryEnvironment: Environment = {
   OPENNEBULA_BACKUP_REPOSITORY: "/repository",
   OPENNEBULA_BACKUP_HOST: "clouds/one",
 };
 
 /** Environment variables of the backup commands. */
 export const backupEnvironment: Environment = {
-  ...repositoryPlace,
+  ...repositoryEnvironment,
   OPENNEBULA_FRONT_END: "127.0.0.1",
   OPENNEBULA_BACKUP_RETENTION: "--keep-last 2",
   OPENNEBULA_WAIT_SECONDS: "20",
@@ -29,12 +29,12 @@ export function withRestic(pod: Pod, password: string, script: string): Promise<
  * Creates a repository with cheap key derivation. With the default parameters, every restic call takes an extra 0.3
  * seconds.
  */
-export async function makeRepository(pod: Pod, password: string): Promise<void> {
-  const directory = temporaryFolder();
-  const generator = join(projectFolder, "tests", "fixtures", "restic", "make.js");
+export async function createFastRepository(pod: Pod, password: string): Promise<void> {
+  const directory = createTempDir();
+  const generator = join(projectRoot, "tests", "fixtures", "restic", "make.js");
   const env = { ...process.env, RESTIC_PASSWORD: password };
-  await outputOf(process.execPath, [generator, directory], { env });
-  const files = await outputOf("bash", [
+  await runForOutput(process.execPath, [generator, directory], { env });
+  const files = await runForOutput("bash", [
     "-c",
     'cd "$1" && tar -c -- * | base64',
     "bash",

@@ -1,13 +1,13 @@
 import { expect } from "chai";
 import type { CommandResult } from "../support/command";
 import { ApiServer } from "./apiServer";
-import { Cloud } from "./cloud";
+import { TestFrontEnd } from "./cloud";
 import type { Environment } from "./pod";
-import { backupEnvironment, makeRepository, repositoryPlace } from "./repositoryPlace";
+import { backupEnvironment, createFastRepository, repositoryEnvironment } from "./repositoryPlace";
 
 const password = "a-password-of-the-repository";
 const environment: Environment = {
-  ...repositoryPlace,
+  ...repositoryEnvironment,
   OPENNEBULA_RESTORE_REQUEST: "latest of clouds/one in /repository",
   OPENNEBULA_RESTORE_SNAPSHOT: "latest",
 };
@@ -16,14 +16,14 @@ const createImage = `
 cd /pod/data/home/datastores && mkdir -p 1 && head -c 3000000 /dev/urandom >1/0a1b && chown -R 9869:9869 1`;
 
 describe("front-end restore", () => {
-  const cloud = Cloud.forChapter();
+  const cloud = TestFrontEnd.forSuite();
   const { pod } = cloud;
   let server: ApiServer;
 
   before(async () => {
     server = await ApiServer.start(pod);
     await pod.write("repository-secrets/password", password);
-    await makeRepository(pod, password);
+    await createFastRepository(pod, password);
     await cloud.call("user.allocate", "kept", "a-password", "");
     await pod.asRoot(createImage);
     await pod.complete("backup", backupEnvironment);
@@ -95,14 +95,14 @@ describe("front-end restore", () => {
     await pod.asRoot(
       "mv /pod/data /pod/lost && mkdir /pod/data && chown root:9869 /pod/data && chmod 2775 /pod/data",
     );
-    await pod.giveDatastores(2);
+    await pod.attachDatastores(2);
     const full = await restore();
     expect(full.code).to.equal(1);
     expect(full.stderr).to.match(
       /the backup contains 3 MiB of images, but their volume only has space for [012] MiB\. Increase storage\.datastores\.size\.\n$/,
     );
     expect(await pod.asRoot("ls /pod/data/home")).not.to.contain("one.db");
-    pod.loseDatastores();
+    pod.detachDatastores();
     const { code, stderr } = await restore();
     expect(code, stderr).to.equal(0);
     expect(await pod.asRoot(checksumIdentity)).to.equal(before);
@@ -133,7 +133,7 @@ describe("front-end restore", () => {
       OPENNEBULA_RESTORED_SECRET: "one-restored",
     });
     expect(code, stderr).to.equal(0);
-    const requests = await server.asked();
+    const requests = await server.readRequests();
     expect(requests).to.contain("PATCH /api/v1/namespaces/clouds/secrets/one-restored?");
     const [, sent = ""] = /"oneadmin-password":\s*"([^"]*)"/.exec(requests) ?? [];
     expect(Buffer.from(sent, "base64").toString()).to.equal(pod.password);

@@ -2,9 +2,9 @@ import { expect } from "chai";
 import type { CommandResult } from "../support/command";
 import { eventually } from "../support/docker";
 import { skipBecause } from "../support/skip";
-import { testImage } from "../support/testImage";
-import type { Running } from "./running";
-import { podForChapter } from "./testPod";
+import { getTestImage } from "../support/testImage";
+import type { RunningContainer } from "./running";
+import { usePod } from "./testPod";
 
 const daemons = [
   ...(["sshd", "oned", "hem", "fireedge", "guacd", "oneflow", "onegate"] as const),
@@ -13,10 +13,10 @@ const daemons = [
 type Daemon = (typeof daemons)[number];
 
 describe("front-end services", () => {
-  const pod = podForChapter();
-  const running = new Map<Daemon, Running>();
+  const pod = usePod();
+  const running = new Map<Daemon, RunningContainer>();
 
-  function getContainer(name: Daemon): Running {
+  function getContainer(name: Daemon): RunningContainer {
     const found = running.get(name);
     if (found === undefined) throw new Error(`${name} isn't running`);
     return found;
@@ -33,7 +33,7 @@ describe("front-end services", () => {
 
   for (const name of daemons.filter((daemon) => daemon !== "hem")) {
     it(`run ${name} without root, capabilities or a writable root file system`, async function () {
-      if (name === "oneks" && !(await testImage()).standin) {
+      if (name === "oneks" && !(await getTestImage()).isStub) {
         skipBecause(this, "OneKS exits until its appliance is in a marketplace");
       }
       await getContainer(name).waitUntilHealthy(name);
@@ -78,7 +78,7 @@ describe("front-end services", () => {
   });
 
   it("log FireEdge's calls without passwords", async () => {
-    if (!(await testImage()).standin) {
+    if (!(await getTestImage()).isStub) {
       const body = "user=oneadmin&token=canary-password";
       const url = "http://127.0.0.1:2616/fireedge/api/auth";
       await getContainer("fireedge").run("curl", "-s", "-d", body, url);
@@ -119,7 +119,7 @@ describe("front-end services", () => {
   it("exit on SIGTERM well within the grace period", async () => {
     for (const name of [...daemons].reverse()) {
       const start = Date.now();
-      expect(await getContainer(name).end(60), name).to.be.oneOf([0, 143, 255]);
+      expect(await getContainer(name).stop(60), name).to.be.oneOf([0, 143, 255]);
       expect(Date.now() - start, `shutdown time of ${name} in ms`).to.be.below(30_000);
     }
   });
@@ -130,7 +130,7 @@ describe("front-end services", () => {
 });
 
 describe("entrypoint command with a missing or invalid prerequisite", () => {
-  const pod = podForChapter();
+  const pod = usePod();
 
   it("logs what it is waiting for, and times out", async () => {
     await pod.complete("prepare");
@@ -150,7 +150,7 @@ describe("entrypoint command with a missing or invalid prerequisite", () => {
       ["ssh-public-key", key, "doesn't match ssh-public-key"],
     ] as const) {
       await pod.write(`credentials/${file}`, text);
-      expect(await pod.refusal("prepare")).to.contain(expected);
+      expect(await pod.expectFailure("prepare")).to.contain(expected);
     }
   });
 });

@@ -13,7 +13,7 @@ const getHealthCheck = (service: string): readonly string[] =>
 const retryUntilSuccess = 'until "$@" >/dev/null 2>&1; do sleep 0.3; done';
 
 /** A container that runs an entrypoint command. */
-export class Running {
+export class RunningContainer {
   constructor(readonly container: string) {}
 
   async log(): Promise<string> {
@@ -55,7 +55,7 @@ export class Running {
   }
 
   /** Stops the container as a kubelet does, and returns its exit code. */
-  async end(graceSeconds = 60): Promise<number> {
+  async stop(graceSeconds = 60): Promise<number> {
     await docker(["stop", "-t", String(graceSeconds), this.container]);
     return Number(await this.state("ExitCode"));
   }

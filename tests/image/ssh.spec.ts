@@ -1,19 +1,19 @@
 import { expect } from "chai";
 import type { CommandResult } from "../support/command";
 import { docker, eventually, tryDocker } from "../support/docker";
-import type { Running } from "./running";
-import { podForChapter } from "./testPod";
+import type { RunningContainer } from "./running";
+import { usePod } from "./testPod";
 
 /** An unassigned address (TEST-NET-1). */
 const loadBalancerIp = "192.0.2.9";
 
 describe("SSH to and from the front-end", () => {
-  const other = podForChapter();
-  const pod = podForChapter();
+  const other = usePod();
+  const pod = usePod();
   let address: string;
   let otherAddress: string;
-  let oned: Running;
-  let sshd: Running;
+  let oned: RunningContainer;
+  let sshd: RunningContainer;
 
   before(async () => {
     for (const each of [other, pod]) {

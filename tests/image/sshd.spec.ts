@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import { eventually } from "../support/docker";
-import type { Running } from "./running";
-import { podForChapter } from "./testPod";
+import type { RunningContainer } from "./running";
+import { usePod } from "./testPod";
 
 describe("sshd container", () => {
-  const pod = podForChapter();
-  let sshd: Running;
+  const pod = usePod();
+  let sshd: RunningContainer;
 
   before(() => pod.complete("prepare"));
 
@@ -31,16 +31,16 @@ describe("sshd container", () => {
   }
 
   it("reports which of its two processes failed to start", async () => {
-    await sshd.end();
+    await sshd.stop();
     await pod.asRoot("cd /pod/data/home/.ssh && mv id_rsa away");
-    const output = await pod.refusal("sshd");
+    const output = await pod.expectFailure("sshd");
     await pod.asRoot("cd /pod/data/home/.ssh && mv away id_rsa");
     expect(output).to.match(/^ssh-agent: the SSH agent rejected .*id_rsa/m);
     expect(output).to.match(/^sshd: the SSH agent exited with code 1;/m);
   });
 
   it("exits promptly on SIGTERM, without an error", async () => {
-    expect(await sshd.end(30)).to.equal(0);
+    expect(await sshd.stop(30)).to.equal(0);
     expect(await sshd.log()).not.to.contain("exited with code");
   });
 });

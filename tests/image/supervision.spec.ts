@@ -1,13 +1,13 @@
 import { expect } from "chai";
 import { eventually } from "../support/docker";
-import type { Running } from "./running";
-import { podForChapter } from "./testPod";
+import type { RunningContainer } from "./running";
+import { usePod } from "./testPod";
 
 const warn = { OPENNEBULA_ON_FAILURE: "warn" };
 
 describe("supervision of auxiliary services", () => {
-  const pod = podForChapter();
-  let oned: Running;
+  const pod = usePod();
+  let oned: RunningContainer;
 
   before(async () => {
     oned = await pod.boot();
@@ -29,7 +29,7 @@ describe("supervision of auxiliary services", () => {
       /^oneflow (is down:|isn't responding on port 2474;) the process exited \d+ times, last at .*: .+\n$/,
     );
     await oneflow.waitUntilHealthy("oneflow");
-    expect(await oneflow.end(30)).to.be.oneOf([0, 143]);
+    expect(await oneflow.stop(30)).to.be.oneOf([0, 143]);
   });
 
   it("isn't needed for the health check to report an unresponsive service", async () => {
@@ -46,7 +46,7 @@ describe("supervision of auxiliary services", () => {
   });
 
   it("doesn't apply to oned", async () => {
-    await oned.end();
+    await oned.stop();
     await pod.asRoot("mv /pod/etc/oned.conf /pod/etc/away");
     const { code } = await pod.run("oned", warn);
     await pod.asRoot("mv /pod/etc/away /pod/etc/oned.conf");

@@ -1,6 +1,6 @@
-import { needDocker } from "../support/docker";
+import { requireDocker } from "../support/docker";
 import { skipBecause } from "../support/skip";
-import { type TestImage, testImage } from "../support/testImage";
+import { type TestImage, getTestImage } from "../support/testImage";
 import { type Environment, Pod } from "./pod";
 
 interface PodOptions {
@@ -11,33 +11,33 @@ interface PodOptions {
 }
 
 /** Registers the hooks that create and remove a pod for the current suite. Skips the suite if that isn't possible. */
-export function podForChapter({ standin = false, each = false }: PodOptions = {}): Pod {
+export function usePod({ standin = false, each = false }: PodOptions = {}): Pod {
   const pod = new Pod();
   const [setUp, tearDown] = each ? [beforeEach, afterEach] : [before, after];
   setUp(async function () {
-    await needDocker(this);
-    const image = await testImage();
-    if (standin && !image.standin) {
+    await requireDocker(this);
+    const image = await getTestImage();
+    if (standin && !image.isStub) {
       skipBecause(this, "only the stand-in's migrator simulates these faults");
     }
-    await pod.make(image.reference);
+    await pod.create(image.reference);
   });
   tearDown(() => pod.remove());
   return pod;
 }
 
 /** Registers a hook that provides the test image to the current suite. Skips the suite without Docker. */
-export function imageForChapter(): TestImage {
-  const image: TestImage = { reference: "", version: "", standin: false };
+export function useTestImage(): TestImage {
+  const image: TestImage = { reference: "", version: "", isStub: false };
   before(async function () {
-    await needDocker(this);
-    Object.assign(image, await testImage());
+    await requireDocker(this);
+    Object.assign(image, await getTestImage());
   });
   return image;
 }
 
 /** Returns the environment variables of the pod with this ordinal in a front-end with three replicas. */
-export function memberOf(ordinal: number): Environment {
+export function buildReplicaEnvironment(ordinal: number): Environment {
   return {
     OPENNEBULA_REPLICAS: "3",
     OPENNEBULA_POD: `one-${ordinal}`,

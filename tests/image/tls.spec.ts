@@ -2,26 +2,26 @@ import { once } from "node:events";
 import { Agent, request } from "node:https";
 import { connect, type ConnectionOptions, type TLSSocket } from "node:tls";
 import { expect } from "chai";
-import { Authority } from "../support/authority";
+import { TestCa } from "../support/authority";
 import { eventually } from "../support/docker";
-import { ask, serialOf } from "../support/publicName";
-import { answers } from "../support/reachability";
+import { requestHttps, readCertificateSerial } from "../support/publicName";
+import { isPortOpen } from "../support/reachability";
 import { skipBecause } from "../support/skip";
-import { testImage } from "../support/testImage";
-import type { Running } from "./running";
-import { podForChapter } from "./testPod";
-import { whoAmI } from "./xmlRpc";
+import { getTestImage } from "../support/testImage";
+import type { RunningContainer } from "./running";
+import { usePod } from "./testPod";
+import { buildUserInfoCall } from "./xmlRpc";
 
 const ports = "12633=2633/xml-rpc 12634=2634/h2 12616=2616 12474=2474 15030=5030";
 const hidden = { OPENNEBULA_HIDDEN_ROLES: "oned fireedge oneflow onegate" };
 const environment = { OPENNEBULA_TLS_PORTS: ports, OPENNEBULA_CERTIFICATE_SECONDS: "1" };
 
 describe("TLS termination", () => {
-  const ca = new Authority();
-  const pod = podForChapter();
+  const ca = new TestCa();
+  const pod = usePod();
   let address: string;
-  let oned: Running;
-  let tls: Running;
+  let oned: RunningContainer;
+  let tls: RunningContainer;
 
   before(async () => {
     address = await pod.address();
@@ -49,7 +49,7 @@ describe("TLS termination", () => {
   const buildEndpoint = (port: number) => {
     return { name: "localhost", address, port, authority: ca.certificate };
   };
-  const readSerial = (): Promise<string> => serialOf(buildEndpoint(12633));
+  const readSerial = (): Promise<string> => readCertificateSerial(buildEndpoint(12633));
 
   it("accepts TLS 1.3 and 1.2 on every port, and rejects older versions", async () => {
     for (const port of [12633, 12634, 12616, 12474, 15030]) {
@@ -93,7 +93,7 @@ describe("TLS termination", () => {
       const headers = { "content-type": "text/xml" };
       const options = { host: address, port: 12633, path: "/RPC2", method: "POST", headers, agent };
       const outgoing = request(options, (response) => response.resume());
-      outgoing.end(whoAmI(pod.password));
+      outgoing.end(buildUserInfoCall(pod.password));
       await once(outgoing, "close");
       return outgoing.reusedSocket;
     };
@@ -102,9 +102,11 @@ describe("TLS termination", () => {
   });
 
   it("proxies Sunstone, OneFlow and OneGate", async () => {
-    expect((await ask(buildEndpoint(12616), "/fireedge/sunstone")).text).to.match(/<title>/i);
+    expect((await requestHttps(buildEndpoint(12616), "/fireedge/sunstone")).text).to.match(
+      /<title>/i,
+    );
     for (const port of [12474, 15030]) {
-      expect((await ask(buildEndpoint(port), "/")).status).to.equal(401);
+      expect((await requestHttps(buildEndpoint(port), "/")).status).to.equal(401);
     }
   });
 
@@ -113,12 +115,12 @@ describe("TLS termination", () => {
     expect(await plain.then(({ status }) => status, String)).to.match(/fetch failed/);
     for (const port of [2633, 2634, 2616, 2474, 5030]) {
       expect((await tls.run("nc", "-z", "127.0.0.1", String(port))).code, `${port}`).to.equal(0);
-      expect(await answers(address, port), `${port} from outside`).to.equal(false);
+      expect(await isPortOpen(address, port), `${port} from outside`).to.equal(false);
     }
   });
 
   it("proxies WebSocket upgrades and the data after them", async function () {
-    if (!(await testImage()).standin) {
+    if (!(await getTestImage()).isStub) {
       skipBecause(this, "the real FireEdge requires a login for WebSockets");
     }
     const socket = await handshake(12616);
@@ -174,9 +176,9 @@ describe("TLS termination", () => {
   });
 
   it("exits cleanly on SIGTERM, and doesn't start without a certificate", async () => {
-    expect(await tls.end()).to.equal(0);
+    expect(await tls.stop()).to.equal(0);
     await pod.write("tls/tls.crt", "placeholder-for-one-tls-certPem");
-    expect(await pod.refusal("tls", environment)).to.match(
+    expect(await pod.expectFailure("tls", environment)).to.match(
       /^tls: \S+tls\.crt contains no PEM certificate\. Put a certificate in tls\.crt/m,
     );
   });

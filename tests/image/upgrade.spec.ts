@@ -1,19 +1,20 @@
 import { expect } from "chai";
-import { upgradedFile } from "./homes";
-import { podForChapter } from "./testPod";
+import { sqliteUpgradeScript } from "./homes";
+import { usePod } from "./testPod";
 
 const dump = "before-upgrade-7.2.0-to-7.4.0.db";
 const downgradeSchema = "UPDATE local_db_versioning SET version = '7.2.0'";
 
 describe("SQLite database upgrade", () => {
-  const pod = podForChapter({ standin: true });
+  const pod = usePod({ standin: true });
 
   before(async () => {
-    await (await pod.boot()).end();
+    await (await pod.boot()).stop();
     await pod.asRoot(`sqlite3 /pod/data/home/one.db "${downgradeSchema}"`);
   });
 
-  const runScript = (script: string): Promise<string[]> => pod.lines(upgradedFile + script, 16);
+  const runScript = (script: string): Promise<string[]> =>
+    pod.readScriptLines(sqliteUpgradeScript + script, 16);
 
   it("migrates a copy and keeps the previous database as a single dump", async () => {
     const [state, files, comparison, log] = await runScript(`

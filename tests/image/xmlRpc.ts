@@ -2,8 +2,8 @@
 export type RpcValue = string | number | boolean | readonly never[];
 
 /** A response from oned. `value` is the result or the error message. */
-export interface RpcAnswer {
-  readonly good: boolean;
+export interface RpcResponse {
+  readonly ok: boolean;
   readonly value: string;
   /** OpenNebula's error code, or 0 on success. */
   readonly code: number;
@@ -17,7 +17,7 @@ function buildMethodCall(method: string, params: readonly RpcValue[]): string {
 }
 
 /** Builds the request body of a `one.user.info` call for the calling user. */
-export function whoAmI(password: string, name = "oneadmin"): string {
+export function buildUserInfoCall(password: string, name = "oneadmin"): string {
   return buildMethodCall("one.user.info", [`${name}:${password}`, -1]);
 }
 
@@ -27,7 +27,7 @@ export async function callOned(
   method: string,
   params: readonly RpcValue[],
   seconds = 10,
-): Promise<RpcAnswer> {
+): Promise<RpcResponse> {
   const response = await fetch(`http://${address}:2633/RPC2`, {
     method: "POST",
     headers: { "content-type": "text/xml", connection: "close" },
@@ -40,11 +40,11 @@ export async function callOned(
       text,
     ) ?? [];
   if (flag === undefined) throw new Error(`Invalid response from oned: ${text.slice(0, 200)}`);
-  return { good: flag === "1", value, code: Number(code) };
+  return { ok: flag === "1", value, code: Number(code) };
 }
 
 /** The address of oned and oneadmin's password. */
-export interface Access {
+export interface OnedAccess {
   readonly address?: string | undefined;
   readonly password: string;
   /** Response timeout in seconds. Default: 60. */
@@ -52,25 +52,25 @@ export interface Access {
 }
 
 /** Calls `one.<method>` as oneadmin and returns the result. Throws if oned returns an error. */
-export async function answerOf(
-  { address = "", password, seconds = 60 }: Access,
+export async function callAsOneadmin(
+  { address = "", password, seconds = 60 }: OnedAccess,
   method: string,
   ...params: readonly RpcValue[]
 ): Promise<string> {
   const all = [`oneadmin:${password}`, ...params];
-  const { good, value } = await callOned(address, `one.${method}`, all, seconds);
-  if (!good) throw new Error(`${method}: ${value}`);
-  return plain(value);
+  const { ok, value } = await callOned(address, `one.${method}`, all, seconds);
+  if (!ok) throw new Error(`${method}: ${value}`);
+  return unescapeXml(value);
 }
 
-export const escaped = (text: string): string =>
+export const escapeXml = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
-export const plain = (text: string): string =>
+export const unescapeXml = (text: string): string =>
   text.replaceAll("&lt;", "<").replaceAll("&gt;", ">").replaceAll("&amp;", "&");
 
 function serializeValue(value: RpcValue): string {
   if (typeof value === "object") return "<array><data></data></array>";
   const type = types[typeof value as keyof typeof types];
   const text = typeof value === "boolean" ? String(Number(value)) : String(value);
-  return `<${type}>${escaped(text)}</${type}>`;
+  return `<${type}>${escapeXml(text)}</${type}>`;
 }

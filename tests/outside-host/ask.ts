@@ -1,4 +1,4 @@
-import { answerOf } from "../image/xmlRpc";
+import { callAsOneadmin } from "../image/xmlRpc";
 
 // Calls oned ten times per second, each time over a new connection. Every fifth call is a write. Prints "answered" or
 // the error for each call.
@@ -11,8 +11,8 @@ const runId = Date.now();
 function callOned(index: number): Promise<string> {
   const access = { address, password, seconds: 5 };
   return index % 5 === 0
-    ? answerOf(access, "user.allocate", `asked-${runId}-${index}`, "Asked-once", "core")
-    : answerOf(access, "user.info", 0);
+    ? callAsOneadmin(access, "user.allocate", `asked-${runId}-${index}`, "Asked-once", "core")
+    : callAsOneadmin(access, "user.info", 0);
 }
 
 let callCount = 0;

@@ -2,7 +2,7 @@ import { constants, publicEncrypt, randomBytes } from "node:crypto";
 import { deflateSync } from "node:zlib";
 
 /** A monitoring message that a hypervisor sends periodically. */
-export interface Message {
+export interface MonitorMessage {
   readonly type: string;
   readonly protocol: "UDP" | "TCP";
   /** Period, as in PROBES_PERIOD of OpenNebula's monitord.conf. */
@@ -33,7 +33,7 @@ const buildLoadReport = (): string =>
 const states = "VM=[ID=0,STATE=RUNNING]\n";
 
 /** Encodes a message in the monitor daemon's wire format, encrypted if a key is given. */
-export function messageText(
+export function encodeMonitorMessage(
   type: string,
   host: number,
   payload: string,
@@ -50,7 +50,7 @@ function encrypt(plaintext: Buffer, key: string | undefined): Buffer {
 }
 
 /** The messages of a hypervisor with ten VMs, at OpenNebula's default periods. */
-export const hostMessages: readonly Message[] = [
+export const hostMessages: readonly MonitorMessage[] = [
   { type: "BEACON_HOST", protocol: "UDP", seconds: 30, payload: () => "" },
   { type: "MONITOR_VM", protocol: "UDP", seconds: 30, payload: buildVmReports },
   { type: "MONITOR_HOST", protocol: "UDP", seconds: 120, payload: buildLoadReport },

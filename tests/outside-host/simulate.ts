@@ -1,7 +1,7 @@
 import { createSocket } from "node:dgram";
 import { connect } from "node:net";
 import type { SimulationSettings } from "../support/simulation";
-import { hostMessages, type Message, messageText } from "./messages";
+import { hostMessages, type MonitorMessage, encodeMonitorMessage } from "./messages";
 
 // Sends the monitoring messages of many hypervisors, and prints a line for each message: sequence number, host, type
 // and timestamp in milliseconds. Unless `areHosts` is set, the sequence number is sent as the host ID. The monitor
@@ -19,14 +19,14 @@ function logMessage(host: number, type: string, failure = ""): void {
  * Sends a message periodically, starting at an offset that differs for each host. Real hosts send all messages at
  * startup, so with `areHosts` the offset is at most 30 seconds.
  */
-function repeat(host: number, message: Message, send: (text: string) => void): void {
+function repeat(host: number, message: MonitorMessage, send: (text: string) => void): void {
   const period = (message.seconds * 1000) / factor;
   const spread = areHosts ? Math.min(period, 30_000) : period;
   const report = (): void => {
     sequence++;
     logMessage(host, message.type);
     const sender = areHosts ? host : sequence;
-    send(messageText(message.type, sender, message.payload(sender)));
+    send(encodeMonitorMessage(message.type, sender, message.payload(sender)));
   };
   setTimeout(
     () => {

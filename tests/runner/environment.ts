@@ -1,7 +1,7 @@
 import { accessSync, constants } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { temporaryFolder } from "../support/scratch";
+import { createTempDir } from "../support/scratch";
 
 /** Variables that locate commands, package registries and CA certificates, or that configure the tests. */
 const sharedVariables = [
@@ -41,7 +41,7 @@ function createEmptyHome(): NodeJS.ProcessEnv {
   const cache = join(homedir(), ".npm");
   const userconfig = join(homedir(), ".npmrc");
   return {
-    HOME: temporaryFolder(),
+    HOME: createTempDir(),
     ...(canAccess(cache, constants.W_OK) ? { npm_config_cache: cache } : {}),
     ...(canAccess(userconfig, constants.R_OK) ? { npm_config_userconfig: userconfig } : {}),
   };

@@ -1,5 +1,5 @@
 import { availableParallelism } from "node:os";
-import { clusterGap, dockerGap, engineGap } from "../support/needs";
+import { getClusterSkipReason, getDockerSkipReason, getEngineSkipReason } from "../support/needs";
 
 /** A test level: the specs in the directory of that name under tests/. */
 export interface Level {
@@ -24,16 +24,28 @@ export const levels: readonly Level[] = [
   { name: "static", timeoutSeconds: 180, jobs },
   { name: "component", timeoutSeconds: 180, jobs },
   { name: "unit", timeoutSeconds: 180, jobs },
-  { name: "image", timeoutSeconds: 900, jobs: 2, findSkipReason: dockerGap, resource: "Docker" },
+  {
+    name: "image",
+    timeoutSeconds: 900,
+    jobs: 2,
+    findSkipReason: getDockerSkipReason,
+    resource: "Docker",
+  },
   {
     name: "cluster",
     timeoutSeconds: 900,
     jobs: 2,
-    findSkipReason: clusterGap,
+    findSkipReason: getClusterSkipReason,
     resource: "cluster",
     slowSpecs: ["outside", "frontEnd", "edge"],
   },
-  { name: "engine", timeoutSeconds: 1200, jobs: 2, findSkipReason: engineGap, resource: "cluster" },
+  {
+    name: "engine",
+    timeoutSeconds: 1200,
+    jobs: 2,
+    findSkipReason: getEngineSkipReason,
+    resource: "cluster",
+  },
 ];
 
 /** The parsed command line of `npm test`. */

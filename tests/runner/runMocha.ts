@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { projectFolder } from "../support/projectFiles";
-import { temporaryFolder } from "../support/scratch";
+import { projectRoot } from "../support/projectFiles";
+import { createTempDir } from "../support/scratch";
 import { cpuTimeVariable, readCpuTimes } from "./cpuTime";
 import { isolateEnvironment } from "./environment";
 import type { Level } from "./levels";
@@ -48,7 +48,7 @@ function readResults(file: string, name: string, exitCode: number | null): Resul
 
 /** Runs spec files in a new Mocha process. */
 export function runMocha(specs: readonly string[], options: MochaOptions): Promise<MochaRun> {
-  const directory = temporaryFolder();
+  const directory = createTempDir();
   const resultsFile = join(directory, "results.json");
   const cpuTimeFile = join(directory, "cpu-time");
   const env = {
@@ -59,7 +59,7 @@ export function runMocha(specs: readonly string[], options: MochaOptions): Promi
   return new Promise((resolve) => {
     const stream = options.output === "stream" ? "inherit" : "pipe";
     const child = spawn(process.execPath, buildArgs(options, specs, resultsFile), {
-      cwd: projectFolder,
+      cwd: projectRoot,
       env,
       stdio: ["ignore", stream, stream],
     });

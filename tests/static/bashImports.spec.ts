@@ -1,18 +1,18 @@
 import { expect } from "chai";
-import { type Names, namesInLibrary, unloadedNames } from "../support/bashNames";
+import { type BashSymbols, readLibrarySymbols, findUnloadedSymbols } from "../support/bashNames";
 import { skipWithout } from "../support/skip";
 
 describe("the container image's Bash scripts", () => {
   skipWithout("shfmt");
-  let all: ReadonlyMap<string, Names>;
+  let all: ReadonlyMap<string, BashSymbols>;
 
   before(async () => {
-    all = await namesInLibrary();
+    all = await readLibrarySymbols();
   });
 
   it("source every file whose functions or constants they use", () => {
     const missing = [...all.keys()].flatMap((file) => {
-      const names = unloadedNames(file, all);
+      const names = findUnloadedSymbols(file, all);
       return names.length === 0 ? [] : [`${file}: ${names.sort().join(" ")}`];
     });
     expect(missing.sort()).to.deep.equal([]);

@@ -3,9 +3,9 @@ import { createRequire } from "node:module";
 import { join, relative } from "node:path";
 import { expect } from "chai";
 import { getPackagedBuildContext } from "../../components/image/buildContext";
-import { outputOf, runCommand } from "../support/command";
-import { projectFolder } from "../support/projectFiles";
-import { temporaryFolder } from "../support/scratch";
+import { runForOutput, runCommand } from "../support/command";
+import { projectRoot } from "../support/projectFiles";
+import { createTempDir } from "../support/scratch";
 
 interface PackReport {
   files: { path: string }[];
@@ -14,7 +14,7 @@ interface PackReport {
 // npm prints an array up to version 11, and an object keyed by package name since.
 async function listPackedFiles(): Promise<string[]> {
   const args = ["pack", "--dry-run", "--json", "--ignore-scripts"];
-  const report: unknown = JSON.parse(await outputOf("npm", args, { cwd: projectFolder }));
+  const report: unknown = JSON.parse(await runForOutput("npm", args, { cwd: projectRoot }));
   const reports = Object.values(report as Record<string, PackReport>);
   return reports.flatMap((report) => report.files.map((file) => file.path));
 }
@@ -69,16 +69,16 @@ describe("npm package", () => {
 
   it("contains every module that its CLI files import", () => {
     for (const file of files.filter((path) => path.startsWith("bin/cli/"))) {
-      const source = readFileSync(join(projectFolder, file), "utf8");
+      const source = readFileSync(join(projectRoot, file), "utf8");
       for (const [, specifier = ""] of source.matchAll(/\b(?:require|import)\("(\.[^"]+)"\)/g)) {
-        const target = createRequire(join(projectFolder, file)).resolve(specifier);
-        expect(files, file).to.include(relative(projectFolder, target));
+        const target = createRequire(join(projectRoot, file)).resolve(specifier);
+        expect(files, file).to.include(relative(projectRoot, target));
       }
     }
   });
 
   it("has a CLI bundle that never loads the Pulumi SDK's or a provider's index", () => {
-    const source = readFileSync(join(projectFolder, "bin/cli/run.js"), "utf8");
+    const source = readFileSync(join(projectRoot, "bin/cli/run.js"), "utf8");
     expect(source.match(/require\("@pulumi\/[a-z-]+"\)/g)).to.equal(null);
   });
 
@@ -89,16 +89,16 @@ describe("npm package", () => {
   });
 
   it("explains a failed build if NODE_ENV=production has omitted the compiler", async () => {
-    const folder = temporaryFolder();
-    cpSync(join(projectFolder, "scripts/build.mjs"), join(folder, "scripts/build.mjs"));
+    const folder = createTempDir();
+    cpSync(join(projectRoot, "scripts/build.mjs"), join(folder, "scripts/build.mjs"));
     const { code, stderr } = await runCommand("node", [join(folder, "scripts/build.mjs")]);
     expect(code).to.equal(1);
     expect(stderr).to.match(/^The compiler isn't installed, .*`npm ci --include=dev`[.]\n$/);
   });
 
   it("is resolved the same way by every consumer (publint)", async () => {
-    const script = join(projectFolder, "node_modules/publint/src/cli.js");
-    const args = [script, "--strict", "--pack=false", projectFolder];
+    const script = join(projectRoot, "node_modules/publint/src/cli.js");
+    const args = [script, "--strict", "--pack=false", projectRoot];
     const { code, stdout, stderr } = await runCommand(process.execPath, args);
     expect(code, stdout + stderr).to.equal(0);
   });

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { expect } from "chai";
-import { imageScripts } from "../support/imageScripts";
-import { projectFolder } from "../support/projectFiles";
+import { listImageScripts } from "../support/imageScripts";
+import { projectRoot } from "../support/projectFiles";
 
-const docker = join(projectFolder, "docker");
+const docker = join(projectRoot, "docker");
 
 /** The shared directory. Its code is in no module, so that other directories use it unqualified. */
 const common = "runtime";
@@ -26,7 +26,7 @@ function getModuleName(directory: string): string {
 }
 
 function listRubyFiles(): string[] {
-  return [...imageScripts().values()].filter((file) =>
+  return [...listImageScripts().values()].filter((file) =>
     /^(#!\/usr\/bin\/ruby|require(_relative)? '|module )/m.test(read(file)),
   );
 }

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { projectFolder, workflows } from "../support/projectFiles";
+import { projectRoot, listWorkflows } from "../support/projectFiles";
 
 interface Job {
   readonly permissions: Readonly<Record<string, string>>;
@@ -22,7 +22,7 @@ interface Workflow {
 }
 
 function read(path: string): string {
-  return readFileSync(resolve(projectFolder, path), "utf8");
+  return readFileSync(resolve(projectRoot, path), "utf8");
 }
 
 function findStep({ steps }: Job, action: string): Job["steps"][number] {
@@ -33,7 +33,7 @@ function findStep({ steps }: Job, action: string): Job["steps"][number] {
 
 describe("GitHub workflows", () => {
   it("pin every third-party action by commit, with its version in a comment", () => {
-    const references = [...workflows(), "action.yml"].flatMap(
+    const references = [...listWorkflows(), "action.yml"].flatMap(
       (file) => read(file).match(/(?<=uses: )[^.].*/g) ?? [],
     );
     expect(references).not.to.be.empty;

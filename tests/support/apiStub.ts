@@ -8,30 +8,30 @@ import {
   getString,
   getValue,
 } from "../../cli/lib/util/json";
-import { Stub } from "./listen";
-import { kubeconfigOf, Operation } from "./operation";
+import { FakeHttpServer } from "./listen";
+import { buildKubeconfig, CliHarness } from "./operation";
 
 /** An error response of the API server. */
-export interface Refused {
+export interface ApiErrorStatus {
   readonly code: number;
   readonly message: string;
 }
 
 /** A fake Kubernetes API server that serves `objects` and records all requests. */
-export class ApiStub extends Stub {
+export class FakeApiServer extends FakeHttpServer {
   readonly objects: JsonObject[] = [];
   readonly requests: string[] = [];
   readonly bodies: string[] = [];
   /** Pod logs by pod name. */
   readonly logs = new Map<string, string>();
   /** Whether a server-side apply creates a missing object, as in a real cluster. */
-  makesApplied = false;
+  createsOnApply = false;
   /** Returns true to deny a SelfSubjectAccessReview with these attributes. */
   denies: (attributes: JsonObject) => boolean = () => false;
   /** Transforms each created object, as admission webhooks and controllers do. */
-  grows: (object: JsonObject) => JsonObject = (object) => object;
+  onCreate: (object: JsonObject) => JsonObject = (object) => object;
   /** Returns an error to reject a request, such as "POST /api/v1/namespaces/one/pods". */
-  refuses: (request: string) => Refused | undefined = () => undefined;
+  rejects: (request: string) => ApiErrorStatus | undefined = () => undefined;
 
   override async start(): Promise<string> {
     this.address = `http://${await super.start()}`;
@@ -43,35 +43,35 @@ export class ApiStub extends Stub {
     super.stop();
     for (const list of [this.objects, this.requests, this.bodies]) list.length = 0;
     this.logs.clear();
-    this.makesApplied = false;
+    this.createsOnApply = false;
     this.denies = () => false;
-    this.refuses = () => undefined;
-    this.grows = (object) => object;
+    this.rejects = () => undefined;
+    this.onCreate = (object) => object;
   }
 
   /** Returns a client for this server. */
   api(): Promise<KubeApi> {
-    const kubeconfig = JSON.parse(kubeconfigOf(this.address)) as JsonObject;
+    const kubeconfig = JSON.parse(buildKubeconfig(this.address)) as JsonObject;
     return KubeApi.open({ kubeconfig, context: "sample", server: this.address });
   }
 
-  protected override answer(
+  protected override handle(
     request: IncomingMessage,
     response: ServerResponse,
     body: string,
   ): void {
-    const result = this.answerTo(request.method ?? "", request.url ?? "", body);
+    const result = this.route(request.method ?? "", request.url ?? "", body);
     const code = getValue(result, "code");
     const status = typeof code === "number" ? code : 200;
     response.writeHead(status, { "content-type": "application/json" });
     response.end(JSON.stringify(result));
   }
 
-  private answerTo(method: string, url: string, text: string): Json {
+  private route(method: string, url: string, text: string): Json {
     const { pathname, search, searchParams } = new URL(url, "http://stub");
     this.requests.push(`${method} ${pathname}${search}`);
     this.bodies.push(text);
-    const rejection = this.refuses(`${method} ${pathname}`);
+    const rejection = this.rejects(`${method} ${pathname}`);
     if (rejection !== undefined) return { kind: "Status", ...rejection };
     const [, pod] = /\/pods\/([^/]+)\/log$/.exec(pathname) ?? [];
     if (pod !== undefined) return this.logs.get(pod) ?? "";
@@ -82,8 +82,14 @@ export class ApiStub extends Stub {
     const [, apiVersion = "", rest = ""] =
       /^\/apis?\/((?:[a-z0-9.]+\.)?[a-z0-9.-]*\/?v[0-9][a-z0-9]*)\/?(.*)$/.exec(pathname) ?? [];
     if (rest === "") return buildResourceList(apiVersion);
-    if (method === "POST") return this.made(JSON.parse(text) as JsonObject, searchParams);
-    return this.onObjects(method, apiVersion, rest, text, searchParams.get("labelSelector") ?? "");
+    if (method === "POST") return this.create(JSON.parse(text) as JsonObject, searchParams);
+    return this.handleObjectRequest(
+      method,
+      apiVersion,
+      rest,
+      text,
+      searchParams.get("labelSelector") ?? "",
+    );
   }
 
   private review(review: JsonObject): JsonObject {
@@ -91,13 +97,13 @@ export class ApiStub extends Stub {
     return { ...review, status: { allowed: !this.denies(attributes) } };
   }
 
-  private made(object: JsonObject, options: URLSearchParams): JsonObject {
-    if (options.has("dryRun")) return this.grows(object);
-    this.objects.push(this.grows(object));
+  private create(object: JsonObject, options: URLSearchParams): JsonObject {
+    if (options.has("dryRun")) return this.onCreate(object);
+    this.objects.push(this.onCreate(object));
     return object;
   }
 
-  private onObjects(
+  private handleObjectRequest(
     method: string,
     apiVersion: string,
     path: string,
@@ -106,9 +112,9 @@ export class ApiStub extends Stub {
   ): JsonObject {
     const [, namespace, plural = "", name] =
       /^(?:namespaces\/([^/]+)\/)?([^/]+)(?:\/([^/]+))?$/.exec(path) ?? [];
-    const matchesPath = (entry: (typeof kinds)[number]) =>
+    const matchesPath = (entry: (typeof supportedKinds)[number]) =>
       entry.apiVersion === apiVersion && entry.plural === plural;
-    const kind = kinds.find(matchesPath)?.kind ?? "";
+    const kind = supportedKinds.find(matchesPath)?.kind ?? "";
     const all = this.objects.filter(
       (object) =>
         object["kind"] === kind && (namespace === undefined || getNamespace(object) === namespace),
@@ -118,8 +124,8 @@ export class ApiStub extends Stub {
       return { kind: `${kind}List`, apiVersion, metadata: {}, items };
     }
     const found = all.find((object) => getObject(object, "metadata")["name"] === name);
-    if (found === undefined && method === "PATCH" && this.makesApplied) {
-      return this.made(JSON.parse(text) as JsonObject, new URLSearchParams());
+    if (found === undefined && method === "PATCH" && this.createsOnApply) {
+      return this.create(JSON.parse(text) as JsonObject, new URLSearchParams());
     }
     if (found === undefined) {
       return { kind: "Status", code: 404, message: `${plural} "${name}" not found` };
@@ -129,8 +135,8 @@ export class ApiStub extends Stub {
 }
 
 /** Provides an empty fake API server for each test of the suite. */
-export function clusterForEach(): ApiStub {
-  const server = new ApiStub();
+export function useFakeApiServer(): FakeApiServer {
+  const server = new FakeApiServer();
   beforeEach(() => server.start());
   afterEach(() => {
     server.stop();
@@ -139,8 +145,11 @@ export function clusterForEach(): ApiStub {
 }
 
 /** Provides a CLI project whose kubeconfig points to a fake API server, which is empty for each test. */
-export function operationOnCluster(): { readonly operation: Operation; readonly cluster: ApiStub } {
-  const [operation, cluster] = [new Operation(), clusterForEach()];
+export function useCliWithFakeCluster(): {
+  readonly operation: CliHarness;
+  readonly cluster: FakeApiServer;
+} {
+  const [operation, cluster] = [new CliHarness(), useFakeApiServer()];
   beforeEach(() => {
     operation.writeKubeconfig(cluster.address);
   });
@@ -148,7 +157,7 @@ export function operationOnCluster(): { readonly operation: Operation; readonly 
 }
 
 function buildResourceList(apiVersion: string): JsonObject {
-  const known = kinds.filter((entry) => entry.apiVersion === apiVersion);
+  const known = supportedKinds.filter((entry) => entry.apiVersion === apiVersion);
   if (known.length === 0) {
     return {
       kind: "Status",
@@ -208,7 +217,7 @@ const apis: Readonly<Record<string, string>> = {
   "storage.k8s.io/v1": "StorageClass*",
 };
 
-export const kinds = Object.entries(apis).flatMap(([apiVersion, names]) =>
+export const supportedKinds = Object.entries(apis).flatMap(([apiVersion, names]) =>
   names.split(" ").map((name) => {
     const kind = name.replace("*", "");
     const plural = `${kind.toLowerCase()}${kind.endsWith("s") ? "es" : "s"}`;

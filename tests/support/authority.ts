@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { outputOf } from "./command";
-import { temporaryFolder } from "./scratch";
+import { runForOutput } from "./command";
+import { createTempDir } from "./scratch";
 
 /** A certificate, its key and its CA certificate, keyed as in a TLS Secret. */
 export type CertificateFiles = Readonly<Record<"tls.crt" | "tls.key" | "ca.crt", string>>;
@@ -18,19 +18,26 @@ openssl x509 -req -in request -CA ca.crt -CAkey ca.key -CAcreateserial -days "$3
   -extfile <(echo "subjectAltName=$2")`;
 
 /** A CA for tests. It replaces the tls provider, which creates no certificates during offline evaluation. */
-export class Authority {
-  private readonly folder = temporaryFolder();
+export class TestCa {
+  private readonly directory = createTempDir();
 
   /** Issues a certificate for these DNS names and IP addresses. */
   async issue(names: readonly string[], days = 2): Promise<CertificateFiles> {
     const altNames = names.map((name) => `${isIP(name) === 0 ? "DNS" : "IP"}:${name}`);
-    await outputOf("bash", ["-c", script, "bash", this.folder, altNames.join(","), String(days)]);
-    const read = (file: string): string => readFileSync(join(this.folder, file), "utf8");
+    await runForOutput("bash", [
+      "-c",
+      script,
+      "bash",
+      this.directory,
+      altNames.join(","),
+      String(days),
+    ]);
+    const read = (file: string): string => readFileSync(join(this.directory, file), "utf8");
     return { "tls.crt": read("tls.crt"), "tls.key": read("tls.key"), "ca.crt": read("ca.crt") };
   }
 
   /** The CA certificate, available after the first call of `issue`. */
   get certificate(): string {
-    return readFileSync(join(this.folder, "ca.crt"), "utf8");
+    return readFileSync(join(this.directory, "ca.crt"), "utf8");
   }
 }

@@ -2,36 +2,36 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import type { CommandResult } from "./command";
-import { Library } from "./library";
-import { fixture } from "./projectFiles";
-import { temporaryFolder } from "./scratch";
+import { ScriptSandbox } from "./library";
+import { readFixture } from "./projectFiles";
+import { createTempDir } from "./scratch";
 
 /** Asserts that a command succeeded, and returns its stdout. */
-export function succeeded({ code, stdout, stderr }: CommandResult): string {
+export function expectSuccess({ code, stdout, stderr }: CommandResult): string {
   expect(code, stdout + stderr).to.equal(0);
   return stdout;
 }
 
 /** Runs the image's backup scripts locally, with real restic and a directory in place of the front-end. */
 export class BackupScripts {
-  private readonly library = Library.forChapter("restic", "jq", "ruby");
-  private readonly folder = temporaryFolder();
-  private readonly hasty = join(this.folder, "short_sleep.rb");
+  private readonly library = ScriptSandbox.forSuite("restic", "jq", "ruby");
+  private readonly directory = createTempDir();
+  private readonly shortSleepFile = join(this.directory, "short_sleep.rb");
   /** The repository location in restic's syntax. */
-  repository = join(this.folder, "repository");
+  repository = join(this.directory, "repository");
 
   constructor() {
-    mkdirSync(join(this.folder, "secrets"));
-    this.write("password", "a-password-of-the-repository");
+    mkdirSync(join(this.directory, "secrets"));
+    this.writeSecret("password", "a-password-of-the-repository");
     writeFileSync(
-      this.hasty,
+      this.shortSleepFile,
       "class Object; def sleep(seconds) = super([seconds, 0.2].min); end\n",
     );
   }
 
   /** Writes a repository secret for the scripts, or removes it if `value` is undefined. */
-  write(name: string, value?: string): void {
-    const file = join(this.folder, "secrets", name);
+  writeSecret(name: string, value?: string): void {
+    const file = join(this.directory, "secrets", name);
     if (value === undefined) rmSync(file);
     else writeFileSync(file, value);
   }
@@ -43,20 +43,28 @@ export class BackupScripts {
     seconds?: number,
   ): Promise<CommandResult> {
     const environment = {
-      REPOSITORY_SECRETS: join(this.folder, "secrets"),
+      REPOSITORY_SECRETS: join(this.directory, "secrets"),
       OPENNEBULA_BACKUP_REPOSITORY: this.repository,
       OPENNEBULA_BACKUP_HOST: "clouds/one",
       OPENNEBULA_BACKUP_RETENTION: "--keep-last 1",
       OPENNEBULA_LOCK_SECONDS: "0",
       OPENNEBULA_SETTLE_SECONDS: "0",
-      RUBYOPT: `-r${this.hasty}`,
+      RUBYOPT: `-r${this.shortSleepFile}`,
       ...variables,
     };
-    return this.library.script(`${fixture("backup-set.sh")}\n${text}`, "", environment, seconds);
+    return this.library.script(
+      `${readFixture("backup-set.sh")}\n${text}`,
+      "",
+      environment,
+      seconds,
+    );
   }
 
   /** Runs an entrypoint command, such as "backup". */
-  role(name: string, variables?: Readonly<Record<string, string>>): Promise<CommandResult> {
+  runEntrypoint(
+    name: string,
+    variables?: Readonly<Record<string, string>>,
+  ): Promise<CommandResult> {
     return this.run(`ROLE=${name} bash "$LIBRARY/roles/${name}"`, variables);
   }
 

@@ -1,11 +1,11 @@
-import { read } from "./kubectl";
-import type { Gap } from "./needs";
+import { readJsonPath } from "./kubectl";
+import type { SkipReason } from "./needs";
 
 /** The number of test processes that may allocate an address concurrently. */
 const maxWorkers = 4;
 
 /** MetalLB's annotation for requesting an IP address. Other load balancers support it too. */
-export const addressAnnotation = "metallb.io/loadBalancerIPs";
+export const loadBalancerIpAnnotation = "metallb.io/loadBalancerIPs";
 
 function getAddressRange(): readonly (string | undefined)[] {
   const range = process.env["OPENNEBULA_TEST_ADDRESSES"] ?? process.env["TESTBED_LB_RANGE"] ?? "";
@@ -13,7 +13,7 @@ function getAddressRange(): readonly (string | undefined)[] {
 }
 
 /** Returns a skip reason if the load balancer's address range is unknown. */
-export function balancerGap(): Gap {
+export function getLoadBalancerSkipReason(): SkipReason {
   return getAddressRange().length === 2
     ? undefined
     : "OPENNEBULA_TEST_ADDRESSES doesn't specify the load balancer's address range (FIRST-LAST)";
@@ -23,7 +23,7 @@ export function balancerGap(): Gap {
  * Returns an unused IP address that a Service can request from the load balancer. The range is FIRST-LAST in
  * OPENNEBULA_TEST_ADDRESSES, or the test bed's range. Returns undefined if neither is set.
  */
-export async function freeAddress(): Promise<string | undefined> {
+export async function findFreeLoadBalancerIp(): Promise<string | undefined> {
   const [first, last] = getAddressRange();
   if (first === undefined || last === undefined) return undefined;
   const used = await listUsedAddresses();
@@ -39,9 +39,9 @@ export async function freeAddress(): Promise<string | undefined> {
 
 /** Lists the addresses that Services have been assigned or have requested. */
 async function listUsedAddresses(): Promise<Set<string>> {
-  const annotation = addressAnnotation.replace(".", String.raw`\.`);
+  const annotation = loadBalancerIpAnnotation.replace(".", String.raw`\.`);
   const template = `{..ingress[*].ip} {..annotations.${annotation}}`;
-  return new Set((await read(template, "services", "--all-namespaces")).split(" "));
+  return new Set((await readJsonPath(template, "services", "--all-namespaces")).split(" "));
 }
 
 function parseIp(address: string): number {

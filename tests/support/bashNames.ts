@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { outputOf } from "./command";
-import { imageScripts } from "./imageScripts";
-import { projectFolder } from "./projectFiles";
-import { isObject, type Json, type JsonObject, listAt, textAt } from "./wire";
+import { runForOutput } from "./command";
+import { listImageScripts } from "./imageScripts";
+import { projectRoot } from "./projectFiles";
+import { isObject, type Json, type JsonObject, getListAt, getStringAt } from "./wire";
 
 /** The symbols that a Bash file defines and uses. */
-export interface Names {
+export interface BashSymbols {
   readonly functions: Set<string>;
   readonly constants: Set<string>;
   readonly calls: Set<string>;
@@ -21,10 +21,10 @@ export interface Names {
 const entrypoint = "../entrypoint";
 
 /** Parses the entrypoint and every Bash script of the image with shfmt, and returns their symbols by file. */
-export async function namesInLibrary(): Promise<ReadonlyMap<string, Names>> {
-  const first: [string, string] = [entrypoint, join(projectFolder, "docker/entrypoint")];
-  const all = new Map<string, Names>();
-  for (const [file, path] of [first, ...imageScripts()]) {
+export async function readLibrarySymbols(): Promise<ReadonlyMap<string, BashSymbols>> {
+  const first: [string, string] = [entrypoint, join(projectRoot, "docker/entrypoint")];
+  const all = new Map<string, BashSymbols>();
+  for (const [file, path] of [first, ...listImageScripts()]) {
     const text = readFileSync(path, "utf8");
     const isBash = /^(#!.*bash|# shellcheck shell=bash)/.test(text);
     // `load` takes file names without the extension.
@@ -33,12 +33,12 @@ export async function namesInLibrary(): Promise<ReadonlyMap<string, Names>> {
   return all;
 }
 
-async function parseSymbols(text: string): Promise<Names> {
+async function parseSymbols(text: string): Promise<BashSymbols> {
   const [headerComment = ""] = /^(#.*\n)*/.exec(text) ?? [];
   const sets = { functions: new Set<string>(), constants: new Set<string>() };
   const used = { calls: new Set<string>(), reads: new Set<string>() };
   const symbols = { ...sets, ...used, loads: new Set<string>(), headerComment };
-  const tree = await outputOf("shfmt", ["-ln=bash", "--to-json"], { input: text });
+  const tree = await runForOutput("shfmt", ["-ln=bash", "--to-json"], { input: text });
   collect(JSON.parse(tree) as Json, symbols, false);
   return symbols;
 }
@@ -47,23 +47,24 @@ const isConstant = (name: string): boolean =>
   /^[A-Z]/.test(name) && !/^(OPENNEBULA_|SSH_AUTH_SOCK$|TZ$)/.test(name);
 const assigningCommands = ["read", "mapfile", "printf"];
 
-function collect(node: Json | undefined, symbols: Names, isArithmetic: boolean): void {
+function collect(node: Json | undefined, symbols: BashSymbols, isArithmetic: boolean): void {
   if (Array.isArray(node)) {
     for (const item of node) collect(item, symbols, isArithmetic);
     return;
   }
   if (!isObject(node)) return;
-  const type = textAt(node, "Type");
-  if (type === "FuncDecl") symbols.functions.add(textAt(node, "Name.Value"));
+  const type = getStringAt(node, "Type");
+  if (type === "FuncDecl") symbols.functions.add(getStringAt(node, "Name.Value"));
   // A variable with a default value comes from the environment.
-  const read = type === "ParamExp" && !isObject(node["Exp"]) ? textAt(node, "Param.Value") : "";
+  const read =
+    type === "ParamExp" && !isObject(node["Exp"]) ? getStringAt(node, "Param.Value") : "";
   if (type === "CallExpr") collectCall(node, symbols);
   const inner = isArithmetic || type === "ArithmCmd" || type === "ArithmExp";
-  for (const name of [read, inner && type === "Lit" ? textAt(node, "Value") : ""]) {
+  for (const name of [read, inner && type === "Lit" ? getStringAt(node, "Value") : ""]) {
     if (isConstant(name)) symbols.reads.add(name);
   }
-  for (const item of ["Assigns", "Args"].flatMap((key) => listAt(node, key))) {
-    const name = textAt(item, "Name.Value");
+  for (const item of ["Assigns", "Args"].flatMap((key) => getListAt(node, key))) {
+    const name = getStringAt(item, "Name.Value");
     if (isConstant(name)) symbols.constants.add(name);
   }
   for (const [key, value] of Object.entries(node)) {
@@ -71,8 +72,8 @@ function collect(node: Json | undefined, symbols: Names, isArithmetic: boolean):
   }
 }
 
-function collectCall(call: JsonObject, symbols: Names): void {
-  const [command = "", ...args] = listAt(call, "Args").map(getLiteral);
+function collectCall(call: JsonObject, symbols: BashSymbols): void {
+  const [command = "", ...args] = getListAt(call, "Args").map(getLiteral);
   symbols.calls.add(command);
   // The first argument in `. "$LIBRARY/load" FILE...` isn't a literal, so it yields "".
   if (command === "load" || command === ".") for (const file of args) symbols.loads.add(file);
@@ -83,15 +84,17 @@ function collectCall(call: JsonObject, symbols: Names): void {
 
 /** Returns the text of a literal word, or "" if the word contains expansions or quotes. */
 function getLiteral(word: JsonObject): string {
-  const parts = listAt(word, "Parts");
-  return parts.length === 1 && textAt(parts[0], "Type") === "Lit" ? textAt(parts[0], "Value") : "";
+  const parts = getListAt(word, "Parts");
+  return parts.length === 1 && getStringAt(parts[0], "Type") === "Lit"
+    ? getStringAt(parts[0], "Value")
+    : "";
 }
 
 /**
  * Lists the symbols of other files that a file uses without loading them. Symbols that its header comment mentions are
  * provided by the caller and don't count.
  */
-export function unloadedNames(file: string, all: ReadonlyMap<string, Names>): string[] {
+export function findUnloadedSymbols(file: string, all: ReadonlyMap<string, BashSymbols>): string[] {
   const fileSymbols = all.get(file);
   if (fileSymbols === undefined) return [];
   const loaded = new Set([entrypoint, file, "load", "runtime/messages"]);

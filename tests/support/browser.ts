@@ -1,23 +1,23 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type BrowserContext, chromium, type Page } from "playwright-core";
-import { outputOf } from "./command";
-import type { Gap } from "./needs";
-import { temporaryFolder } from "./scratch";
-import { executableOnPath } from "./searchPath";
+import { runForOutput } from "./command";
+import type { SkipReason } from "./needs";
+import { createTempDir } from "./scratch";
+import { findExecutableOnPath } from "./searchPath";
 
 const browsers = ["chromium", "google-chrome"];
 
 function findBrowser(): string | undefined {
   return browsers
-    .map((name) => executableOnPath(name, process.env))
+    .map((name) => findExecutableOnPath(name, process.env))
     .find((path) => path !== undefined);
 }
 
 /** Returns a skip reason if no supported browser is installed. */
-export function browserGap(): Gap {
+export function getBrowserSkipReason(): SkipReason {
   if (findBrowser() === undefined) return `${browsers.join(" or ")} is not on PATH`;
-  return executableOnPath("certutil", process.env) === undefined
+  return findExecutableOnPath("certutil", process.env) === undefined
     ? "certutil (Debian: libnss3-tools), which installs CA certificates in the browser, is not on PATH"
     : undefined;
 }
@@ -33,8 +33,8 @@ async function trustCa(home: string, caCertificate: string): Promise<void> {
   const store = ["-d", `sql:${join(home, ".pki", "nssdb")}`];
   const file = join(home, "authority.crt");
   writeFileSync(file, caCertificate);
-  await outputOf("certutil", [...store, "-N", "--empty-password"]);
-  await outputOf("certutil", [...store, "-A", "-t", "C,,", "-n", "authority", "-i", file]);
+  await runForOutput("certutil", [...store, "-N", "--empty-password"]);
+  await runForOutput("certutil", [...store, "-A", "-t", "C,,", "-n", "authority", "-i", file]);
 }
 
 /** A headless browser with a fresh profile. */
@@ -50,7 +50,7 @@ export class Browser {
     hosts: Readonly<Record<string, string>> = {},
   ): Promise<Browser> {
     const rules = Object.entries(hosts).map(([name, address]) => `MAP ${name} ${address}`);
-    const home = temporaryFolder();
+    const home = createTempDir();
     mkdirSync(join(home, ".pki", "nssdb"), { recursive: true });
     if (caCertificate !== undefined) await trustCa(home, caCertificate);
     const context = await chromium.launchPersistentContext(join(home, "profile"), {
@@ -74,11 +74,11 @@ export class Browser {
   }
 
   /** Connects a WebSocket, and returns "opened" or "refused". */
-  async websocket(url: string): Promise<string> {
+  async probeWebSocket(url: string): Promise<string> {
     return (await this.open("about:blank")).evaluate<string>(buildWebSocketProbe(url));
   }
 
-  remove(): Promise<void> {
+  close(): Promise<void> {
     return this.context.close();
   }
 }

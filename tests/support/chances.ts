@@ -1,5 +1,5 @@
 /** Returns a seeded generator of pseudorandom numbers in [0, 1) (mulberry32). */
-export function chances(seed: number): () => number {
+export function createRandom(seed: number): () => number {
   let state = seed;
   return () => {
     state = (state + 0x6d2b79f5) | 0;
@@ -10,17 +10,17 @@ export function chances(seed: number): () => number {
 }
 
 /** Picks a random item. */
-export function oneOf<T>(items: readonly T[], random: () => number): T {
+export function pickRandom<T>(items: readonly T[], random: () => number): T {
   const found = items[Math.floor(random() * items.length)];
   if (found === undefined) throw new Error("Cannot pick from an empty list");
   return found;
 }
 
 /** Picks up to `count` distinct random items. */
-export function someOf<T>(items: readonly T[], count: number, random: () => number): T[] {
+export function sampleRandom<T>(items: readonly T[], count: number, random: () => number): T[] {
   const remaining = [...items];
   return Array.from({ length: Math.min(count, items.length) }, () => {
-    const item = oneOf(remaining, random);
+    const item = pickRandom(remaining, random);
     remaining.splice(remaining.indexOf(item), 1);
     return item;
   });

@@ -9,7 +9,7 @@ interface EventOptions {
 }
 
 /** Lists the changes of a preview or an update as operation, type and name, such as "replace Job one-hypervisors". */
-export async function changesOf(
+export async function recordResourceChanges(
   run: (options: EventOptions) => Promise<unknown>,
 ): Promise<string[]> {
   const touched = new Set<string>();

@@ -1,22 +1,22 @@
-import { whoAmI } from "../image/xmlRpc";
-import { outputIn, startPod } from "./kubectl";
+import { buildUserInfoCall } from "../image/xmlRpc";
+import { execInPod, startPod } from "./kubectl";
 
 /** A client pod in the front-end's namespace, with bash, nc and curl. */
-export class Client {
+export class ClientPod {
   private constructor(private readonly namespace: string) {}
 
-  static async start(namespace: string, image: string): Promise<Client> {
+  static async start(namespace: string, image: string): Promise<ClientPod> {
     await startPod(namespace, "client", buildPodSpec(image));
-    return new Client(namespace);
+    return new ClientPod(namespace);
   }
 
   /** Runs a script and returns its stdout. */
   run(script: string, input = ""): Promise<string> {
-    return outputIn({ namespace: this.namespace, pod: "client" }, script, input);
+    return execInPod({ namespace: this.namespace, pod: "client" }, script, input);
   }
 
   /** Lists the TCP ports that the pod cannot connect to. */
-  async unreachable(address: string, ports: readonly number[]): Promise<number[]> {
+  async listUnreachablePorts(address: string, ports: readonly number[]): Promise<number[]> {
     const list = ports.join(" ");
     const output = await this.run(
       `for port in ${list}; do { nc -z -w 5 ${address} $port >&2 || echo $port; } & done; wait`,
@@ -30,15 +30,17 @@ export class Client {
   }
 
   /** Returns the HTTP status of a URL. */
-  status(url: string): Promise<string> {
+  getStatus(url: string): Promise<string> {
     return this.run(`curl -s -o /dev/null -w '%{http_code}' --max-time 20 '${url}'`);
   }
 
   /** Returns true if oned accepts the credentials. */
-  async logsIn(address: string, name: string, password: string): Promise<boolean> {
+  async canLogIn(address: string, name: string, password: string): Promise<boolean> {
     const url = `http://${address}:2633/RPC2`;
     const curl = `curl -fsS --max-time 20 -H 'Content-Type: text/xml' --data-binary @- ${url}`;
-    return (await this.run(curl, whoAmI(password, name))).includes("<boolean>1</boolean>");
+    return (await this.run(curl, buildUserInfoCall(password, name))).includes(
+      "<boolean>1</boolean>",
+    );
   }
 }
 

@@ -43,7 +43,7 @@ export function runCommand(
 }
 
 /** Runs a command and returns its stdout. Throws if the command fails. */
-export async function outputOf(
+export async function runForOutput(
   command: string,
   args: readonly string[],
   options: CommandOptions = {},

@@ -1,10 +1,10 @@
 import { generateKeyPairSync, randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { outputOf } from "./command";
-import { freeAddress } from "./listen";
-import { Programs } from "./programs";
-import { temporaryFolder } from "./scratch";
+import { runForOutput } from "./command";
+import { findFreeLoopbackAddress } from "./listen";
+import { ServerProcesses } from "./programs";
+import { createTempDir } from "./scratch";
 
 /** The commands that a control plane needs on PATH. */
 export const controlPlaneCommands = ["etcd", "kube-apiserver", "kube-controller-manager", "curl"];
@@ -16,8 +16,8 @@ const contentTypes: Readonly<Record<string, string>> = {
 
 /** A real Kubernetes control plane on the loopback interface. It has no nodes, so its pods never run. */
 export class ControlPlane {
-  private readonly programs = new Programs();
-  private readonly directory = temporaryFolder();
+  private readonly programs = new ServerProcesses();
+  private readonly directory = createTempDir();
   private readonly token = randomBytes(16).toString("hex");
   private server = "";
 
@@ -64,11 +64,14 @@ export class ControlPlane {
   private request(path: string, args: readonly string[] = [], input = ""): Promise<string> {
     const common = ["-sS", "--fail-with-body", "--insecure", "--noproxy", "*"];
     const authorization = `-HAuthorization: Bearer ${this.token}`;
-    return outputOf("curl", [...common, authorization, ...args, this.server + path], { input });
+    return runForOutput("curl", [...common, authorization, ...args, this.server + path], { input });
   }
 
   private async startEtcd(): Promise<string> {
-    const [client, peer] = [`http://${await freeAddress()}`, `http://${await freeAddress()}`];
+    const [client, peer] = [
+      `http://${await findFreeLoopbackAddress()}`,
+      `http://${await findFreeLoopbackAddress()}`,
+    ];
     const args = [
       `--data-dir=${join(this.directory, "etcd")}`,
       ...[`--listen-client-urls=${client}`, `--advertise-client-urls=${client}`],
@@ -79,7 +82,7 @@ export class ControlPlane {
   }
 
   private async startApiServer(etcd: string): Promise<void> {
-    const address = await freeAddress();
+    const address = await findFreeLoopbackAddress();
     this.server = `https://${address}`;
     const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
     const pem = privateKey.export({ type: "sec1", format: "pem" }).toString();

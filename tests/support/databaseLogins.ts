@@ -1,4 +1,4 @@
-import { at, type JsonObject, textsAt } from "./wire";
+import { getAt, type JsonObject, getStringsAt } from "./wire";
 
 /** Access to the front-end's current resources. */
 interface ResourceLookup {
@@ -14,7 +14,9 @@ export class DatabaseLogins {
   /** Records that a StatefulSet changed, so its pod restarts with the current Secrets. */
   restart(name: string, { findInputs, identify }: ResourceLookup): void {
     const listGenerated = (secret: string, field: string): string[] =>
-      textsAt(at(findInputs("Secret", secret), `stringData.${field}`), "made").map(identify);
+      getStringsAt(getAt(findInputs("Secret", secret), `stringData.${field}`), "made").map(
+        identify,
+      );
     if (name === "one-database") {
       this.accepted = new Set(listGenerated("one-database-server", "start.sql"));
     } else [this.used] = listGenerated("one-database-login", "password");

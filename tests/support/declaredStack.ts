@@ -9,14 +9,18 @@ import {
 } from "../../cli/lib/pulumi/desiredState";
 import { type JsonObject, getObject, getObjects, getString } from "../../cli/lib/util/json";
 import type { OpenNebulaArgs } from "../../index";
-import { kinds } from "./apiStub";
-import { Operation } from "./operation";
-import { projectFolder } from "./projectFiles";
+import { supportedKinds } from "./apiStub";
+import { CliHarness } from "./operation";
+import { projectRoot } from "./projectFiles";
 import { minimal } from "./scenarios";
 
 /** Builds a desired state with these explicitly named objects. */
-export function stackOf(...objects: JsonObject[]): DesiredState {
-  return { provider: {}, resources: objects.map((object) => resourceOf(object)), images: [] };
+export function createDesiredState(...objects: JsonObject[]): DesiredState {
+  return {
+    provider: {},
+    resources: objects.map((object) => buildDesiredResource(object)),
+    images: [],
+  };
 }
 
 let cachedState: Promise<DesiredState> | undefined;
@@ -24,16 +28,16 @@ let cachedState: Promise<DesiredState> | undefined;
 /**
  * Returns the desired state of a front-end with a load balancer, a hypervisor and backups. The evaluation is cached.
  */
-export async function frontEndStack(): Promise<DesiredState> {
-  cachedState ??= rehearseFrontEnd();
+export async function getFrontEndDesiredState(): Promise<DesiredState> {
+  cachedState ??= evaluateFrontEnd();
   return structuredClone(await cachedState);
 }
 
 /** Evaluates a front-end with a load balancer, a hypervisor, backups and `overrides`, without caching. */
-export async function rehearseFrontEnd(
+export async function evaluateFrontEnd(
   overrides: Partial<OpenNebulaArgs> = {},
 ): Promise<DesiredState> {
-  const project = new Operation();
+  const project = new CliHarness();
   const args = {
     ...minimal,
     expose: { type: "LoadBalancer" },
@@ -41,15 +45,21 @@ export async function rehearseFrontEnd(
     backup: {},
     ...overrides,
   };
-  const text = `const { OpenNebula } = require("${projectFolder}");\nnew OpenNebula("one", ${JSON.stringify(args)});\n`;
+  const text = `const { OpenNebula } = require("${projectRoot}");\nnew OpenNebula("one", ${JSON.stringify(args)});\n`;
   const program = project.write("program/index.js", text);
-  symlinkSync(join(projectFolder, "node_modules"), join(project.folder, "node_modules"));
-  const request = { stack: "dev", cwd: project.folder, program, json: false, requiredEngine: "" };
+  symlinkSync(join(projectRoot, "node_modules"), join(project.directory, "node_modules"));
+  const request = {
+    stack: "dev",
+    cwd: project.directory,
+    program,
+    json: false,
+    requiredEngine: "",
+  };
   return evaluateDesiredState(request);
 }
 
 /** Builds the desired resource for a Kubernetes object. */
-export function resourceOf(
+export function buildDesiredResource(
   object: JsonObject,
   overrides: Partial<DesiredResource> = {},
 ): DesiredResource {
@@ -67,8 +77,8 @@ export function resourceOf(
 }
 
 /** Builds a Kubernetes object. A namespaced object is in the namespace "one". */
-export function objectOf(kind: string, name: string, fields: JsonObject = {}): JsonObject {
-  const { apiVersion, namespaced } = kinds.find((entry) => entry.kind === kind) ?? {
+export function buildKubeObject(kind: string, name: string, fields: JsonObject = {}): JsonObject {
+  const { apiVersion, namespaced } = supportedKinds.find((entry) => entry.kind === kind) ?? {
     apiVersion: "v1",
     namespaced: true,
   };
@@ -83,7 +93,7 @@ export function objectOf(kind: string, name: string, fields: JsonObject = {}): J
 }
 
 /** Builds a front-end's StatefulSet with this pod spec. */
-export function frontEndOf(
+export function buildFrontEndStatefulSet(
   pod: JsonObject = {},
   name = "one",
   extraLabels: JsonObject = {},
@@ -93,14 +103,14 @@ export function frontEndOf(
     "app.kubernetes.io/instance": name,
     ...extraLabels,
   };
-  return objectOf("StatefulSet", name, {
+  return buildKubeObject("StatefulSet", name, {
     metadata: { labels },
     spec: { template: { metadata: { labels }, spec: pod } },
   });
 }
 
 /** Builds the description of an image build. */
-export function buildOf(name: string, push = true): ImageBuild {
+export function buildImageBuild(name: string, push = true): ImageBuild {
   const [dockerfile, platform, registry] = [undefined, undefined, undefined];
   return { name, context: ".", dockerfile, platform, args: {}, registry, push };
 }
@@ -109,7 +119,7 @@ export function buildOf(name: string, push = true): ImageBuild {
  * Removes `apiVersion` and `kind` from `volumeClaimTemplates`. The API server adds them, and programs don't declare
  * them.
  */
-export function withPlainTemplates(object: JsonObject): JsonObject {
+export function stripClaimTemplateKinds(object: JsonObject): JsonObject {
   const claims = getObjects(object, "spec", "volumeClaimTemplates");
   if (claims.length === 0) return object;
   const volumeClaimTemplates = claims.map(({ apiVersion: _, kind: __, ...claim }) => claim);

@@ -4,9 +4,9 @@ import { type JsonObject, mapObject, getObject } from "../../cli/lib/util/json";
 import { sampleKeys } from "./sampleKeys";
 
 /** The UID of every live object. */
-export const uid = "5d1e5f0c-0000-4000-8000-000000000001";
+export const liveObjectUid = "5d1e5f0c-0000-4000-8000-000000000001";
 /** The front-end's secret values by Secret key. */
-export const kept: Readonly<Record<string, string>> = {
+export const liveSecretValues: Readonly<Record<string, string>> = {
   "oneadmin-password": "the-password-that-users-know",
   "ssh-private-key": sampleKeys.openssh.privateKey,
   ssh_host_key: sampleKeys.openssh.privateKey,
@@ -17,18 +17,18 @@ export const kept: Readonly<Record<string, string>> = {
 function toLiveObject(object: JsonObject): JsonObject {
   const { stringData, ...rest } = object;
   const data = mapObject(getObject({ stringData: stringData ?? {} }, "stringData"), (_, key) =>
-    Buffer.from(kept[key] ?? "other").toString("base64"),
+    Buffer.from(liveSecretValues[key] ?? "other").toString("base64"),
   );
   // As the provider creates objects since 4.29. tests/unit/cli/lib/adopt/fieldManagers.spec.ts covers the other forms.
   const manager = { manager: "pulumi-kubernetes", operation: "Update" };
   const managedFields = [{ ...manager, time: "2026-12-01T10:00:00Z" }];
-  const metadata = { ...getObject(object, "metadata"), uid, managedFields };
+  const metadata = { ...getObject(object, "metadata"), uid: liveObjectUid, managedFields };
   // Also replace a declared `data` field, because its real keys are derived from real passwords.
   return { ...rest, ...(getKind(object) === "Secret" && { data }), metadata };
 }
 
 /** Returns the live objects of a deployed stack. Their generated name suffixes differ from those of the evaluation. */
-export function deployedObjects({ resources }: DesiredState): JsonObject[] {
+export function buildLiveObjects({ resources }: DesiredState): JsonObject[] {
   const objects = structuredClone(resources).flatMap(({ object }) =>
     object ? [toLiveObject(object)] : [],
   );

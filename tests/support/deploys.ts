@@ -1,17 +1,17 @@
 import { expect } from "chai";
 import type { OpenNebula, OpenNebulaArgs } from "../../index";
-import { type Circumstances, deploy, type Deployment, type Recorded } from "./mocks";
+import { type MockOptions, deploy, type Deployment, type RecordedResource } from "./mocks";
 import { minimal } from "./scenarios";
-import { valueOf } from "./settle";
-import { at, isObject, type JsonObject, listAt, textAt } from "./wire";
+import { resolveOutput } from "./settle";
+import { getAt, isObject, type JsonObject, getListAt, getStringAt } from "./wire";
 
 /** Expected values by property path: a value, a pattern for its JSON, or undefined if the property must be absent. */
 type ExpectedValues = Readonly<Record<string, unknown>>;
 
 /** Arguments that are added to the minimal ones, and the expected result of deploying them. */
-export interface Deploys {
+export interface DeploymentCase {
   readonly args?: Partial<OpenNebulaArgs>;
-  readonly where?: Circumstances;
+  readonly where?: MockOptions;
   /** Expected resources by type and name, such as "Service one". Undefined means that the resource must be absent. */
   readonly objects?: Readonly<Record<string, ExpectedValues | undefined>>;
   readonly outputs?: ExpectedValues;
@@ -20,7 +20,7 @@ export interface Deploys {
 }
 
 /** Defines a test for each deployment case. The keys are the test titles. */
-export function itDeploys(cases: Readonly<Record<string, Deploys>>): void {
+export function itDeploys(cases: Readonly<Record<string, DeploymentCase>>): void {
   for (const [title, { args, where, objects = {}, outputs = {}, refusal = /^$/ }] of Object.entries(
     cases,
   )) {
@@ -30,7 +30,7 @@ export function itDeploys(cases: Readonly<Record<string, Deploys>>): void {
       expectObjects(deployment, objects);
       for (const [name, expected] of Object.entries(outputs)) {
         const output = deployment.result[name as keyof OpenNebula];
-        expectValue(await valueOf<unknown>(output), expected, name);
+        expectValue(await resolveOutput<unknown>(output), expected, name);
       }
     });
   }
@@ -39,44 +39,48 @@ export function itDeploys(cases: Readonly<Record<string, Deploys>>): void {
 /** Asserts the values of resources, including secret values. */
 export function expectObjects(
   { resources }: Pick<Deployment<unknown>, "resources">,
-  objects: NonNullable<Deploys["objects"]>,
+  objects: NonNullable<DeploymentCase["objects"]>,
 ): void {
-  const all = new Map(resources.map((resource) => [titleOf(resource), resource]));
+  const all = new Map(resources.map((resource) => [formatResourceTitle(resource), resource]));
   for (const [title, values] of Object.entries(objects)) {
     const found = all.get(title);
     expect(found !== undefined, `${title} exists`).to.equal(values !== undefined);
     if (found === undefined) continue;
-    const view = addShortcuts(found.open);
+    const view = addShortcuts(found.revealedInputs);
     for (const [path, expected] of Object.entries(values ?? {})) {
-      expectValue(at(view, path), expected, `${title} ${path}`);
+      expectValue(getAt(view, path), expected, `${title} ${path}`);
     }
   }
 }
 
 /** Formats a resource's type and name, such as "Service one". */
-export function titleOf({ type, name }: Pick<Recorded, "type" | "name">): string {
+export function formatResourceTitle({
+  type,
+  name,
+}: Pick<RecordedResource, "type" | "name">): string {
   return `${type.split(":").at(-1) ?? ""} ${name}`;
 }
 
 /** Returns a workload's pod template, or an empty object for other kinds. */
-export function templateOf(object: JsonObject): JsonObject {
-  const template = at(object, "spec.jobTemplate.spec.template") ?? at(object, "spec.template");
+export function getPodTemplate(object: JsonObject): JsonObject {
+  const template =
+    getAt(object, "spec.jobTemplate.spec.template") ?? getAt(object, "spec.template");
   return isObject(template) ? template : {};
 }
 
 /** Lists the init containers and containers of a pod template. */
-export function containersOf(template: JsonObject): JsonObject[] {
-  return ["spec.initContainers", "spec.containers"].flatMap((path) => listAt(template, path));
+export function listTemplateContainers(template: JsonObject): JsonObject[] {
+  return ["spec.initContainers", "spec.containers"].flatMap((path) => getListAt(template, path));
 }
 
 /** Adds the shortcuts `pod`, `containers.NAME` and `containers.NAME.env.VARIABLE` to an object. */
 function addShortcuts(object: JsonObject): JsonObject {
-  const template = templateOf(object);
-  const containers = containersOf(template).map((container) => {
-    const variables = listAt(container, "env").map(
+  const template = getPodTemplate(object);
+  const containers = listTemplateContainers(template).map((container) => {
+    const variables = getListAt(container, "env").map(
       ({ name, value = null, valueFrom = value }) => [name as string, valueFrom] as const,
     );
-    return [textAt(container, "name"), { ...container, env: Object.fromEntries(variables) }];
+    return [getStringAt(container, "name"), { ...container, env: Object.fromEntries(variables) }];
   });
   const pod = template["spec"] ?? {};
   return { ...object, pod, containers: Object.fromEntries(containers) as JsonObject };

@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
-import { Authority } from "./authority";
-import { freeAddress } from "./listen";
-import { Programs } from "./programs";
-import { answers } from "./reachability";
-import type { Scratch } from "./scratch";
+import { TestCa } from "./authority";
+import { findFreeLoopbackAddress } from "./listen";
+import { ServerProcesses } from "./programs";
+import { isPortOpen } from "./reachability";
+import type { TempDir } from "./scratch";
 
 const base = "dc=example,dc=net";
 
@@ -15,21 +15,21 @@ dc: example
 `;
 
 /** OpenLDAP on the loopback interface, with a certificate for localhost. */
-export class DirectoryServer {
+export class LdapServer {
   readonly base = base;
   readonly user = `cn=admin,${base}`;
   readonly password = "secret-of-tests";
   /** Path of the CA certificate. */
-  authority = "";
+  caFile = "";
   port = 0;
-  private readonly programs = new Programs();
+  private readonly programs = new ServerProcesses();
 
-  constructor(private readonly folder: Scratch) {}
+  constructor(private readonly directory: TempDir) {}
 
   async start(): Promise<void> {
-    const files = await new Authority().issue(["localhost"]);
-    const writeFile = (name: keyof typeof files): string => this.folder.write(name, files[name]);
-    this.authority = writeFile("ca.crt");
+    const files = await new TestCa().issue(["localhost"]);
+    const writeFile = (name: keyof typeof files): string => this.directory.write(name, files[name]);
+    this.caFile = writeFile("ca.crt");
     const lines = [
       "include /etc/ldap/schema/core.schema",
       ...["modulepath /usr/lib/ldap", "moduleload back_mdb"],
@@ -37,14 +37,14 @@ export class DirectoryServer {
         `TLSCertificateFile ${writeFile("tls.crt")}`,
         `TLSCertificateKeyFile ${writeFile("tls.key")}`,
       ],
-      ...["database mdb", `suffix "${base}"`, `directory ${this.folder.path}`],
+      ...["database mdb", `suffix "${base}"`, `directory ${this.directory.path}`],
       ...[`rootdn "${this.user}"`, `rootpw ${this.password}`],
     ];
-    const settings = ["-f", this.folder.write("slapd.conf", `${lines.join("\n")}\n`)];
+    const settings = ["-f", this.directory.write("slapd.conf", `${lines.join("\n")}\n`)];
     execFileSync("slapadd", settings, { input: entries });
-    this.port = Number((await freeAddress()).split(":")[1]);
+    this.port = Number((await findFreeLoopbackAddress()).split(":")[1]);
     const args = ["-d", "0", ...settings, "-h", `ldaps://127.0.0.1:${this.port}`];
-    await this.programs.start("slapd", args, () => answers("127.0.0.1", this.port));
+    await this.programs.start("slapd", args, () => isPortOpen("127.0.0.1", this.port));
   }
 
   stop(): Promise<void> {

@@ -1,10 +1,10 @@
 import type { Context } from "mocha";
-import { type CommandOptions, type CommandResult, outputOf, runCommand } from "./command";
-import { dockerGap } from "./needs";
+import { type CommandOptions, type CommandResult, runForOutput, runCommand } from "./command";
+import { getDockerSkipReason } from "./needs";
 import { skipBecause } from "./skip";
 
 /** The Docker client's command. */
-export const client = process.env["TEST_DOCKER"] ?? "docker";
+export const dockerCommand = process.env["TEST_DOCKER"] ?? "docker";
 
 const buildOptions = (input = "", seconds = 900): CommandOptions => {
   return { input, seconds, env: { DOCKER_BUILDKIT: "1", ...process.env } };
@@ -14,26 +14,26 @@ const buildOptions = (input = "", seconds = 900): CommandOptions => {
 export const tryDocker = (
   args: readonly string[],
   ...optionArgs: Parameters<typeof buildOptions>
-): Promise<CommandResult> => runCommand(client, args, buildOptions(...optionArgs));
+): Promise<CommandResult> => runCommand(dockerCommand, args, buildOptions(...optionArgs));
 
 /** Runs the Docker client and returns its stdout. Throws if the command fails. */
 export const docker = (args: readonly string[], input?: string): Promise<string> =>
-  outputOf(client, args, buildOptions(input));
+  runForOutput(dockerCommand, args, buildOptions(input));
 
 /** Skips the current test or suite if Docker is unavailable. */
-export async function needDocker(context: Context): Promise<void> {
-  const reason = await dockerGap();
+export async function requireDocker(context: Context): Promise<void> {
+  const reason = await getDockerSkipReason();
   if (reason !== undefined) skipBecause(context, reason);
 }
 
-export interface Build {
+export interface DockerBuildOptions {
   readonly context: string;
   readonly tag: string;
   readonly args: Readonly<Record<string, string>>;
 }
 
 /** Builds an image on the host network, where the tests serve the package repository. */
-export async function buildImage(build: Build): Promise<string> {
+export async function buildImage(build: DockerBuildOptions): Promise<string> {
   const args = Object.entries(build.args).flatMap(([name, value]) => [
     "--build-arg",
     `${name}=${value}`,

@@ -8,7 +8,7 @@ import type { JsonObject } from "../../cli/lib/util/json";
 import { componentType } from "../../components/util";
 
 /** An engine step for one resource. */
-export interface Told {
+export interface FakeStep {
   readonly op: OpType;
   readonly type: string;
   readonly name: string;
@@ -22,30 +22,34 @@ export interface Told {
 }
 
 /** Builds the URN of a resource in the stack "dev". */
-export function urnOf({ type, name, frontEnd }: Pick<Told, "type" | "name" | "frontEnd">): string {
+export function buildStepUrn({
+  type,
+  name,
+  frontEnd,
+}: Pick<FakeStep, "type" | "name" | "frontEnd">): string {
   const path = frontEnd === undefined ? type : `${componentType}$${type}`;
   return `urn:pulumi:dev::sample::${path}::${name}`;
 }
 
 /** Builds the event for the start of a step. */
-export function begins(step: Told): EngineEvent {
+export function buildStepStartEvent(step: FakeStep): EngineEvent {
   const { planning = false } = step;
   return buildEvent({ resourcePreEvent: { metadata: buildMetadata(step), planning } });
 }
 
 /** Builds the event for a completed step. */
-export function ends(step: Told): EngineEvent {
+export function buildStepDoneEvent(step: FakeStep): EngineEvent {
   const { planning = false } = step;
   return buildEvent({ resOutputsEvent: { metadata: buildMetadata(step), planning } });
 }
 
 /** Builds the event for a failed step. */
-export function fails(step: Told): EngineEvent {
+export function buildStepFailedEvent(step: FakeStep): EngineEvent {
   return buildEvent({ resOpFailedEvent: { metadata: buildMetadata(step), status: 1, steps: 1 } });
 }
 
 /** Builds a diagnostic event, as sent by the program, a provider or the engine. */
-export function says(
+export function buildDiagnosticEvent(
   severity: "info" | "info#err" | "warning" | "error",
   message: string,
   extra: { readonly urn?: string; readonly ephemeral?: boolean } = {},
@@ -57,11 +61,11 @@ function buildEvent(fields: Partial<EngineEvent>): EngineEvent {
   return { sequence: 0, timestamp: 0, ...fields };
 }
 
-function buildMetadata(step: Told): StepEventMetadata {
+function buildMetadata(step: FakeStep): StepEventMetadata {
   const { op, type, inputs = [], outputs = [] } = step;
-  const urn = urnOf(step);
+  const urn = buildStepUrn(step);
   const parent =
-    step.frontEnd === undefined ? "" : urnOf({ type: componentType, name: step.frontEnd });
+    step.frontEnd === undefined ? "" : buildStepUrn({ type: componentType, name: step.frontEnd });
   const buildState = (index: 0 | 1): StepEventStateMetadata => ({
     type,
     urn,

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { Stub } from "./listen";
+import { FakeHttpServer } from "./listen";
 
 interface Comment {
   readonly id: number;
@@ -11,7 +11,7 @@ interface Comment {
 }
 
 /** A fake GitHub and GitLab API for the comments of one pull request. */
-export class FakePullRequestApi extends Stub {
+export class FakePullRequestApi extends FakeHttpServer {
   readonly comments: Comment[] = [{ id: 1, body: "looks good", ...buildAuthor("reviewer") }];
   /** The write requests received so far. */
   readonly requests: string[] = [];
@@ -25,7 +25,7 @@ export class FakePullRequestApi extends Stub {
   github: Record<string, string> = {};
   gitlab: Record<string, string> = {};
 
-  protected override answer(
+  protected override handle(
     request: IncomingMessage,
     response: ServerResponse,
     requestBody: string,
@@ -35,12 +35,12 @@ export class FakePullRequestApi extends Stub {
       response.writeHead(403, { "retry-after": "0" }).end('{"message":"rate limit"}');
       return;
     }
-    const result = this.answerTo(request.method ?? "", request.url ?? "", requestBody);
+    const result = this.route(request.method ?? "", request.url ?? "", requestBody);
     const status = result === undefined ? (this.writeErrorStatus ?? 422) : 200;
     response.writeHead(status).end(JSON.stringify(result ?? { message: "no room" }));
   }
 
-  private answerTo(method: string, url: string, requestBody: string): unknown {
+  private route(method: string, url: string, requestBody: string): unknown {
     const { pathname, searchParams } = new URL(url, "http://forum");
     if (pathname === "/graphql") return { data: { viewer: { login: "robot[bot]" } } };
     if (pathname === "/user") return { username: "robot[bot]" };

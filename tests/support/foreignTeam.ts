@@ -1,18 +1,18 @@
-import { find, kubectl, namespaceForChapter, startPod } from "./kubectl";
+import { findKubeObject, kubectl, useNamespace, startPod } from "./kubectl";
 import type { Manifest } from "./rehearsed";
-import { testImage } from "./testImage";
+import { getTestImage } from "./testImage";
 
 /** Another team's namespace. Its pod runs as root, so the "restricted" Pod Security level would reject it. */
-export class ForeignTeam {
+export class ForeignNamespace {
   readonly labels = { team: "other" };
-  readonly name = namespaceForChapter("team", this.labels);
+  readonly name = useNamespace("team", this.labels);
 
   constructor() {
     before(() => this.startPod());
   }
 
   private async startPod(): Promise<void> {
-    const { reference: image } = await testImage();
+    const { reference: image } = await getTestImage();
     const securityContext = { runAsUser: 0 };
     const containers = [{ name: "sleep", image, command: ["sleep", "3600"], securityContext }];
     await startPod(this.name, "foreign", { containers, terminationGracePeriodSeconds: 0 });
@@ -24,7 +24,7 @@ export class ForeignTeam {
   }
 
   /** Reads the Namespace, or returns undefined if it doesn't exist. */
-  namespace(): Promise<Manifest | undefined> {
-    return find<Manifest>(["namespace", this.name]);
+  findNamespace(): Promise<Manifest | undefined> {
+    return findKubeObject<Manifest>(["namespace", this.name]);
   }
 }

@@ -3,25 +3,25 @@ import { createServer as createProxy, type IncomingMessage, type ServerResponse 
 import { createServer } from "node:https";
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
-import { Authority } from "./authority";
-import { outputOf } from "./command";
-import { listen, shut } from "./listen";
-import { Scratch, temporaryFolder } from "./scratch";
+import { TestCa } from "./authority";
+import { runForOutput } from "./command";
+import { listen, closeServer } from "./listen";
+import { TempDir, createTempDir } from "./scratch";
 
 /**
  * A fake public Git host that serves the bare repositories in a directory, behind a proxy that rejects all other hosts.
  */
 export class GitServer {
   private readonly proxy = createProxy().on("connect", (request, socket) => {
-    this.join(request, socket);
+    this.tunnel(request, socket);
   });
   private readonly server = createServer((request, response) => {
-    void this.answer(request, response);
+    void this.handle(request, response);
   });
   private address = "";
 
   constructor(
-    private readonly folder: string,
+    private readonly directory: string,
     private readonly host: string,
   ) {}
 
@@ -30,24 +30,24 @@ export class GitServer {
    * proxy.
    */
   async start(): Promise<Record<string, string>> {
-    const ca = new Authority();
+    const ca = new TestCa();
     const files = await ca.issue([this.host]);
     this.server.setSecureContext({ cert: files["tls.crt"], key: files["tls.key"] });
     this.address = await listen(this.server);
-    const registry = (await outputOf("npm", ["config", "get", "registry"])).trim();
+    const registry = (await runForOutput("npm", ["config", "get", "registry"])).trim();
     return {
       HTTPS_PROXY: `http://${await listen(this.proxy)}`,
       NO_PROXY: new URL(registry).hostname,
-      SSL_CERT_FILE: new Scratch(temporaryFolder()).write("ca.crt", ca.certificate),
+      SSL_CERT_FILE: new TempDir(createTempDir()).write("ca.crt", ca.certificate),
     };
   }
 
   stop(): void {
-    shut(this.proxy);
-    shut(this.server);
+    closeServer(this.proxy);
+    closeServer(this.server);
   }
 
-  private join({ url }: IncomingMessage, client: Duplex): void {
+  private tunnel({ url }: IncomingMessage, client: Duplex): void {
     if (url !== `${this.host}:443`) {
       client.end("HTTP/1.1 403 Forbidden\r\n\r\n");
       return;
@@ -60,11 +60,11 @@ export class GitServer {
   }
 
   // Delegates to `git http-backend`, a CGI program.
-  private async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  private async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { pathname, search } = new URL(request.url ?? "", "https://git");
     const env = {
       ...process.env,
-      GIT_PROJECT_ROOT: this.folder,
+      GIT_PROJECT_ROOT: this.directory,
       GIT_HTTP_EXPORT_ALL: "1",
       PATH_INFO: pathname,
       QUERY_STRING: search.slice(1),

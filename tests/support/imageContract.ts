@@ -1,8 +1,15 @@
 import type { OpenNebulaArgs } from "../../index";
-import { containersOf, templateOf } from "./deploys";
+import { listTemplateContainers, getPodTemplate } from "./deploys";
 import { deploy } from "./mocks";
 import { sampleKeys } from "./sampleKeys";
-import { isObject, type Json, type JsonObject, listAt, opened, textAt } from "./wire";
+import {
+  isObject,
+  type Json,
+  type JsonObject,
+  getListAt,
+  withRevealedSecrets,
+  getStringAt,
+} from "./wire";
 
 const image = { reference: `registry.example.net/one@sha256:${"a".repeat(64)}` };
 const bucket = {
@@ -48,34 +55,38 @@ const cases: Readonly<Record<string, Partial<OpenNebulaArgs>>> = {
  * Space-separated environment variable names and mount paths, by entrypoint command. The key "files" lists the file
  * names and JSON keys for all commands.
  */
-export type Given = Readonly<Record<string, string>>;
+export type ImageInputs = Readonly<Record<string, string>>;
 
 /** Deploys each case with the current component, and returns the objects by case name. */
-export async function declaredObjects(): Promise<Readonly<Record<string, readonly JsonObject[]>>> {
+export async function deployContractCases(): Promise<
+  Readonly<Record<string, readonly JsonObject[]>>
+> {
   const all: Record<string, readonly JsonObject[]> = {};
   for (const [name, args] of Object.entries(cases)) {
     const { resources, errors } = await deploy({ version: "7.4.0", image, ...args });
     if (errors.length > 0) throw new Error(`${name}: ${errors.join()}`);
-    all[name] = resources.map(({ open }) => opened(open));
+    all[name] = resources.map(({ revealedInputs }) => withRevealedSecrets(revealedInputs));
   }
   return all;
 }
 
 /** Extracts the inputs that these objects pass to the image's entrypoint commands. */
-export function givenBy(objects: readonly JsonObject[]): Given {
+export function extractImageInputs(objects: readonly JsonObject[]): ImageInputs {
   const inputs = new Map<string, Set<string>>();
   const add = (command: string, names: readonly string[]): void => {
     inputs.set(command, new Set([...(inputs.get(command) ?? []), ...names]));
   };
   for (const object of objects) {
-    for (const container of containersOf(templateOf(object))) {
+    for (const container of listTemplateContainers(getPodTemplate(object))) {
       const [command] = Array.isArray(container["args"]) ? container["args"] : [];
       if (container["image"] !== image.reference || typeof command !== "string") continue;
-      const env = listAt(container, "env").map((variable) => textAt(variable, "name"));
-      const mounts = listAt(container, "volumeMounts").map((mount) => textAt(mount, "mountPath"));
+      const env = getListAt(container, "env").map((variable) => getStringAt(variable, "name"));
+      const mounts = getListAt(container, "volumeMounts").map((mount) =>
+        getStringAt(mount, "mountPath"),
+      );
       add(command, [...env, ...mounts]);
     }
-    add("files", Object.entries(filesIn(object)).flatMap(listFileKeys));
+    add("files", Object.entries(getObjectFiles(object)).flatMap(listFileKeys));
   }
   const entries = [...inputs].map(
     ([command, names]) => [command, [...names].sort().join(" ")] as const,
@@ -84,7 +95,7 @@ export function givenBy(objects: readonly JsonObject[]): Given {
 }
 
 /** Returns the files of a ConfigMap or Secret, or an empty object for other kinds. */
-export function filesIn(object: JsonObject): JsonObject {
+export function getObjectFiles(object: JsonObject): JsonObject {
   const files = [object["data"], object["stringData"]].filter(isObject);
   return Object.assign({}, ...files) as JsonObject;
 }
@@ -108,8 +119,10 @@ function listKeyPaths(value: Json, path = ""): string[] {
 }
 
 if (require.main === module) {
-  void declaredObjects().then((all) => {
-    const inputs = Object.entries(all).map(([name, objects]) => [name, givenBy(objects)] as const);
+  void deployContractCases().then((all) => {
+    const inputs = Object.entries(all).map(
+      ([name, objects]) => [name, extractImageInputs(objects)] as const,
+    );
     process.stdout.write(`${JSON.stringify(Object.fromEntries(inputs), undefined, 2)}\n`);
   });
 }

@@ -1,15 +1,15 @@
 import { cpSync, readdirSync } from "node:fs";
 import { join, relative } from "node:path";
-import { projectFolder } from "./projectFiles";
-import { temporaryFolder } from "./scratch";
+import { projectRoot } from "./projectFiles";
+import { createTempDir } from "./scratch";
 
 /** Subdirectories of docker/ that the image merges into one directory. */
 const sourceDirs = ["library", "caretaker"];
 
 /** Maps each script's path in the image's library directory to its source file. */
-export function imageScripts(): ReadonlyMap<string, string> {
+export function listImageScripts(): ReadonlyMap<string, string> {
   const files = sourceDirs.flatMap((sourceDir) => {
-    const directory = join(projectFolder, "docker", sourceDir);
+    const directory = join(projectRoot, "docker", sourceDir);
     return readdirSync(directory, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map((entry) => join(entry.parentPath, entry.name))
@@ -19,7 +19,7 @@ export function imageScripts(): ReadonlyMap<string, string> {
 }
 
 /** Copies the scripts from a docker/ directory into the layout that they have in the image. */
-export function copyImageScripts(to: string, from = join(projectFolder, "docker")): void {
+export function copyImageScripts(to: string, from = join(projectRoot, "docker")): void {
   for (const sourceDir of sourceDirs.filter((name) => readdirSync(from).includes(name))) {
     cpSync(join(from, sourceDir), to, { recursive: true });
   }
@@ -28,9 +28,9 @@ export function copyImageScripts(to: string, from = join(projectFolder, "docker"
 let installedDir: string | undefined;
 
 /** Returns a shared directory with the scripts in the image's layout. Tests must not modify it. */
-export function installedScripts(): string {
+export function getInstalledScriptsDir(): string {
   if (installedDir === undefined) {
-    installedDir = temporaryFolder();
+    installedDir = createTempDir();
     copyImageScripts(installedDir);
   }
   return installedDir;

@@ -13,12 +13,12 @@ import { runInProcess } from "../../cli/lib/evaluate/monitor/inProcess";
 import { MockMonitor } from "../../cli/lib/evaluate/monitor/mockMonitor";
 import { type StackSnapshot, createSnapshot } from "../../cli/lib/plan/compare/snapshot";
 import * as ownPackage from "../../index";
-import { projectFolder } from "./projectFiles";
-import { temporaryFolder } from "./scratch";
-import { settle, withOwnState } from "./settle";
+import { projectRoot } from "./projectFiles";
+import { createTempDir } from "./scratch";
+import { runUntilSettled, withIsolatedSdkState } from "./settle";
 
 /** Creates a runner that evaluates programs in the test process, which avoids loading the SDKs for each program. */
-export function evaluating(program?: () => unknown): ProgramRunner {
+export function createInProcessRunner(program?: () => unknown): ProgramRunner {
   return async (launch) => {
     const { cwd, config, secretKeys } = launch;
     const monitor = new MockMonitor(launch);
@@ -26,9 +26,9 @@ export function evaluating(program?: () => unknown): ProgramRunner {
     const previousCwd = process.cwd();
     process.chdir(cwd);
     try {
-      const { errors } = await withOwnState(() => {
+      const { errors } = await withIsolatedSdkState(() => {
         pulumi.runtime.setAllConfig({ ...config }, [...secretKeys]);
-        return settle(() => runInProcess(load, pulumi, monitor));
+        return runUntilSettled(() => runInProcess(load, pulumi, monitor));
       });
       monitor.errors.push(...errors);
       return { code: errors.length, errorOutput: "", findings: monitor };
@@ -46,7 +46,7 @@ export function evaluating(program?: () => unknown): ProgramRunner {
  */
 function loadProgram(file: string): unknown {
   const load = createRequire(file);
-  const compiled = join(projectFolder, "bin", "index.js");
+  const compiled = join(projectRoot, "bin", "index.js");
   Object.assign(load.cache, { [compiled]: { exports: ownPackage, loaded: true, children: [] } });
   const path = load.resolve(file);
   Reflect.deleteProperty(load.cache, path);
@@ -54,20 +54,20 @@ function loadProgram(file: string): unknown {
 }
 
 /** Evaluates a project's program in the test process. */
-export function rehearseHere(options: EvaluationOptions): Promise<Evaluation> {
-  return evaluateProgram(options, evaluating());
+export function evaluateInProcess(options: EvaluationOptions): Promise<Evaluation> {
+  return evaluateProgram(options, createInProcessRunner());
 }
 
 /** Evaluates a function as the program of a temporary project. Without a function, `options` selects the program. */
-export function rehearseFunction(
+export function evaluateFunction(
   program: (() => unknown) | undefined,
   files: Readonly<Record<string, string>> = {},
   options: EvaluationOptions = {},
 ): Promise<Evaluation> {
-  const cwd = temporaryFolder();
+  const cwd = createTempDir();
   const all = { "Pulumi.yaml": "name: sample\nruntime: nodejs\n", ...files };
   for (const [name, text] of Object.entries(all)) writeFileSync(join(cwd, name), text);
-  return evaluateProgram({ cwd, ...options }, evaluating(program));
+  return evaluateProgram({ cwd, ...options }, createInProcessRunner(program));
 }
 
 const key = "key";
@@ -76,7 +76,7 @@ const key = "key";
  * Evaluates a function or JavaScript source in the test process, and returns its snapshot. `config` is the stack
  * configuration.
  */
-export async function sideInProcess(
+export async function snapshotInProcess(
   program: string | (() => unknown),
   config: object = {},
 ): Promise<StackSnapshot> {
@@ -85,10 +85,10 @@ export async function sideInProcess(
     "Pulumi.dev.yaml": JSON.stringify({ config }),
   };
   const run = typeof program === "string" ? runScript.bind(undefined, program) : program;
-  return createSnapshot(await rehearseFunction(run, files, { key }), {}, key);
+  return createSnapshot(await evaluateFunction(run, files, { key }), {}, key);
 }
 
 function runScript(source: string): void {
   const run = compileFunction(source, ["require"]) as (load: NodeJS.Require) => void;
-  run(createRequire(join(projectFolder, "program.js")));
+  run(createRequire(join(projectRoot, "program.js")));
 }

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { createInterface } from "node:readline";
-import { type CommandOptions, type CommandResult, outputOf, runCommand } from "./command";
+import { type CommandOptions, type CommandResult, runForOutput, runCommand } from "./command";
 
 /** Runs kubectl against the current context. A failure is returned, not thrown. */
 export function tryKubectl(
@@ -13,17 +13,17 @@ export function tryKubectl(
 
 /** Runs kubectl and returns its stdout. Throws if the command fails. */
 export function kubectl(args: readonly string[], options: CommandOptions = {}): Promise<string> {
-  return outputOf("kubectl", args, options);
+  return runForOutput("kubectl", args, options);
 }
 
 /** Reads an object, or returns undefined if it doesn't exist. */
-export async function find<T>(args: readonly string[]): Promise<T | undefined> {
+export async function findKubeObject<T>(args: readonly string[]): Promise<T | undefined> {
   const text = await kubectl(["get", "--ignore-not-found", "-o", "json", ...args]);
   return text.trim() === "" ? undefined : (JSON.parse(text) as T);
 }
 
 /** Reads objects through a JSONPath template, such as "{.metadata.uid}". */
-export function read(template: string, ...objects: readonly string[]): Promise<string> {
+export function readJsonPath(template: string, ...objects: readonly string[]): Promise<string> {
   return kubectl(["get", "-o", `jsonpath=${template}`, ...objects]);
 }
 
@@ -31,7 +31,7 @@ export function read(template: string, ...objects: readonly string[]): Promise<s
  * Watches objects through a one-line JSONPath template until a line matches, and throws with `description` on timeout.
  * A watch is cheaper than polling, because each kubectl start costs 0.1 s of CPU time.
  */
-export async function follow(
+export async function watchUntil(
   description: string,
   predicate: (line: string) => boolean,
   seconds: number,
@@ -59,7 +59,7 @@ export async function follow(
 }
 
 /** Serializes objects as a List for kubectl's stdin. */
-export function listOf(objects: readonly object[]): string {
+export function serializeList(objects: readonly object[]): string {
   return JSON.stringify({ apiVersion: "v1", kind: "List", items: objects });
 }
 
@@ -67,34 +67,38 @@ export function listOf(objects: readonly object[]): string {
  * Applies manifests with server-side apply, as Pulumi does. Client-side apply merges ports by number alone, so removing
  * a UDP port would also remove the TCP port with the same number.
  */
-export async function apply(manifests: readonly object[]): Promise<void> {
-  const input = listOf(manifests);
+export async function applyManifests(manifests: readonly object[]): Promise<void> {
+  const input = serializeList(manifests);
   await kubectl(["apply", "--server-side", "--force-conflicts", "-f", "-"], { input });
 }
 
 /** Creates StorageClasses with these settings and the provisioner of the cluster's first StorageClass. */
-export async function makeClasses(names: readonly string[], settings: object): Promise<void> {
-  const provisioner = await read("{.items[0].provisioner}", "storageclass");
+export async function createStorageClasses(
+  names: readonly string[],
+  settings: object,
+): Promise<void> {
+  const provisioner = await readJsonPath("{.items[0].provisioner}", "storageclass");
   const kind = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass" };
   const common = { ...kind, provisioner, volumeBindingMode: "WaitForFirstConsumer", ...settings };
-  await apply(names.map((name) => ({ ...common, metadata: { name } })));
+  await applyManifests(names.map((name) => ({ ...common, metadata: { name } })));
 }
 
 /** Runs a CronJob's Job now, and returns its log. Throws if the Job fails. */
 export async function runJob(namespace: string, cronJob: string, job = "now"): Promise<string> {
   await kubectl(["create", "job", "-n", namespace, `--from=cronjob/${cronJob}`, job]);
-  return completed(namespace, job);
+  return waitForJob(namespace, job);
 }
 
 /** Waits for a Job to finish, and returns its log. Throws if the Job fails. */
-export async function completed(namespace: string, job: string): Promise<string> {
+export async function waitForJob(namespace: string, job: string): Promise<string> {
   const jobArgs = ["-n", namespace, `job/${job}`];
   // Matches any true condition, including Failed.
   const anyCondition = "jsonpath={.status.conditions[?(@.status=='True')].type}";
   const wait = ["wait", ...jobArgs, `--for=${anyCondition}`, "--timeout=590s"];
   const { stderr } = await tryKubectl(wait, { seconds: 600 });
   const log = await kubectl(["logs", ...jobArgs]);
-  if ((await read("{.status.succeeded}", ...jobArgs)) !== "1") throw new Error(`${stderr}\n${log}`);
+  if ((await readJsonPath("{.status.succeeded}", ...jobArgs)) !== "1")
+    throw new Error(`${stderr}\n${log}`);
   return log;
 }
 
@@ -107,37 +111,43 @@ export async function startPod(namespace: string, name: string, spec: object): P
 }
 
 /** Force-deletes a pod to simulate the loss of its node. */
-export async function losePod({ namespace, pod }: Place): Promise<void> {
+export async function forceDeletePod({ namespace, pod }: ContainerRef): Promise<void> {
   const forceFlags = ["--force", "--grace-period=0", "--wait=false"];
   await kubectl(["delete", "pod", "-n", namespace, pod, ...forceFlags]);
 }
 
 /** Identifies a container in a pod. */
-export interface Place {
+export interface ContainerRef {
   namespace: string;
   pod: string;
   container?: string;
 }
 
-const buildExecArgs = ({ namespace, pod, container }: Place, script: string): string[] => {
+const buildExecArgs = ({ namespace, pod, container }: ContainerRef, script: string): string[] => {
   const targetArgs = ["-n", namespace, pod, ...(container === undefined ? [] : ["-c", container])];
   return ["exec", "-i", ...targetArgs, "--", "bash", "-c", script];
 };
 
 /** Runs a script in a container. */
-export function runIn(target: Place, script: string, input = ""): Promise<CommandResult> {
+export function tryExecInPod(
+  target: ContainerRef,
+  script: string,
+  input = "",
+): Promise<CommandResult> {
   return tryKubectl(buildExecArgs(target, script), { input });
 }
 
 /** Runs a script in a container and returns its trimmed stdout. Throws if the script fails. */
-export async function outputIn(target: Place, script: string, input = ""): Promise<string> {
+export async function execInPod(target: ContainerRef, script: string, input = ""): Promise<string> {
   return (await kubectl(buildExecArgs(target, script), { input })).trim();
 }
 
 /** Creates a namespace for the duration of the suite, and returns its name. */
-export function namespaceForChapter(prefix: string, labels: object = {}): string {
+export function useNamespace(prefix: string, labels: object = {}): string {
   const name = `${prefix}-${randomBytes(4).toString("hex")}`;
-  before(() => apply([{ apiVersion: "v1", kind: "Namespace", metadata: { name, labels } }]));
+  before(() =>
+    applyManifests([{ apiVersion: "v1", kind: "Namespace", metadata: { name, labels } }]),
+  );
   after(() => removeNamespace(name));
   return name;
 }
@@ -145,7 +155,7 @@ export function namespaceForChapter(prefix: string, labels: object = {}): string
 /** Deletes a namespace and its retained volumes, without waiting. */
 export async function removeNamespace(name: string): Promise<void> {
   const retained = `{range .items[?(@.metadata.annotations.opennebula-kubernetes/previous-reclaim-policy)]}{.spec.claimRef.namespace} {.metadata.name}{"\\n"}{end}`;
-  const lines = (await read(retained, "pv")).split("\n").map((line) => line.split(" "));
+  const lines = (await readJsonPath(retained, "pv")).split("\n").map((line) => line.split(" "));
   const volumes = lines.flatMap(([namespace, volume = ""]) => (namespace === name ? [volume] : []));
   const patch = '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}';
   if (volumes.length > 0) await kubectl(["patch", "pv", ...volumes, "-p", patch]);

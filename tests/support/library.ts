@@ -1,10 +1,10 @@
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type CommandResult, runCommand } from "./command";
-import { imageScripts } from "./imageScripts";
-import { projectFolder } from "./projectFiles";
-import { rubyForks } from "./rubyForks";
-import { temporaryFolder } from "./scratch";
+import { listImageScripts } from "./imageScripts";
+import { projectRoot } from "./projectFiles";
+import { getRubyForkServer } from "./rubyForks";
+import { createTempDir } from "./scratch";
 import { skipWithout } from "./skip";
 
 const libraryDir = "usr/local/lib/opennebula-kubernetes";
@@ -17,7 +17,7 @@ const all = [libraryDir, ...commands, ...writableDirs].join("|");
 const relocatedPaths = new RegExp(`(?<![\\w.}/-])/(?=(?:${all})\\b)`, "g");
 
 /** Directory of a restic wrapper that opens its own repositories quickly. */
-const fastResticDir = join(projectFolder, "tests", "fixtures", "restic");
+const fastResticDir = join(projectRoot, "tests", "fixtures", "restic");
 
 /** A file of the image. Its text is split at each absolute path that the sandbox relocates. */
 interface ImageFile {
@@ -31,8 +31,8 @@ let cachedFiles: readonly ImageFile[] | undefined;
 /** Reads the image's scripts once, because most spec files install all of them. */
 function readImageFiles(): readonly ImageFile[] {
   cachedFiles ??= [
-    ...[...imageScripts()].map(([name, file]) => [join(libraryDir, name), file] as const),
-    ...commands.map((name) => [name, join(projectFolder, "docker", basename(name))] as const),
+    ...[...listImageScripts()].map(([name, file]) => [join(libraryDir, name), file] as const),
+    ...commands.map((name) => [name, join(projectRoot, "docker", basename(name))] as const),
   ].map(([imagePath, file]) => ({
     imagePath,
     mode: statSync(file).mode,
@@ -42,11 +42,11 @@ function readImageFiles(): readonly ImageFile[] {
 }
 
 /** Runs the image's scripts locally. Absolute paths such as "/run/one" are relocated to a temporary directory. */
-export class Library {
+export class ScriptSandbox {
   private root = "";
 
-  private copy(): void {
-    this.root = temporaryFolder();
+  private install(): void {
+    this.root = createTempDir();
     const files = readImageFiles();
     for (const directory of new Set(files.map(({ imagePath }) => dirname(imagePath)))) {
       mkdirSync(join(this.root, directory), { recursive: true });
@@ -57,11 +57,11 @@ export class Library {
   }
 
   /** Installs the scripts for the suite, and skips the suite if one of the commands is missing. */
-  static forChapter(...commands: string[]): Library {
-    const scripts = new Library();
+  static forSuite(...commands: string[]): ScriptSandbox {
+    const scripts = new ScriptSandbox();
     skipWithout("bash", ...commands);
     before(() => {
-      scripts.copy();
+      scripts.install();
     });
     return scripts;
   }
@@ -73,7 +73,7 @@ export class Library {
     variables: NodeJS.ProcessEnv = {},
     seconds?: number,
   ): Promise<CommandResult> {
-    const ruby = (await rubyForks()).variables;
+    const ruby = (await getRubyForkServer()).variables;
     for (const directory of writableDirs) {
       rmSync(join(this.root, directory), { recursive: true, force: true });
       mkdirSync(join(this.root, directory), { recursive: true });
@@ -89,7 +89,7 @@ export class Library {
     };
     const path = `${fastResticDir}:${ruby["PATH"] ?? process.env["PATH"] ?? ""}`;
     const env = { ...process.env, ...ruby, PATH: path, ...sandboxEnv, ...variables };
-    const bash = ["--norc", "-euo", "pipefail", "-c", this.moved(text)];
+    const bash = ["--norc", "-euo", "pipefail", "-c", this.relocate(text)];
     return runCommand("bash", bash, {
       env,
       input,
@@ -100,10 +100,10 @@ export class Library {
 
   /** Returns the real location of a path in the image, such as "/run/one". */
   path(imagePath: string): string {
-    return this.moved(imagePath);
+    return this.relocate(imagePath);
   }
 
-  private moved(text: string): string {
+  private relocate(text: string): string {
     return text.replaceAll(relocatedPaths, `${this.root}/`);
   }
 }

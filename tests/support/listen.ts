@@ -4,12 +4,12 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 
 /** Base class of fake HTTP servers on the loopback interface. */
-export abstract class Stub {
+export abstract class FakeHttpServer {
   /** The host and port, set by `start`. */
   address = "";
   readonly server = createServer((request, response) => {
     void text(request).then((body) => {
-      this.answer(request, response, body);
+      this.handle(request, response, body);
     });
   });
 
@@ -19,10 +19,10 @@ export abstract class Stub {
   }
 
   stop(): void {
-    shut(this.server);
+    closeServer(this.server);
   }
 
-  protected abstract answer(request: IncomingMessage, response: ServerResponse, body: string): void;
+  protected abstract handle(request: IncomingMessage, response: ServerResponse, body: string): void;
 }
 
 /** Starts listening on the loopback interface, by default on a free port, and returns "HOST:PORT". */
@@ -34,15 +34,15 @@ export async function listen(server: Server, requestedPort = 0): Promise<string>
 }
 
 /** Closes a server and all its connections. */
-export function shut(server: Server): void {
+export function closeServer(server: Server): void {
   server.closeAllConnections();
   server.close();
 }
 
 /** Returns a free loopback "HOST:PORT" for another program to listen on. */
-export async function freeAddress(): Promise<string> {
+export async function findFreeLoopbackAddress(): Promise<string> {
   const server = createServer();
   const address = await listen(server);
-  shut(server);
+  closeServer(server);
   return address;
 }

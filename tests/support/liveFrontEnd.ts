@@ -1,19 +1,19 @@
 import * as pulumi from "@pulumi/pulumi";
 import { openRestClient } from "../../components/kubeClient/restClient";
 import { Cluster, type LiveFrontEnd } from "../../components/kubernetes";
-import type { ApiStub } from "./apiStub";
-import { kubeconfigOf } from "./operation";
-import { withOwnState } from "./settle";
+import type { FakeApiServer } from "./apiStub";
+import { buildKubeconfig } from "./operation";
+import { withIsolatedSdkState } from "./settle";
 
 /** Returns the guards' client for a fake API server. */
-export async function connectToStub({ address }: ApiStub): Promise<Cluster> {
-  const settings = { kubeconfig: kubeconfigOf(address) };
+export async function connectToFakeApiServer({ address }: FakeApiServer): Promise<Cluster> {
+  const settings = { kubeconfig: buildKubeconfig(address) };
   return new Cluster(await openRestClient(settings, { cwd: ".", env: {} }));
 }
 
 /** Returns front-end "one" in namespace "one" of a fake API server. */
-export function frontEndIn(server: ApiStub): LiveFrontEnd {
-  return { name: "one", namespace: "one", cluster: () => connectToStub(server) };
+export function buildLiveFrontEnd(server: FakeApiServer): LiveFrontEnd {
+  return { name: "one", namespace: "one", cluster: () => connectToFakeApiServer(server) };
 }
 
 /** Runs a guard as in a preview or an update. Returns its error message, or "" if it passes, and its warnings. */
@@ -22,7 +22,7 @@ export async function runGuard(guard: () => unknown, { preview = false } = {}) {
   const { warn } = pulumi.log;
   Object.assign(pulumi.log, { warn: (message: string) => warnings.push(message) });
   try {
-    await withOwnState(() => {
+    await withIsolatedSdkState(() => {
       pulumi.runtime.resetOptions("project", "dev", -1, "", "", preview, "");
       return guard();
     });

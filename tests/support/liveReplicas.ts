@@ -2,7 +2,7 @@ import { getName } from "../../cli/lib/kubernetes/objectMeta";
 import { type JsonObject, getObject } from "../../cli/lib/util/json";
 import { readReplicas, type Replica } from "../../components/replicas";
 import type { ObjectReader } from "../../components/replicas/liveObjects";
-import { objectOf } from "./declaredStack";
+import { buildKubeObject } from "./declaredStack";
 
 const conditions = {
   ready: { Ready: "True", ContainersReady: "True" },
@@ -32,7 +32,7 @@ export function buildPod(ordinal: number, options: PodState = {}): JsonObject {
   const deleted = options.terminating === true && { deletionTimestamp: "2026-01-01T00:00:00Z" };
   const volumes = [{ name: "data", persistentVolumeClaim: { claimName: `data-one-${ordinal}` } }];
   const message = "0/3 nodes are available.";
-  return objectOf("Pod", `one-${ordinal}`, {
+  return buildKubeObject("Pod", `one-${ordinal}`, {
     metadata: { uid: `uid-${ordinal}`, labels, annotations, ...deleted },
     spec: { volumes, ...(state !== "pending" && { nodeName: node }) },
     status: {
@@ -58,7 +58,7 @@ export function buildNode(
     ...(ready ? [] : [{ key: "node.kubernetes.io/unreachable", effect: "NoSchedule" }]),
     ...(cordoned ? [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }] : []),
   ];
-  return objectOf("Node", name, {
+  return buildKubeObject("Node", name, {
     metadata: { labels },
     spec: { unschedulable: cordoned, taints },
     status: { conditions: [{ type: "Ready", status: ready ? "True" : "Unknown" }] },
@@ -70,8 +70,8 @@ export function buildLocalVolume(claim: string, node: string): JsonObject[] {
   const matchExpressions = [{ key: "kubernetes.io/hostname", operator: "In", values: [node] }];
   const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } };
   return [
-    objectOf("PersistentVolumeClaim", claim, { spec: { volumeName: `pv-${claim}` } }),
-    objectOf("PersistentVolume", `pv-${claim}`, { spec: { nodeAffinity } }),
+    buildKubeObject("PersistentVolumeClaim", claim, { spec: { volumeName: `pv-${claim}` } }),
+    buildKubeObject("PersistentVolume", `pv-${claim}`, { spec: { nodeAffinity } }),
   ];
 }
 

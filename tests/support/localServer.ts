@@ -1,19 +1,19 @@
 import { join } from "node:path";
 import { runCommand } from "./command";
-import { Programs } from "./programs";
-import { temporaryFolder } from "./scratch";
+import { ServerProcesses } from "./programs";
+import { createTempDir } from "./scratch";
 
 /** A local MariaDB server that only the current user can reach. */
-export class LocalServer {
+export class MariaDbServer {
   /** Path of the socket, which accepts root without a password. */
   socket = "";
 
   /** Runs a server for the duration of the suite. */
-  static forChapter(): LocalServer {
-    const server = new LocalServer();
-    const programs = new Programs();
+  static forSuite(): MariaDbServer {
+    const server = new MariaDbServer();
+    const programs = new ServerProcesses();
     before(async () => {
-      const directory = temporaryFolder();
+      const directory = createTempDir();
       server.socket = join(directory, "s");
       const data = ["--no-defaults", "--user=root", `--datadir=${directory}`];
       await runCommand("mariadb-install-db", [

@@ -1,12 +1,12 @@
 import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
-import type { Authority, CertificateFiles } from "./authority";
-import { Library } from "./library";
-import { listen, shut } from "./listen";
-import { Programs } from "./programs";
-import { temporaryFolder } from "./scratch";
-import { executableOnPath } from "./searchPath";
+import type { TestCa, CertificateFiles } from "./authority";
+import { ScriptSandbox } from "./library";
+import { listen, closeServer } from "./listen";
+import { ServerProcesses } from "./programs";
+import { createTempDir } from "./scratch";
+import { findExecutableOnPath } from "./searchPath";
 import { skipBecause } from "./skip";
 
 /** The credentials and region of the store. */
@@ -20,16 +20,19 @@ const access = {
 type StoreCommand = "minio" | "weed";
 
 /** An S3-compatible object store on the loopback interface. */
-export class LockedStore {
+export class ObjectLockStore {
   private constructor(
-    private readonly programs: Programs,
+    private readonly programs: ServerProcesses,
     private readonly ports: readonly string[],
     readonly endpoint: string,
   ) {}
 
-  static async start(command: StoreCommand, certificate?: CertificateFiles): Promise<LockedStore> {
+  static async start(
+    command: StoreCommand,
+    certificate?: CertificateFiles,
+  ): Promise<ObjectLockStore> {
     const ports = await findFreePorts(8);
-    const directory = temporaryFolder();
+    const directory = createTempDir();
     const args =
       command === "minio" ? buildMinioArgs(ports, directory) : buildWeedArgs(ports, directory);
     if (certificate) {
@@ -43,10 +46,10 @@ export class LockedStore {
         ({ status }) => status === (certificate ? 400 : 403),
         () => false,
       );
-    const programs = new Programs();
+    const programs = new ServerProcesses();
     const env = { ...process.env, ...minioVariables, HOME: directory };
     await programs.start(command, args, isReady, env);
-    return new LockedStore(programs, ports, `http${certificate ? "s" : ""}://${address}`);
+    return new ObjectLockStore(programs, ports, `http${certificate ? "s" : ""}://${address}`);
   }
 
   /** Returns the component's `s3` argument for a bucket. */
@@ -104,7 +107,7 @@ function buildWeedArgs(ports: readonly string[], directory: string): string[] {
 async function findFreePorts(count: number): Promise<string[]> {
   const servers = Array.from({ length: count }, () => createServer());
   const addresses = await Promise.all(servers.map((server) => listen(server)));
-  for (const server of servers) shut(server);
+  for (const server of servers) closeServer(server);
   return addresses.map((address) => address.split(":")[1] ?? "");
 }
 
@@ -112,15 +115,18 @@ async function findFreePorts(count: number): Promise<string[]> {
  * Runs the first installed store for the duration of the suite. Skips the suite if there is none, or if Ruby lacks the
  * S3 SDK. With `ca`, the store serves TLS (MinIO only).
  */
-export function lockedStore(commands: readonly StoreCommand[], ca?: Authority): () => LockedStore {
-  const started: LockedStore[] = [];
-  const scripts = Library.forChapter("ruby", "restic");
+export function useObjectLockStore(
+  commands: readonly StoreCommand[],
+  ca?: TestCa,
+): () => ObjectLockStore {
+  const started: ObjectLockStore[] = [];
+  const scripts = ScriptSandbox.forSuite("ruby", "restic");
   before(async function () {
-    const command = commands.find((name) => executableOnPath(name, process.env));
+    const command = commands.find((name) => findExecutableOnPath(name, process.env));
     if (command === undefined) skipBecause(this, `${commands.join(" or ")} is not on PATH`);
     const { code } = await scripts.script("ruby -r aws-sdk-s3 -r webrick -e 0");
     if (code !== 0) skipBecause(this, "the Ruby gem aws-sdk-s3 or webrick is not installed");
-    started.push(await LockedStore.start(command, await ca?.issue(["127.0.0.1"])));
+    started.push(await ObjectLockStore.start(command, await ca?.issue(["127.0.0.1"])));
   });
   after(() => Promise.all(started.map((store) => store.stop())));
   return () => {

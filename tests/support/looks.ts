@@ -6,45 +6,45 @@ import {
   formatPreflightFindings,
 } from "../../cli/lib/preflight/result";
 import type { JsonObject } from "../../cli/lib/util/json";
-import { type ApiStub, clusterForEach, type Refused } from "./apiStub";
-import { stackOf } from "./declaredStack";
+import { type FakeApiServer, useFakeApiServer, type ApiErrorStatus } from "./apiStub";
+import { createDesiredState } from "./declaredStack";
 
 type Given = JsonObject | readonly JsonObject[];
 
 /** Overrides of the fake API server's behavior. */
-export interface Special {
+export interface ApiServerOverrides {
   /** Rejects requests that contain `request` with this status code and message. */
   readonly refuses?: readonly [request: string, ...response: [code: number, message: string]];
-  readonly denies?: ApiStub["denies"];
+  readonly denies?: FakeApiServer["denies"];
 }
 
 /** The desired objects, the live objects, and a pattern for the findings. "" means no findings. */
-export type Look = readonly [
+export type PreflightCase = readonly [
   desired: Given,
   live: Given | (() => Promise<JsonObject>),
   expected: RegExp | "",
-  overrides?: Special,
+  overrides?: ApiServerOverrides,
 ];
 
 /** Defines a suite for one `doctor` check. Each test also asserts that the check doesn't modify the cluster. */
-export function doctorSays(
+export function describePreflightCheck(
   subject: string,
   check: (
     subject: PreflightContext,
   ) => readonly PreflightFinding[] | Promise<readonly PreflightFinding[]>,
-  cases: readonly Look[],
+  cases: readonly PreflightCase[],
 ): void {
   describe(`doctor, ${subject}`, () => {
-    const server = clusterForEach();
+    const server = useFakeApiServer();
     for (const [index, [desired, live, expected, overrides = {}]] of cases.entries()) {
       it(`${String(index + 1)}: reports ${expected === "" ? "no findings" : expected.source}`, async () => {
         const { refuses = [], denies } = overrides;
         const [part, code = 0, message = ""] = refuses;
-        server.refuses = (request): Refused | undefined =>
+        server.rejects = (request): ApiErrorStatus | undefined =>
           part !== undefined && request.includes(part) ? { code, message } : undefined;
         if (denies !== undefined) server.denies = denies;
         server.objects.push(...[typeof live === "function" ? await live() : live].flat());
-        const stack = stackOf(...[desired].flat());
+        const stack = createDesiredState(...[desired].flat());
         const text = formatPreflightFindings(
           addSubject(subject, ...(await check({ api: await server.api(), stack }))),
         );

@@ -1,7 +1,7 @@
-import { library, PlayedScripts } from "./playedScripts";
+import { imageLibraryDir, FakeCloudScripts } from "./playedScripts";
 
 /** A VM in tests/fixtures/machines.rb. */
-export interface TestMachine {
+export interface MaintenanceVm {
   readonly host: string;
   readonly state?: number;
   readonly sub?: number;
@@ -35,26 +35,26 @@ interface MaintenanceResult {
 }
 
 /** Runs host maintenance against the fake cloud in tests/fixtures/machines.rb. */
-export class MaintainedHosts {
-  private readonly scripts = new PlayedScripts();
+export class HostMaintenanceHarness {
+  private readonly scripts = new FakeCloudScripts();
 
   /** Runs one of the image's Ruby programs against the fake cloud. */
   run(program: string, cloud: object, agent = "") {
     const variables = { OPENNEBULA_LOGIN_AGENT: agent };
     const options = { variables, play: "machines.rb" };
-    return this.scripts.run(`played ${library}/${program}`, cloud, options);
+    return this.scripts.run(`played ${imageLibraryDir}/${program}`, cloud, options);
   }
 
   async maintain(
     args: string,
-    machines: Readonly<Record<string, TestMachine>>,
+    machines: Readonly<Record<string, MaintenanceVm>>,
     hosts: object = { kvm1: {}, kvm2: {}, kvm3: { cluster: 1 } },
     { groups = "", clusters = "" } = {},
   ): Promise<MaintenanceResult> {
     const agent = args.startsWith("patch ") ? "agent" : "";
     const cloud = { hosts, machines, groups, clusters };
     const { code, stdout, stderr } = await this.run(`caretaker.rb maintain ${args}`, cloud, agent);
-    const { changes } = JSON.parse(this.scripts.left()) as Pick<MaintenanceResult, "changes">;
+    const { changes } = JSON.parse(this.scripts.readState()) as Pick<MaintenanceResult, "changes">;
     return { code, lines: (stdout + stderr).trimEnd().split("\n"), changes };
   }
 }

@@ -1,34 +1,34 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { projectFolder } from "./projectFiles";
+import { projectRoot } from "./projectFiles";
 
 /** A code block or table command from the manual, and its location. */
-export interface Commands {
+export interface ManualCommands {
   /** Path below docs/. */
   readonly page: string;
   /** The heading above the block, with ", 2" for its second block; or the symptom in a table row. */
-  readonly place: string;
+  readonly location: string;
   readonly text: string;
 }
 
 /** Returns the commands under a heading or symptom of the manual, verbatim. */
-export function commandsOf(page: string, location: string): string {
-  const found = commandsOn(page).find((commands) => commands.place === location);
+export function readManualCommands(page: string, location: string): string {
+  const found = listManualCommands(page).find((commands) => commands.location === location);
   if (found === undefined) throw new Error(`docs/${page} has no commands at "${location}"`);
   return found.text;
 }
 
 /** Returns all commands of a page: its shell blocks, and table rows that map a symptom to a command. */
-export function commandsOn(page: string): Commands[] {
-  const found: Commands[] = [];
+export function listManualCommands(page: string): ManualCommands[] {
+  const found: ManualCommands[] = [];
   let heading = "";
   const add = (location: string, text: string): void => {
     const count = found.filter(
-      (commands) => commands.place.replace(/, \d+$/, "") === location,
+      (commands) => commands.location.replace(/, \d+$/, "") === location,
     ).length;
-    found.push({ page, place: count === 0 ? location : `${location}, ${count + 1}`, text });
+    found.push({ page, location: count === 0 ? location : `${location}, ${count + 1}`, text });
   };
-  const text = readFileSync(join(projectFolder, "docs", page), "utf8");
+  const text = readFileSync(join(projectRoot, "docs", page), "utf8");
   const parts =
     /^ *```(?<language>\w*)\n(?<block>[^]*?)^ *```$|^#+ (?<heading>.+)$|^\| (?<seen>[^|]+?) +\| `(?<typed>(?:npx|npm|kubectl) [^`]+)`/gm;
   for (const { groups = {} } of text.matchAll(parts)) {
@@ -49,12 +49,15 @@ function dedent(block: string): string {
  * Lists the manual's commands that specs run, as "page: location", by scanning the specs for `readManualCommands`
  * calls.
  */
-export function placesRun(): Set<string> {
-  const tests = join(projectFolder, "tests");
+export function listTestedManualLocations(): Set<string> {
+  const tests = join(projectRoot, "tests");
   const specs = readdirSync(tests, { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".spec.ts"))
     .map((file) => readFileSync(join(tests, file), "utf8"));
-  const pattern = new RegExp(String.raw`\b${commandsOf.name}\(\s*"([^"]+)",\s*"([^"]+)"`, "g");
+  const pattern = new RegExp(
+    String.raw`\b${readManualCommands.name}\(\s*"([^"]+)",\s*"([^"]+)"`,
+    "g",
+  );
   const calls = specs.join("\n").matchAll(pattern);
   return new Set([...calls].map(([, page = "", location = ""]) => `${page}: ${location}`));
 }

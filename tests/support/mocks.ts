@@ -8,61 +8,61 @@ import type {
 import { toResourceRequest } from "../../cli/lib/evaluate/monitor/registration";
 import { getResourceClass, type ResourceRequest } from "../../cli/lib/evaluate/resources/resource";
 import { OpenNebula, type OpenNebulaArgs } from "../../index";
-import { answer, answerToCall, type World } from "./providerAnswers";
-import { temporaryFolder } from "./scratch";
-import { settle } from "./settle";
-import { covered, opened, type JsonObject } from "./wire";
+import { mockResource, mockCall, type MockEnvironment } from "./providerAnswers";
+import { createTempDir } from "./scratch";
+import { runUntilSettled } from "./settle";
+import { withMaskedSecrets, withRevealedSecrets, type JsonObject } from "./wire";
 
 /** A registered resource. Each secret input is replaced with `[secret]`. */
-export interface Recorded extends ResourceRequest {
+export interface RecordedResource extends ResourceRequest {
   /** The ID of the existing object to import, or "" if the resource is created. */
   readonly importId: string;
   /** URNs of the resource's dependencies. */
   readonly dependencies: readonly string[];
   /** The inputs with secrets in plain text. */
-  readonly open: JsonObject;
+  readonly revealedInputs: JsonObject;
 }
 
 /** Options of the mock providers. Default: an update in which the load balancer assigns 192.0.2.1. */
-export type Circumstances = Partial<World>;
+export type MockOptions = Partial<MockEnvironment>;
 
 /** The result of running a program against the mocks. */
 export interface Deployment<T> {
   readonly result: T;
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
-  readonly resources: readonly Recorded[];
+  readonly resources: readonly RecordedResource[];
   /** The objects that the program read from the cluster. */
-  readonly lookups: readonly Looked[];
+  readonly lookups: readonly RecordedLookup[];
   /** Names of the registered resource hooks. */
   readonly hooks: readonly string[];
 }
 
 /** A read of an existing object. */
-export interface Looked {
+export interface RecordedLookup {
   readonly name: string;
   /** URN of the parent, whose provider performs the read. */
   readonly parent: string;
   readonly dependencies: readonly string[];
   /** The resources that had been created before the read, such as "Job one-start". */
-  readonly made: readonly string[];
+  readonly createdBefore: readonly string[];
 }
 
 /** Runs a program against the mocks, in an empty working directory. */
-export async function run<T>(
+export async function runWithMocks<T>(
   program: () => T,
-  { preview = false, balancer = [{ ip: "192.0.2.1" }], namespace, written }: Circumstances = {},
+  { preview = false, balancer = [{ ip: "192.0.2.1" }], namespace, written }: MockOptions = {},
 ): Promise<Deployment<T>> {
-  const resources: Recorded[] = [];
-  const lookups: Looked[] = [];
+  const resources: RecordedResource[] = [];
+  const lookups: RecordedLookup[] = [];
   const created: string[] = [];
   const hooks: string[] = [];
   const warnings = recordWarnings();
   await pulumi.runtime.setMocks(
     {
       newResource: ({ type, name, inputs }) =>
-        answer(type, name, inputs as JsonObject, { preview, balancer, namespace, written }),
-      call: ({ token, inputs }) => answerToCall(token, inputs as JsonObject),
+        mockResource(type, name, inputs as JsonObject, { preview, balancer, namespace, written }),
+      call: ({ token, inputs }) => mockCall(token, inputs as JsonObject),
     },
     "project",
     "dev",
@@ -71,31 +71,34 @@ export async function run<T>(
   recordRegistrations(resources, created);
   recordLookups(lookups, created);
   recordHooks(hooks);
-  const outcome = await runInEmptyDir(() => settle(program));
+  const outcome = await runInEmptyDir(() => runUntilSettled(program));
   return { ...outcome, warnings, resources, lookups, hooks };
 }
 
 /** Deploys one front-end against the mocks. */
 export function deploy(
   args: OpenNebulaArgs,
-  options: Circumstances = {},
+  options: MockOptions = {},
   name = "one",
 ): Promise<Deployment<OpenNebula>> {
-  return run(() => new OpenNebula(name, args), options);
+  return runWithMocks(() => new OpenNebula(name, args), options);
 }
 
 /** Lists the resources of a type, such as "kubernetes:core/v1:Service". */
-export function allOf({ resources }: Pick<Deployment<unknown>, "resources">, type: string) {
+export function listResourcesOfType(
+  { resources }: Pick<Deployment<unknown>, "resources">,
+  type: string,
+) {
   return resources.filter((resource) => resource.type === type);
 }
 
 /** Returns the only resource with this type and, if given, this name. Throws unless exactly one matches. */
-export function oneOf(
+export function getOnlyResource(
   deployment: Pick<Deployment<unknown>, "resources">,
   type: string,
   name?: string,
-): Recorded {
-  const found = allOf(deployment, type).filter(
+): RecordedResource {
+  const found = listResourcesOfType(deployment, type).filter(
     (resource) => name === undefined || resource.name === name,
   );
   const [first] = found;
@@ -112,7 +115,7 @@ interface Monitor {
   readResource(message: ReadResourceRequest, callback: unknown): unknown;
 }
 
-function recordLookups(lookups: Looked[], created: readonly string[]): void {
+function recordLookups(lookups: RecordedLookup[], created: readonly string[]): void {
   const monitor = pulumi.runtime.getMonitor() as unknown as Monitor;
   const read = monitor.readResource.bind(monitor);
   monitor.readResource = (message, callback) => {
@@ -120,7 +123,7 @@ function recordLookups(lookups: Looked[], created: readonly string[]): void {
       name: message.getName(),
       parent: message.getParent(),
       dependencies: message.getDependenciesList(),
-      made: [...created],
+      createdBefore: [...created],
     });
     return read(message, callback);
   };
@@ -141,7 +144,7 @@ function recordHooks(hooks: string[]): void {
 
 // Intercepts the monitor, because mocks receive no parents or options, and see a nested secret as a wholly secret
 // input.
-function recordRegistrations(resources: Recorded[], created: string[]): void {
+function recordRegistrations(resources: RecordedResource[], created: string[]): void {
   const monitor = pulumi.runtime.getMonitor() as unknown as Monitor;
   const register = monitor.registerResource.bind(monitor);
   monitor.registerResource = (message, callback) => {
@@ -150,8 +153,8 @@ function recordRegistrations(resources: Recorded[], created: string[]): void {
       ...request,
       dependencies: message.getDependenciesList(),
       importId: message.getImportid(),
-      inputs: covered(request.inputs),
-      open: opened(request.inputs),
+      inputs: withMaskedSecrets(request.inputs),
+      revealedInputs: withRevealedSecrets(request.inputs),
     });
     return register(message, (...response) => {
       created.push(`${getResourceClass(request.type)} ${request.name}`);
@@ -172,7 +175,7 @@ function recordWarnings(): string[] {
   return warnings;
 }
 
-const emptyDir = temporaryFolder();
+const emptyDir = createTempDir();
 
 async function runInEmptyDir<T>(work: () => Promise<T>): Promise<T> {
   const previousCwd = process.cwd();

@@ -1,11 +1,11 @@
 import { runCommand } from "./command";
-import { executableOnPath, executablesOnPath } from "./searchPath";
+import { findExecutableOnPath, listExecutablesOnPath } from "./searchPath";
 
 /** The reason why a test can't run on this machine, or undefined if it can. */
-export type Gap = string | undefined;
+export type SkipReason = string | undefined;
 
 /** Returns the registry for test images. Setting one also permits the tests to modify the current cluster. */
-export function testRegistry(): string | undefined {
+export function getTestRegistry(): string | undefined {
   const configured =
     process.env["OPENNEBULA_TEST_REGISTRY"] ?? process.env["TESTBED_REGISTRY"] ?? "";
   return configured === "" ? undefined : configured;
@@ -19,8 +19,8 @@ async function checkCommand(
   command: string,
   args: readonly string[],
   failure: string,
-): Promise<Gap> {
-  const found = executableOnPath(command, process.env);
+): Promise<SkipReason> {
+  const found = findExecutableOnPath(command, process.env);
   if (found === undefined) return `${command} is not on PATH`;
   const result = await runCommand(found, args, { seconds: 15 });
   return result.code === 0 ? undefined : `${failure} (${getLastLine(result.stderr)})`;
@@ -37,10 +37,10 @@ async function supportsBuildKit(client: string): Promise<boolean> {
 }
 
 /** Returns the first Docker client on PATH that supports BuildKit. */
-export async function dockerClient(): Promise<string | undefined> {
+export async function findDockerClient(): Promise<string | undefined> {
   const configured = process.env["TEST_DOCKER"];
   for (const client of configured === undefined
-    ? executablesOnPath("docker", process.env)
+    ? listExecutablesOnPath("docker", process.env)
     : [configured]) {
     if (await supportsBuildKit(client)) {
       return client;
@@ -49,8 +49,8 @@ export async function dockerClient(): Promise<string | undefined> {
   return undefined;
 }
 
-export async function dockerGap(): Promise<Gap> {
-  const client = await dockerClient();
+export async function getDockerSkipReason(): Promise<SkipReason> {
+  const client = await findDockerClient();
   if (client === undefined) {
     return "no docker command on PATH supports BuildKit (Docker 23 and later need the buildx plugin)";
   }
@@ -61,18 +61,18 @@ export async function dockerGap(): Promise<Gap> {
 }
 
 /** Checks for the tools that build the stub OpenNebula packages. */
-function checkStubTools(): Gap {
+function checkStubTools(): SkipReason {
   const real = process.env["OPENNEBULA_TEST_REPOSITORY"] ?? "";
   const missing = ["bash", "dpkg-deb", "gpg"].filter(
-    (name) => executableOnPath(name, process.env) === undefined,
+    (name) => findExecutableOnPath(name, process.env) === undefined,
   );
   return real !== "" || missing.length === 0
     ? undefined
     : `building the stub packages requires ${missing.join(" and ")}. Install the missing tools, or set OPENNEBULA_TEST_REPOSITORY to a package repository`;
 }
 
-export async function clusterGap(): Promise<Gap> {
-  if (testRegistry() === undefined) {
+export async function getClusterSkipReason(): Promise<SkipReason> {
+  if (getTestRegistry() === undefined) {
     return "OPENNEBULA_TEST_REGISTRY is not set. Setting it allows the tests to modify the cluster of the current kubeconfig context";
   }
   return (
@@ -80,7 +80,7 @@ export async function clusterGap(): Promise<Gap> {
       "kubectl",
       ["get", "--raw", "/version", "--request-timeout=10s"],
       "the cluster of the current kubeconfig context is unreachable",
-    )) ?? dockerGap()
+    )) ?? getDockerSkipReason()
   );
 }
 
@@ -88,7 +88,7 @@ export async function clusterGap(): Promise<Gap> {
  * CI compiles Pulumi while other tests run. OPENNEBULA_TEST_ENGINE is a command that waits for it and prints the new
  * PATH.
  */
-async function waitForEngineBuild(): Promise<Gap> {
+async function waitForEngineBuild(): Promise<SkipReason> {
   const command = process.env["OPENNEBULA_TEST_ENGINE"];
   if (command === undefined) return undefined;
   const { code, stdout, stderr } = await runCommand("bash", ["-c", command], { seconds: 2700 });
@@ -97,10 +97,10 @@ async function waitForEngineBuild(): Promise<Gap> {
   return undefined;
 }
 
-export async function engineGap(): Promise<Gap> {
+export async function getEngineSkipReason(): Promise<SkipReason> {
   return (
     (await waitForEngineBuild()) ??
     (await checkCommand("pulumi", ["version"], "the Pulumi CLI failed to start")) ??
-    clusterGap()
+    getClusterSkipReason()
   );
 }

@@ -1,9 +1,9 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { escaped, plain } from "../image/xmlRpc";
-import { Stub } from "./listen";
+import { escapeXml, unescapeXml } from "../image/xmlRpc";
+import { FakeHttpServer } from "./listen";
 
 /** A call of oned's XML-RPC API. `method` omits the prefix "one.". */
-export interface Call {
+export interface OnedCall {
   /** The session string, "USER:PASSWORD". */
   readonly login: string;
   readonly method: string;
@@ -12,17 +12,17 @@ export interface Call {
 }
 
 /** Returns the result of a call, or throws to make the call fail. */
-type CallHandler = (call: Call) => string;
+type CallHandler = (call: OnedCall) => string;
 
 /** A fake of oned's XML-RPC API. */
-export class OnedStub extends Stub {
-  private constructor(private readonly answerTo: CallHandler) {
+export class FakeOned extends FakeHttpServer {
+  private constructor(private readonly handleCall: CallHandler) {
     super();
   }
 
   /** Runs a server for the duration of the suite. */
-  static forChapter(handler: CallHandler): OnedStub {
-    const server = new OnedStub(handler);
+  static forSuite(handler: CallHandler): FakeOned {
+    const server = new FakeOned(handler);
     before(() => server.start());
     after(() => {
       server.stop();
@@ -34,12 +34,12 @@ export class OnedStub extends Stub {
     return this.address.split(":")[1] ?? "";
   }
 
-  protected override answer(_: IncomingMessage, response: ServerResponse, body: string): void {
+  protected override handle(_: IncomingMessage, response: ServerResponse, body: string): void {
     const method = /<methodName>one\.(.*?)</.exec(body)?.[1] ?? "";
     const found = body.matchAll(/<value>\s*<(?:string|i4|boolean)(?:\/>|>([^<]*)<)/g);
-    const [login = "", ...values] = [...found].map(([, value = ""]) => plain(value));
-    const [succeeded, value] = attempt(() => this.answerTo({ login, method, values }));
-    const fields = `<value><boolean>${succeeded ? 1 : 0}</boolean></value><value><string>${escaped(value)}</string></value>`;
+    const [login = "", ...values] = [...found].map(([, value = ""]) => unescapeXml(value));
+    const [succeeded, value] = attempt(() => this.handleCall({ login, method, values }));
+    const fields = `<value><boolean>${succeeded ? 1 : 0}</boolean></value><value><string>${escapeXml(value)}</string></value>`;
     response.end(
       `<?xml version="1.0"?><methodResponse><params><param><value><array><data>${fields}</data></array></value></param></params></methodResponse>`,
     );

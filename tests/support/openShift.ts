@@ -6,9 +6,9 @@ import {
   getString,
   getValue,
 } from "../../cli/lib/util/json";
-import { ApiStub } from "./apiStub";
+import { FakeApiServer } from "./apiStub";
 
-export const userRange = "openshift.io/sa.scc.uid-range";
+export const uidRangeAnnotation = "openshift.io/sa.scc.uid-range";
 
 /**
  * What a security context constraint (SCC) allows. SELinux labels are omitted, because OpenShift adds them
@@ -33,11 +33,11 @@ const constraints: readonly Constraint[] = [
  * A fake API server with OpenShift's SCC admission. An SCC applies if the pod's ServiceAccount or creator may use it.
  * The pod is admitted by the first SCC that allows all of its settings.
  */
-export class OpenShift extends ApiStub {
+export class FakeOpenShift extends FakeApiServer {
   /** Maps each granted SCC to the group that may use it. */
-  readonly given = new Map<string, string>([["restricted-v2", "system:authenticated"]]);
+  readonly grants = new Map<string, string>([["restricted-v2", "system:authenticated"]]);
 
-  protected override answer(
+  protected override handle(
     request: IncomingMessage,
     response: ServerResponse,
     body: string,
@@ -56,11 +56,11 @@ export class OpenShift extends ApiStub {
         creator,
         getString(attributes, "namespace") ?? "",
       );
-    this.refuses = () => (body.includes('"kind":"Pod"') ? this.refusal(creator, body) : undefined);
-    super.answer(request, response, body);
+    this.rejects = () => (body.includes('"kind":"Pod"') ? this.admit(creator, body) : undefined);
+    super.handle(request, response, body);
   }
 
-  private refusal(creator: string, body: string) {
+  private admit(creator: string, body: string) {
     const pod = JSON.parse(body) as JsonObject;
     const namespaceName = getString(pod, "metadata", "namespace") ?? "";
     const namespace = this.objects.find(
@@ -69,9 +69,9 @@ export class OpenShift extends ApiStub {
     if (namespace === undefined) {
       return { code: 404, message: `namespaces "${namespaceName}" not found` };
     }
-    const range = getString(namespace, "metadata", "annotations", userRange) ?? "";
+    const range = getString(namespace, "metadata", "annotations", uidRangeAnnotation) ?? "";
     // Pods are rejected until a controller adds the UID range to a new namespace.
-    if (range === "") return buildForbidden(`unable to find annotation ${userRange}`);
+    if (range === "") return buildForbidden(`unable to find annotation ${uidRangeAnnotation}`);
     const problems = constraints.map((constraint) =>
       this.isUsable(constraint.name, creator, namespaceName)
         ? listViolations(constraint, pod, range)
@@ -84,7 +84,7 @@ export class OpenShift extends ApiStub {
 
   private isUsable(constraint: string, creator: string, namespaceName: string): boolean {
     const accounts = ["system:authenticated", `system:serviceaccounts:${namespaceName}`];
-    return creator === "admin" || accounts.includes(this.given.get(constraint) ?? "");
+    return creator === "admin" || accounts.includes(this.grants.get(constraint) ?? "");
   }
 }
 

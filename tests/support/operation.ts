@@ -7,30 +7,30 @@ import {
 } from "../../cli/lib/pulumi/commandContext";
 import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
 import { dispatch } from "../../cli/run";
-import { PulumiStub } from "./pulumiStub";
-import { Scratch, temporaryFolder } from "./scratch";
+import { FakePulumiCli } from "./pulumiStub";
+import { TempDir, createTempDir } from "./scratch";
 
 /** The result of a CLI command. */
-export interface Outcome {
+export interface CliOutcome {
   /** The exit code, or undefined if the command threw. */
   readonly code?: number;
   /** The logged messages, or the thrown error. */
-  readonly said: string;
+  readonly log: string;
   /** The command's output. */
   readonly text?: string;
 }
 
 /** Runs CLI commands in a temporary project with a fake Pulumi CLI. The project's program is in program/. */
-export class Operation {
-  readonly home = temporaryFolder();
-  readonly folder = join(this.home, "project");
-  private readonly files = new Scratch(this.folder);
-  readonly pulumi = new PulumiStub();
+export class CliHarness {
+  readonly home = createTempDir();
+  readonly directory = join(this.home, "project");
+  private readonly files = new TempDir(this.directory);
+  readonly pulumi = new FakePulumiCli();
   /** The messages logged by commands that `runWithState` ran. */
-  readonly said: string[] = [];
+  readonly logged: string[] = [];
   readonly env: NodeJS.ProcessEnv = {
     HOME: this.home,
-    KUBECONFIG: join(this.folder, "kubeconfig"),
+    KUBECONFIG: join(this.directory, "kubeconfig"),
   };
 
   constructor() {
@@ -43,38 +43,41 @@ export class Operation {
 
   /** Writes a kubeconfig whose current context points to `server`. */
   writeKubeconfig(server: string, context = "sample", file = "kubeconfig"): string {
-    return this.write(file, kubeconfigOf(server, context));
+    return this.write(file, buildKubeconfig(server, context));
   }
 
   /** Runs a command that delegates to Pulumi, such as `up`. */
-  async run(commandLine: string, env: NodeJS.ProcessEnv = {}): Promise<Outcome> {
+  async run(commandLine: string, env: NodeJS.ProcessEnv = {}): Promise<CliOutcome> {
     const logged: string[] = [];
     try {
-      const { code, text } = await dispatch(commandLine.split(" "), this.tools(env, logged));
-      return { code, text, said: logged.join("\n") };
+      const { code, text } = await dispatch(
+        commandLine.split(" "),
+        this.createContext(env, logged),
+      );
+      return { code, text, log: logged.join("\n") };
     } catch (error) {
-      return { said: String(error) };
+      return { log: String(error) };
     }
   }
 
   /** Runs a command whose offline evaluation returns `stack`, or throws it if it is an error. */
-  look(
+  runWithState(
     command: CommandHandler,
     stack: DesiredState | Error,
     commandLine = "",
     env: NodeJS.ProcessEnv = {},
   ): Promise<CommandResult> {
-    const context = this.tools(env, this.said, stack);
+    const context = this.createContext(env, this.logged, stack);
     return command(commandLine === "" ? [] : commandLine.split(" "), context).catch(toErrorResult);
   }
 
-  private tools(
+  private createContext(
     env: NodeJS.ProcessEnv,
     logged: string[],
     stack?: DesiredState | Error,
   ): CommandContext {
     return {
-      execOptions: { cwd: this.folder, env: { ...this.env, ...env } },
+      execOptions: { cwd: this.directory, env: { ...this.env, ...env } },
       pulumi: this.pulumi,
       evaluate: () =>
         stack === undefined || stack instanceof Error
@@ -86,7 +89,7 @@ export class Operation {
 }
 
 /** Builds the text of a kubeconfig. */
-export function kubeconfigOf(server: string, context = "sample"): string {
+export function buildKubeconfig(server: string, context = "sample"): string {
   // The Kubernetes client allows plain HTTP only with `insecure-skip-tls-verify`.
   const trust = server.startsWith("http:") ? { "insecure-skip-tls-verify": true } : {};
   return JSON.stringify({

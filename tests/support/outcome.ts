@@ -1,8 +1,8 @@
 import { getFieldChanges } from "../../cli/lib/plan/frontEndChange";
 import type { StackPlan } from "../../cli/lib/plan/plan";
 import type { PlanItemCode, PlanItem } from "../../cli/lib/plan/planItem";
-import { read } from "./kubectl";
-import { answers } from "./reachability";
+import { readJsonPath } from "./kubectl";
+import { isPortOpen } from "./reachability";
 
 /** The plan item codes that announce each effect that can be observed in the cluster. */
 const codesByEffect: Readonly<Record<string, readonly PlanItemCode[]>> = {
@@ -45,7 +45,7 @@ export type ObjectIdentities = Readonly<Record<string, string>>;
 export async function readIdentities(name: string, namespace = name): Promise<ObjectIdentities> {
   const namespaceFlags = ["-n", namespace];
   const readUid = (...object: string[]): Promise<string> =>
-    read("{..metadata.uid}", ...namespaceFlags, ...object);
+    readJsonPath("{..metadata.uid}", ...namespaceFlags, ...object);
   const version = String.raw`{.metadata.labels.app\.kubernetes\.io/version}`;
   const pvc = ["pvc", `data-${name}-0`] as const;
   const job = ["-l", `app.kubernetes.io/component=enrolment,app.kubernetes.io/instance=${name}`];
@@ -53,16 +53,20 @@ export async function readIdentities(name: string, namespace = name): Promise<Ob
     "another pod": await readUid("pod", `${name}-0`),
     "another StatefulSet": await readUid("statefulset", name),
     "another claim": await readUid(...pvc),
-    "another size": await read("{.spec.resources.requests.storage}", ...namespaceFlags, ...pvc),
+    "another size": await readJsonPath(
+      "{.spec.resources.requests.storage}",
+      ...namespaceFlags,
+      ...pvc,
+    ),
     "another Service": await readUid("service", name),
     "another Job": await readUid("job", ...job),
-    "another version": await read(version, ...namespaceFlags, "pod", `${name}-0`),
+    "another version": await readJsonPath(version, ...namespaceFlags, "pod", `${name}-0`),
   };
 }
 
 /** Returns the front-end's load balancer IP address. */
 export function readLoadBalancerIp(name: string): Promise<string> {
-  return read("{.status.loadBalancer.ingress[0].ip}", "service", name, "-n", name);
+  return readJsonPath("{.status.loadBalancer.ingress[0].ip}", "service", name, "-n", name);
 }
 
 /** Polls the API continuously and measures the longest outage. */
@@ -85,7 +89,7 @@ export class ApiPoller {
   private async poll(address: string, port: number): Promise<void> {
     let last = performance.now();
     while (this.isPolling) {
-      const isAvailable = await answers(address, port, 1);
+      const isAvailable = await isPortOpen(address, port, 1);
       const now = performance.now();
       this.longestOutageMs = Math.max(this.longestOutageMs, now - last);
       if (isAvailable) last = now;

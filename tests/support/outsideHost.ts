@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { outputOf, runCommand, type CommandResult } from "./command";
-import { client, docker, eventually } from "./docker";
-import type { Gap } from "./needs";
-import { outsideImage } from "./otherImages";
-import { projectFolder } from "./projectFiles";
+import { runForOutput, runCommand, type CommandResult } from "./command";
+import { dockerCommand, docker, eventually } from "./docker";
+import type { SkipReason } from "./needs";
+import { buildHypervisorImage } from "./otherImages";
+import { projectRoot } from "./projectFiles";
 
 const oneadminUid = 9869;
 const home = "/var/lib/one";
@@ -22,7 +22,7 @@ function getTestbedCommand(): string | undefined {
 }
 
 /** Returns a skip reason if hosts outside the cluster are unavailable. */
-export function outsideGap(): Gap {
+export function getExternalHostSkipReason(): SkipReason {
   return getTestbedCommand() === undefined
     ? "TESTBED doesn't name a test bed, which provides the hosts outside the cluster"
     : undefined;
@@ -31,7 +31,7 @@ export function outsideGap(): Gap {
 type Spawned = ChildProcessByStdio<null, Readable, Readable>;
 
 /** A host outside the cluster: a network namespace and the root file system of an image. */
-export class OutsideHost {
+export class ExternalHost {
   private constructor(
     readonly name: string,
     readonly address: string,
@@ -43,14 +43,14 @@ export class OutsideHost {
    * Adds a host. With `hasFiles`, it has an SSH server and, if real packages are configured, OpenNebula's node package.
    * Otherwise it only provides an IP address.
    */
-  static async add(hasFiles = true): Promise<OutsideHost> {
+  static async add(hasFiles = true): Promise<ExternalHost> {
     const name = `kvm-${randomBytes(3).toString("hex")}`;
     const root = hasFiles ? await unpackImage() : "";
     await runHostCommand("add", name);
     const line = (await runHostCommand("list"))
       .split("\n")
       .find((entry) => entry.startsWith(`${name} `));
-    return new OutsideHost(name, line?.split(" ")[1] ?? "", root);
+    return new ExternalHost(name, line?.split(" ")[1] ?? "", root);
   }
 
   /** Writes a file in oneadmin's home directory, owned by oneadmin. */
@@ -66,17 +66,17 @@ export class OutsideHost {
     // Generate only an Ed25519 key, because an RSA key costs a second of CPU time.
     const key = "/etc/ssh/ssh_host_ed25519_key";
     const generateKey = `[ -e ${key} ] || ssh-keygen -q -t ed25519 -N '' -f ${key}`;
-    await outputOf("chroot", [this.root, "sh", "-c", generateKey]);
+    await runForOutput("chroot", [this.root, "sh", "-c", generateKey]);
     // The mounts are private to this process and disappear with it.
     const script = `mount --bind /dev "$1/dev" && mount -t proc proc "$1/proc" && mount -t sysfs sysfs "$1/sys" &&
       if [ -e "$1/usr/sbin/libvirtd" ]; then chroot "$1" virtlogd -d && chroot "$1" libvirtd -d; fi &&
       exec chroot "$1" /usr/sbin/sshd -D -e`;
     const isolated = ["unshare", "--mount", "--propagation", "private", "sh", "-c", script];
-    await this.listens(this.spawn(...isolated, "sh", this.root));
+    await this.waitForSshd(this.spawn(...isolated, "sh", this.root));
   }
 
   /** Waits until the process `server` accepts SSH connections. */
-  async listens(server: Spawned): Promise<void> {
+  async waitForSshd(server: Spawned): Promise<void> {
     let stderr = "";
     server.stderr.on("data", (data: Buffer) => (stderr += data.toString()));
     await eventually(`the SSH server of ${this.name} accepts connections`, async () => {
@@ -84,7 +84,7 @@ export class OutsideHost {
       if (exit !== null) {
         throw new Error(`The SSH server of ${this.name} exited with ${exit}:\n${stderr}`);
       }
-      return (await this.unreachable(this.address, [22])).length === 0;
+      return (await this.listUnreachablePorts(this.address, [22])).length === 0;
     });
   }
 
@@ -102,7 +102,7 @@ export class OutsideHost {
   }
 
   /** Lists the TCP ports that the host cannot connect to. */
-  async unreachable(address: string, ports: readonly number[]): Promise<number[]> {
+  async listUnreachablePorts(address: string, ports: readonly number[]): Promise<number[]> {
     const probe = 'timeout 5 bash -c "</dev/tcp/$1/$port" 2>/dev/null || echo $port';
     const script = `for port in "\${@:2}"; do ${probe} & done; wait`;
     const { stdout } = await this.exec("bash", "-c", script, "bash", address, ...ports.map(String));
@@ -110,18 +110,18 @@ export class OutsideHost {
   }
 
   /** Adds an entry to the host's /etc/hosts. */
-  knows(name: string, address: string): void {
+  addHostsEntry(name: string, address: string): void {
     fs.appendFileSync(join(this.root, "etc", "hosts"), `${address} ${name}\n`);
   }
 
   /** Reads the public SSH host key, which exists after `startSshd`. */
-  hostKey(): string {
+  readHostKey(): string {
     return fs.readFileSync(join(this.root, "etc/ssh/ssh_host_ed25519_key.pub"), "utf8").trim();
   }
 
   /** Returns the host's entry for the `hypervisors` argument. Call `startSshd` first. */
-  declared(name = this.name): { name: string; address: string; sshHostKey: string } {
-    return { name, address: this.address, sshHostKey: this.hostKey() };
+  toHypervisorArgs(name = this.name): { name: string; address: string; sshHostKey: string } {
+    return { name, address: this.address, sshHostKey: this.readHostKey() };
   }
 
   /** Drops matching packets in an iptables chain, and returns a function that removes the rule. */
@@ -144,12 +144,12 @@ export class OutsideHost {
   /**
    * Runs a program from tests/outside-host in the host's network namespace, and calls `onLine` for each line of output.
    */
-  async program(
+  async runProgram(
     name: string,
     args: readonly string[],
     onLine: (line: string) => void,
   ): Promise<void> {
-    const script = join(projectFolder, "tests", "outside-host", `${name}.ts`);
+    const script = join(projectRoot, "tests", "outside-host", `${name}.ts`);
     const child = this.spawn(process.execPath, "--import", require.resolve("tsx"), script, ...args);
     createInterface(child.stdout).on("line", onLine);
     const closed = once(child, "close") as Promise<[number | null]>;
@@ -182,18 +182,27 @@ export class OutsideHost {
 }
 
 function runHostCommand(...args: string[]): Promise<string> {
-  return outputOf(getTestbedCommand() ?? "", ["host", ...args]);
+  return runForOutput(getTestbedCommand() ?? "", ["host", ...args]);
 }
 
 /** Unpacks the hypervisor image into a tmpfs, because writing and deleting so many files on disk is slow. */
 async function unpackImage(): Promise<string> {
-  const container = (await docker(["create", await outsideImage()])).trim();
+  const container = (await docker(["create", await buildHypervisorImage()])).trim();
   const root = fs.mkdtempSync(join(tmpdir(), "outside-host-"));
   try {
     // sshd requires a root directory that only root can write to.
-    await outputOf("mount", ["-t", "tmpfs", "-o", "mode=755,size=2g", "outside-host", root]);
+    await runForOutput("mount", ["-t", "tmpfs", "-o", "mode=755,size=2g", "outside-host", root]);
     const unpack = '"$1" export "$2" | tar -x -C "$3" && chmod 755 "$3"';
-    await outputOf("bash", ["-o", "pipefail", "-c", unpack, "bash", client, container, root]);
+    await runForOutput("bash", [
+      "-o",
+      "pipefail",
+      "-c",
+      unpack,
+      "bash",
+      dockerCommand,
+      container,
+      root,
+    ]);
     return root;
   } finally {
     await docker(["rm", container]);
@@ -201,6 +210,6 @@ async function unpackImage(): Promise<string> {
 }
 
 async function removeRoot(root: string): Promise<void> {
-  await outputOf("umount", ["--lazy", root]);
+  await runForOutput("umount", ["--lazy", root]);
   fs.rmdirSync(root);
 }

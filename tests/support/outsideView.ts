@@ -1,64 +1,64 @@
-import { balancerGap } from "./balancer";
-import { FrontEnd } from "./frontEnd";
-import { made } from "./made";
-import { little } from "./members";
-import { outsideGap, OutsideHost } from "./outsideHost";
-import { Remains } from "./remains";
+import { getLoadBalancerSkipReason } from "./balancer";
+import { TestFrontEnd } from "./frontEnd";
+import { requireInitialized } from "./made";
+import { lowCpuServices } from "./members";
+import { getExternalHostSkipReason, ExternalHost } from "./outsideHost";
+import { Cleanup } from "./remains";
 import { skipBecause } from "./skip";
 
 /** A front-end, and a host outside the cluster that authorizes its oneadmin key. All tests of a suite share them. */
-export class OutsideView {
-  private frontEndMade: FrontEnd | undefined;
-  private hostMade: OutsideHost | undefined;
+export class ExternalAccessFixture {
+  private deployedFrontEnd: TestFrontEnd | undefined;
+  private createdHost: ExternalHost | undefined;
 
   private constructor() {
     // Use `forSuite`.
   }
 
   /** Sets up the front-end and the host before the suite, or skips the suite if the test bed can't provide them. */
-  static forChapter(): OutsideView {
-    const fixture = new OutsideView();
-    const cleanup = new Remains();
+  static forSuite(): ExternalAccessFixture {
+    const fixture = new ExternalAccessFixture();
+    const cleanup = new Cleanup();
     before(async function () {
-      const reason = outsideGap() ?? balancerGap();
+      const reason = getExternalHostSkipReason() ?? getLoadBalancerSkipReason();
       if (reason !== undefined) skipBecause(this, reason);
-      const host = cleanup.outsideHost().then((created) => (fixture.hostMade = created));
-      const frontEnd = await FrontEnd.deploy({ services: little });
+      const host = cleanup.addExternalHost().then((created) => (fixture.createdHost = created));
+      const frontEnd = await TestFrontEnd.deploy({ services: lowCpuServices });
       cleanup.add(() => frontEnd.remove());
-      fixture.frontEndMade = frontEnd;
+      fixture.deployedFrontEnd = frontEnd;
       (await host).write(".ssh/authorized_keys", `${frontEnd.sshKey.publicKey}\n`);
       await fixture.host.startSshd();
     });
-    after(() => cleanup.remove());
+    after(() => cleanup.run());
     return fixture;
   }
 
-  get frontEnd(): FrontEnd {
-    return made(this.frontEndMade);
+  get frontEnd(): TestFrontEnd {
+    return requireInitialized(this.deployedFrontEnd);
   }
 
-  get host(): OutsideHost {
-    return made(this.hostMade);
+  get host(): ExternalHost {
+    return requireInitialized(this.createdHost);
   }
 
   /** The load balancer address. */
   get address(): string {
-    return made(this.frontEnd.address);
+    return requireInitialized(this.frontEnd.address);
   }
 }
 
 /** Calls oned from outside the cluster 10 times per second, with a new connection for each call. */
-export class Questions {
-  answered = 0;
+export class ExternalApiProbe {
+  successes = 0;
   /** The reason for each failed call. */
   readonly failures: string[] = [];
   /** Settles when the last call has completed. */
-  readonly ended: Promise<void>;
+  readonly finished: Promise<void>;
 
-  constructor({ host, address, frontEnd }: OutsideView, seconds: number) {
+  constructor({ host, address, frontEnd }: ExternalAccessFixture, seconds: number) {
     const args = [address, frontEnd.password, String(seconds)];
-    this.ended = host.program("ask", args, (line) => {
-      if (line === "answered") this.answered++;
+    this.finished = host.runProgram("ask", args, (line) => {
+      if (line === "answered") this.successes++;
       else this.failures.push(line);
     });
   }

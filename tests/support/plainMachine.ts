@@ -6,8 +6,8 @@ import {
   buildPackageInstallScript,
 } from "../../components/hypervisors/hostSetupScript";
 import { type CommandResult, runCommand } from "./command";
-import { scratchForEach } from "./scratch";
-import { valueOf } from "./settle";
+import { useTempDir } from "./scratch";
+import { resolveOutput } from "./settle";
 
 const keys = { inUse: { publicKey: "" }, valid: ["ssh-rsa AAAAfirst", "ssh-ed25519 AAAAsecond"] };
 
@@ -26,7 +26,7 @@ echo "$name $*" >>"$FOLDER/calls"
 `;
 
 /** A script that creates the libvirt configuration, as installing OpenNebula's packages does. */
-export const libvirt = `mkdir -p "$FOLDER/etc/libvirt" && touch "$FOLDER/etc/libvirt/libvirtd.conf"`;
+export const installLibvirtScript = `mkdir -p "$FOLDER/etc/libvirt" && touch "$FOLDER/etc/libvirt/libvirtd.conf"`;
 
 const commands = [
   "apt-get",
@@ -54,27 +54,31 @@ const commands = [
 ];
 
 /** Runs the hypervisor setup script in a temporary directory, with stubs for the commands that modify the system. */
-export class PlainMachine {
-  readonly folder = scratchForEach();
+export class HostSetupSandbox {
+  readonly directory = useTempDir();
 
   /**
    * Creates a fresh host. `system` is "ID VERSION" from os-release, and `behaviors` maps stub commands to shell code.
    */
-  make(system: string, behaviors: Readonly<Record<string, string>> = {}): void {
+  create(system: string, behaviors: Readonly<Record<string, string>> = {}): void {
     for (const name of commands) {
-      this.folder.write(`bin/${name}`, stubCommand);
-      chmodSync(this.folder.at(`bin/${name}`), 0o755);
+      this.directory.write(`bin/${name}`, stubCommand);
+      chmodSync(this.directory.resolve(`bin/${name}`), 0o755);
     }
     const scripts = {
       id: "echo 0",
       install: `for last; do :; done; mkdir -p "$last"`,
       "apt-helper": `for last; do :; done; echo "-----BEGIN PGP PUBLIC KEY BLOCK-----" >"$last"`,
-      "apt-get": `case "$*" in *node-kvm) ${libvirt} ;; esac`,
+      "apt-get": `case "$*" in *node-kvm) ${installLibvirtScript} ;; esac`,
       ...behaviors,
     };
-    for (const [name, action] of Object.entries(scripts)) this.folder.write(`does/${name}`, action);
+    for (const [name, action] of Object.entries(scripts))
+      this.directory.write(`does/${name}`, action);
     const [id = "", version = ""] = system.split(" ");
-    this.folder.write("etc/os-release", `ID=${id}\nVERSION_ID="${version}"\nVERSION="not ours"\n`);
+    this.directory.write(
+      "etc/os-release",
+      `ID=${id}\nVERSION_ID="${version}"\nVERSION="not ours"\n`,
+    );
     const directories = [
       "etc/apt/sources.list.d",
       "etc/apt/preferences.d",
@@ -82,7 +86,7 @@ export class PlainMachine {
       "home",
     ];
     for (const directory of [...directories, "run/systemd/system"]) {
-      this.folder.write(`${directory}/.keep`);
+      this.directory.write(`${directory}/.keep`);
     }
   }
 
@@ -92,7 +96,7 @@ export class PlainMachine {
     hostname = "one.example.net",
   ): Promise<CommandResult> {
     const secrets = { ssh: keys, host: { ...keys, valid: ["ssh-ed25519 AAAAhost"] } };
-    const script = await valueOf(
+    const script = await resolveOutput(
       buildHostSetupScript({ ...packages, ...overrides }, { hostname } as never, secrets as never),
     );
     return this.execute(script);
@@ -100,45 +104,45 @@ export class PlainMachine {
 
   private execute(script: string): Promise<CommandResult> {
     const relocated = script
-      .replaceAll(/(?<![\w"'])\/(etc|run)\//g, `${this.folder.path}/$1/`)
+      .replaceAll(/(?<![\w"'])\/(etc|run)\//g, `${this.directory.path}/$1/`)
       .replaceAll("/usr/lib/apt/", "")
-      .replaceAll("/dev/watchdog", this.folder.at("dev/watchdog"))
+      .replaceAll("/dev/watchdog", this.directory.resolve("dev/watchdog"))
       // Shorten the 10-minute timeout, because each call of the `sleep` stub still starts a process.
       .replace("patience=600", "patience=120")
-      .replace("~oneadmin", this.folder.at("home"));
+      .replace("~oneadmin", this.directory.resolve("home"));
     const env = {
-      FOLDER: this.folder.path,
-      PATH: `${this.folder.at("bin")}:${process.env["PATH"] ?? ""}`,
+      FOLDER: this.directory.path,
+      PATH: `${this.directory.resolve("bin")}:${process.env["PATH"] ?? ""}`,
     };
     // Pass the script on stdin, as ssh does. "whole" is printed only if no command consumed stdin.
     return runCommand("sh", ["-s"], { env, input: `${relocated}\necho whole\n` });
   }
 
   /** Installs only the packages, as `quickstart` does before it runs the complete script. */
-  async installsPackages(): Promise<void> {
+  async installPackages(): Promise<void> {
     const { code, stdout } = await this.execute(buildPackageInstallScript(packages));
     expect(code, stdout).to.equal(0);
   }
 
   /** Runs the setup script, asserts that it succeeds, and returns its stdout. */
-  async succeeds(overrides?: Partial<HostSetupOptions>, hostname?: string): Promise<string> {
+  async expectSuccess(overrides?: Partial<HostSetupOptions>, hostname?: string): Promise<string> {
     const { code, stdout, stderr } = await this.run(overrides, hostname);
     expect(code, stdout + stderr).to.equal(0);
     return stdout;
   }
 
   /** Runs the setup script, and returns its exit code and last line of output. */
-  async fails(overrides?: Partial<HostSetupOptions>): Promise<string> {
+  async runToFailure(overrides?: Partial<HostSetupOptions>): Promise<string> {
     const { code, stdout } = await this.run(overrides);
     return `${code} ${stdout.trimEnd().split("\n").at(-1) ?? ""}`;
   }
 
-  text(file: string): string {
-    return readFileSync(this.folder.at(file), "utf8");
+  readFile(file: string): string {
+    return readFileSync(this.directory.resolve(file), "utf8");
   }
 
   /** Lists the recorded calls of the stub commands. */
-  calls(): string[] {
-    return this.text("calls").split("\n").filter(Boolean);
+  listCalls(): string[] {
+    return this.readFile("calls").split("\n").filter(Boolean);
   }
 }

@@ -1,13 +1,13 @@
 import { expect } from "chai";
 import type { PlanItemCode } from "../../cli/lib/plan/planItem";
-import { changeOf, type Given, texts } from "./plans";
+import { planResourceChange, type FrontEndResources, listItemTexts } from "./plans";
 import { expectSnapshot } from "./snapshot";
 
 /** A change to a front-end's resources, and the codes of its plan items in order. "!" marks a destructive item. */
 export type PlanItemCase = readonly [
   change: string,
-  before: Given,
-  after: Given,
+  before: FrontEndResources,
+  after: FrontEndResources,
   ...codes: (PlanItemCode | `!${PlanItemCode}`)[],
 ];
 
@@ -16,7 +16,9 @@ export function describePlanItems(topic: string, cases: readonly PlanItemCase[])
   describe(`plan items for ${topic}`, () => {
     for (const [change, before, after, ...codes] of cases) {
       it(`reports ${change} as ${codes.join(", ")}`, () => {
-        const items = changeOf(before, after).sections.flatMap((section) => section.items);
+        const items = planResourceChange(before, after).sections.flatMap(
+          (section) => section.items,
+        );
         expect(items.map((item) => `${item.destructive ? "!" : ""}${item.code}`)).to.deep.equal(
           codes,
         );
@@ -25,7 +27,7 @@ export function describePlanItems(topic: string, cases: readonly PlanItemCase[])
 
     it("matches the reviewed text", () => {
       const blocks = cases.map(([change, before, after]) =>
-        [`# ${change}`, ...texts(changeOf(before, after)), ""].join("\n"),
+        [`# ${change}`, ...listItemTexts(planResourceChange(before, after)), ""].join("\n"),
       );
       expectSnapshot(`plan/${topic.replaceAll(" ", "-")}`, blocks.join("\n"));
     });

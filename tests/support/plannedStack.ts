@@ -6,19 +6,19 @@ import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
 import { isObject } from "../../cli/lib/util/json";
 import { packageName } from "../../components/util";
 import type { Storage } from "../../index";
-import { kubectl, makeClasses } from "./kubectl";
+import { kubectl, createStorageClasses } from "./kubectl";
 import { EngineProject } from "./project";
 import { typicalBase, type TypicalChange, typicalChanges } from "./typicalChanges";
 
 /** The StorageClass of the front-end's PVC, and a second StorageClass. Each test process creates its own pair. */
-export const claimClass = `grows-${process.pid}`;
-export const otherClass = `other-${process.pid}`;
+export const expandableStorageClass = `grows-${process.pid}`;
+export const otherStorageClass = `other-${process.pid}`;
 
 // The engine project builds its own image, and the hypervisor names don't resolve.
 const { image: _, storage: __, version: ___, ...baseArgs } = typicalBase;
 const base = {
   ...baseArgs,
-  storage: { size: "2Gi", storageClass: claimClass },
+  storage: { size: "2Gi", storageClass: expandableStorageClass },
   enrolment: { onFailure: "warn", timeoutSeconds: 10, preflight: false },
 };
 
@@ -38,12 +38,12 @@ function toDeployableStorage({ size, storageClass }: Storage): Storage {
   const { size: baseSize, storageClass: baseClass } = typicalBase.storage ?? {};
   return {
     size: size === baseSize ? base.storage.size : "4Gi",
-    storageClass: storageClass === baseClass ? claimClass : otherClass,
+    storageClass: storageClass === baseClass ? expandableStorageClass : otherStorageClass,
   };
 }
 
 /** The base front-end of the typical changes, deployed by the real Pulumi engine. */
-export class PlannedStack {
+export class TypicalChangeStack {
   private image: unknown;
 
   private constructor(
@@ -51,8 +51,8 @@ export class PlannedStack {
     readonly project: EngineProject,
   ) {}
 
-  static async deploy(name: string, image?: Record<string, string>): Promise<PlannedStack> {
-    const stack = await PlannedStack.prepare(name, image);
+  static async deploy(name: string, image?: Record<string, string>): Promise<TypicalChangeStack> {
+    const stack = await TypicalChangeStack.prepare(name, image);
     // Update every object once. Before its first update, the provider's previews still show removed list items.
     const first = { labels: { deployed: "first" } };
     stack.configure(first);
@@ -63,10 +63,12 @@ export class PlannedStack {
   }
 
   /** Configures the stack without deploying it. */
-  static async prepare(name: string, image?: Record<string, string>): Promise<PlannedStack> {
-    const stack = new PlannedStack(name, await EngineProject.withFrontEnd(name, image));
-    await makeClasses([claimClass, otherClass], { allowVolumeExpansion: true });
-    stack.write((config) => {
+  static async prepare(name: string, image?: Record<string, string>): Promise<TypicalChangeStack> {
+    const stack = new TypicalChangeStack(name, await EngineProject.withFrontEnd(name, image));
+    await createStorageClasses([expandableStorageClass, otherStorageClass], {
+      allowVolumeExpansion: true,
+    });
+    stack.editConfig((config) => {
       stack.image = config[`${packageName}:image`];
     });
     stack.configure({});
@@ -75,7 +77,7 @@ export class PlannedStack {
 
   /** Sets the base arguments and `args` in the stack configuration. */
   configure(args: object): void {
-    this.write((config) => {
+    this.editConfig((config) => {
       for (const [name, value] of Object.entries({ ...base, ...args })) {
         const key = `${packageName}:${name}`;
         // Keep the project's image build settings.
@@ -86,7 +88,7 @@ export class PlannedStack {
 
   /** Removes `args` from the stack configuration and restores the base arguments. */
   reset(args: object): void {
-    this.write((config) => {
+    this.editConfig((config) => {
       for (const key of Object.keys(args)) Reflect.deleteProperty(config, `${packageName}:${key}`);
       config[`${packageName}:image`] = this.image;
     });
@@ -95,7 +97,7 @@ export class PlannedStack {
 
   /** Renames the component, with its current name as an alias. The namespace stays the same. */
   rename(name: string, args: object): void {
-    const program = join(this.project.folder, "stack", "index.ts");
+    const program = join(this.project.directory, "stack", "index.ts");
     const text = readFileSync(program, "utf8");
     const aliases = `{ aliases: [{ name: "${this.name}" }] }`;
     writeFileSync(program, text.replace("(name, args)", `(name, args, ${aliases})`));
@@ -103,18 +105,24 @@ export class PlannedStack {
   }
 
   /** Evaluates the current configuration offline, as a comparison of two commits does. */
-  side(): Promise<StackSnapshot> {
-    return evaluateSnapshot(this.project.folder, "test", "key");
+  takeSnapshot(): Promise<StackSnapshot> {
+    return evaluateSnapshot(this.project.directory, "test", "key");
   }
 
-  async end(): Promise<void> {
-    await this.project.end(this.name);
-    await kubectl(["delete", "storageclass", claimClass, otherClass, "--ignore-not-found"]);
+  async remove(): Promise<void> {
+    await this.project.remove(this.name);
+    await kubectl([
+      "delete",
+      "storageclass",
+      expandableStorageClass,
+      otherStorageClass,
+      "--ignore-not-found",
+    ]);
   }
 
   // Edits the file directly, because `pulumi config set` doesn't accept whole lists and maps.
-  private write(change: (config: Record<string, unknown>) => void): void {
-    const file = join(this.project.folder, "Pulumi.test.yaml");
+  private editConfig(change: (config: Record<string, unknown>) => void): void {
+    const file = join(this.project.directory, "Pulumi.test.yaml");
     const content = load(readFileSync(file, "utf8")) as { config: Record<string, unknown> };
     change(content.config);
     writeFileSync(file, dump(content));

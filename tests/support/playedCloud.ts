@@ -1,7 +1,7 @@
 type Attributes = Record<string, string>;
 
 /** An object of the OpenNebula stub in tests/standin/opennebula: its fields and its template. Values are XML. */
-export interface Item {
+export interface FakeCloudObject {
   fields: Attributes;
   template: Attributes;
   /** Additional XML. */
@@ -13,51 +13,53 @@ export interface Item {
   plays?: { fails?: string; silent?: boolean };
 }
 
-export type Call = readonly [method: string, ...values: (string | number | boolean)[]];
+export type FakeCloudCall = readonly [method: string, ...values: (string | number | boolean)[]];
 
 /** The stub's state after a program has run. */
-export interface State {
-  readonly objects: Readonly<Record<string, Readonly<Record<string, Item>>>>;
-  readonly calls: readonly Call[];
+export interface FakeCloudState {
+  readonly objects: Readonly<Record<string, Readonly<Record<string, FakeCloudObject>>>>;
+  readonly calls: readonly FakeCloudCall[];
   readonly fetched: Readonly<Record<string, string>>;
   readonly last: Readonly<Record<string, number>>;
 }
 
 /** The password of serveradmin, who can act on behalf of any user. */
-export const serveradmin = "server-secret";
+export const serveradminPassword = "server-secret";
 
 /** The state of the OpenNebula stub. A program reads it as JSON, and `read` loads the result. */
-export class PlayedCloud {
-  readonly datastores = new Map<string, Item>([
+export class FakeCloud {
+  readonly datastores = new Map<string, FakeCloudObject>([
     ["1", { fields: { NAME: "default", TYPE: "0" }, template: {} }],
   ]);
-  readonly jobs = new Map<string, Item>();
-  readonly machines = new Map<string, Item>();
-  readonly images = new Map<string, Item>();
-  readonly templates = new Map<string, Item>();
-  readonly networks = new Map<string, Item>();
-  readonly clusters = new Map<string, Item>([["0", { fields: { NAME: "default" }, template: {} }]]);
-  readonly hosts = new Map<string, Item>([
+  readonly jobs = new Map<string, FakeCloudObject>();
+  readonly vms = new Map<string, FakeCloudObject>();
+  readonly images = new Map<string, FakeCloudObject>();
+  readonly templates = new Map<string, FakeCloudObject>();
+  readonly networks = new Map<string, FakeCloudObject>();
+  readonly clusters = new Map<string, FakeCloudObject>([
+    ["0", { fields: { NAME: "default" }, template: {} }],
+  ]);
+  readonly hosts = new Map<string, FakeCloudObject>([
     ["0", { fields: { NAME: "kvm1", STATE: "2" }, template: {} }],
   ]);
-  readonly users = new Map<string, Item>();
-  readonly groups = new Map<string, Item>();
+  readonly users = new Map<string, FakeCloudObject>();
+  readonly groups = new Map<string, FakeCloudObject>();
   /** The attributes that oned encrypts when it stores an object. */
   encrypted = ["RESTIC_PASSWORD", "RESTIC_S3_SECRET_ACCESS_KEY"];
   /** The capacity of a new datastore in megabytes. */
   room = 1000;
   /** The API calls that changed something. */
-  calls: readonly Call[] = [];
+  calls: readonly FakeCloudCall[] = [];
   /** The downloaded contents by image name. */
   fetched: Readonly<Record<string, string>> = {};
   /** The last allocated ID of each pool. */
   private last: Readonly<Record<string, number>> = { vm: 76, backupjob: 99, datastore: 100 };
 
-  private get pools(): Readonly<Record<string, Map<string, Item>>> {
+  private get pools(): Readonly<Record<string, Map<string, FakeCloudObject>>> {
     return {
       datastore: this.datastores,
       backupjob: this.jobs,
-      vm: this.machines,
+      vm: this.vms,
       image: this.images,
       template: this.templates,
       vn: this.networks,
@@ -76,12 +78,12 @@ export class PlayedCloud {
       Object.fromEntries(pool),
     ]);
     const objects = Object.fromEntries(pools);
-    return { objects, encrypted, room, fetched, last, serveradmin };
+    return { objects, encrypted, room, fetched, last, serveradmin: serveradminPassword };
   }
 
   /** Loads the state that a program left behind. */
-  read(text: string): State {
-    const state = JSON.parse(text) as State;
+  read(text: string): FakeCloudState {
+    const state = JSON.parse(text) as FakeCloudState;
     for (const [kind, pool] of Object.entries(this.pools)) {
       pool.clear();
       for (const [id, item] of Object.entries(state.objects[kind] ?? {})) pool.set(id, item);
@@ -93,7 +95,7 @@ export class PlayedCloud {
   }
 
   /** Adds a VM, which is running by default. */
-  run(
+  addVm(
     id: string,
     name: string,
     { state = "3", wish = "", more = "", owner = "2", nic = "", host = 0 } = {},
@@ -107,12 +109,12 @@ export class PlayedCloud {
     const notes = { BACKUP: wish };
     const HOSTNAME = this.hosts.get(String(host))?.fields["NAME"] ?? "";
     const history = { SEQ: "0", HID: String(host), HOSTNAME, DS_ID: "0", TM_MAD: "local" };
-    this.machines.set(id, { fields, template, notes, more, records: [history] });
+    this.vms.set(id, { fields, template, notes, more, records: [history] });
   }
 
   /** Makes every operation on a VM fail. */
-  fail(vmId: string, reason = "the datastore is full"): void {
-    const found = this.machines.get(vmId);
+  failVm(vmId: string, reason = "the datastore is full"): void {
+    const found = this.vms.get(vmId);
     if (found) found.plays = { fails: reason };
   }
 

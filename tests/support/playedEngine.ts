@@ -2,29 +2,29 @@ import { isDeletedFirst } from "../../cli/lib/plan/compare/cascade";
 import { computeSteps } from "../../cli/lib/plan/compare/computeSteps";
 import type { SnapshotResource, StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
 import type { PlanStep } from "../../cli/lib/plan/compare/step";
-import { at, isObject } from "./wire";
+import { getAt, isObject } from "./wire";
 
 /** A resource in the state. A replacement with the same name has a different ID. */
-export interface Kept {
+export interface StateEntry {
   readonly resource: SnapshotResource;
   readonly id: string;
 }
 
 /** The cluster that the engine modifies. */
-export interface Changed {
+export interface FakeProvider {
   /** Creates or updates an object. Throws if the cluster rejects it. */
-  put: (entry: Kept, isNew: boolean) => void;
-  remove: (entry: Kept) => void;
+  put: (entry: StateEntry, isNew: boolean) => void;
+  remove: (entry: StateEntry) => void;
 }
 
 /** A minimal model of the Pulumi engine. It runs the steps of an update in order, and can fail at any step. */
-export class PlayedEngine {
-  readonly state = new Map<string, Kept>();
+export class FakeEngine {
+  readonly state = new Map<string, StateEntry>();
   /** Replaced resources that are pending deletion at the end of an update. */
-  private replaced: Kept[] = [];
-  private made = 0;
+  private replaced: StateEntry[] = [];
+  private createdCount = 0;
 
-  constructor(private readonly changed: Changed) {}
+  constructor(private readonly provider: FakeProvider) {}
 
   /** Runs an update that fails at step number `failingStep`, or never if it is 0. Returns the error, if any. */
   up(after: StackSnapshot, failingStep = 0): string | undefined {
@@ -45,7 +45,7 @@ export class PlayedEngine {
         if (step) startStep(`${step.operation} ${step.kind} ${step.name}`);
         this.put(resource, step);
       }
-      this.removeRest(after, startStep);
+      this.deleteObsolete(after, startStep);
       return undefined;
     } catch (error) {
       return String(error);
@@ -55,7 +55,7 @@ export class PlayedEngine {
   /** Deletes all resources in reverse order. */
   destroy(): void {
     for (const [key, entry] of [...this.state].reverse()) {
-      this.changed.remove(entry);
+      this.provider.remove(entry);
       this.state.delete(key);
     }
   }
@@ -69,28 +69,31 @@ export class PlayedEngine {
     const key = step?.before?.key ?? resource.key;
     const previous = this.state.get(key);
     const isReplaced = previous !== undefined && step?.operation === "replace";
-    if (isReplaced && isDeletedFirst(step)) this.changed.remove(previous);
+    if (isReplaced && isDeletedFirst(step)) this.provider.remove(previous);
     const isNew = previous === undefined || isReplaced;
     const next = isNew
-      ? { resource, id: `${resource.name} #${String((this.made += 1))}` }
+      ? { resource, id: `${resource.name} #${String((this.createdCount += 1))}` }
       : { resource: applyIgnoreChanges(previous.resource, resource), id: previous.id };
-    if (step) this.changed.put(next, isNew);
+    if (step) this.provider.put(next, isNew);
     this.state.delete(key);
     this.state.set(resource.key, next);
     if (isReplaced && !isDeletedFirst(step)) this.replaced.push(previous);
   }
 
-  private removeRest({ resources }: StackSnapshot, startStep: (description: string) => void): void {
+  private deleteObsolete(
+    { resources }: StackSnapshot,
+    startStep: (description: string) => void,
+  ): void {
     const desiredKeys = new Set(resources.map(({ key }) => key));
     const removed = [...this.state].filter(([key]) => !desiredKeys.has(key)).reverse();
     for (const entry of [...this.replaced]) {
       startStep(`delete the replaced ${entry.resource.name}`);
-      this.changed.remove(entry);
+      this.provider.remove(entry);
       this.replaced.shift();
     }
     for (const [key, entry] of removed) {
       startStep(`delete ${entry.resource.name}`);
-      this.changed.remove(entry);
+      this.provider.remove(entry);
       this.state.delete(key);
     }
   }
@@ -101,8 +104,8 @@ function applyIgnoreChanges(before: SnapshotResource, after: SnapshotResource): 
   const inputs = structuredClone(after.inputs);
   for (const path of after.lifecycle?.ignoreChanges ?? []) {
     const [last = "", ...parents] = path.split(".").reverse();
-    const parent = parents.length === 0 ? inputs : at(inputs, parents.reverse().join("."));
-    const previous = at(before.inputs, path);
+    const parent = parents.length === 0 ? inputs : getAt(inputs, parents.reverse().join("."));
+    const previous = getAt(before.inputs, path);
     if (!isObject(parent)) continue;
     if (previous === undefined) Reflect.deleteProperty(parent, last);
     else parent[last] = previous;

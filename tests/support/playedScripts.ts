@@ -1,15 +1,15 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CommandResult } from "./command";
-import { Library } from "./library";
-import { projectFolder } from "./projectFiles";
-import { needNokogiri } from "./ruby";
-import { scratchForEach } from "./scratch";
+import { ScriptSandbox } from "./library";
+import { projectRoot } from "./projectFiles";
+import { requireNokogiri } from "./ruby";
+import { useTempDir } from "./scratch";
 
-const fixtures = join(projectFolder, "tests/fixtures");
+const fixtures = join(projectRoot, "tests/fixtures");
 
 /** The directory of the scripts in the image. */
-export const library = "/usr/local/lib/opennebula-kubernetes";
+export const imageLibraryDir = "/usr/local/lib/opennebula-kubernetes";
 
 /** Options of `FakeCloudScripts.run`. */
 interface RunOptions {
@@ -23,13 +23,13 @@ interface RunOptions {
  * Runs the image's scripts against a fake cloud. In a script, `played PROGRAM` runs Ruby with the stub in place of
  * oned.
  */
-export class PlayedScripts {
-  readonly scripts: Library;
-  private readonly folder = scratchForEach();
+export class FakeCloudScripts {
+  readonly scripts: ScriptSandbox;
+  private readonly directory = useTempDir();
 
   constructor(...commands: string[]) {
-    this.scripts = Library.forChapter("ruby", ...commands);
-    needNokogiri(this.scripts);
+    this.scripts = ScriptSandbox.forSuite("ruby", ...commands);
+    requireNokogiri(this.scripts);
   }
 
   /** Runs a script as oneadmin, with `cloud` as the initial state. */
@@ -38,15 +38,15 @@ export class PlayedScripts {
     cloud: object,
     { input = "", variables = {}, play }: RunOptions = {},
   ): Promise<CommandResult> {
-    this.folder.write("cloud", JSON.stringify(cloud));
+    this.directory.write("cloud", JSON.stringify(cloud));
     return this.scripts.script(
-      `export LIBRARY=${library}; mkdir -p ~/.one; echo oneadmin:secret >~/.one/one_auth
+      `export LIBRARY=${imageLibraryDir}; mkdir -p ~/.one; echo oneadmin:secret >~/.one/one_auth
       played() { ruby -r "$FIXTURE" "$@"; }
       ${script}`,
       input,
       {
         ...variables,
-        CLOUD: this.folder.at("cloud"),
+        CLOUD: this.directory.resolve("cloud"),
         FIXTURE: join(fixtures, "played.rb"),
         ...(play !== undefined && { PLAY: join(fixtures, play) }),
       },
@@ -54,7 +54,7 @@ export class PlayedScripts {
   }
 
   /** Reads the cloud's state after the last script, as JSON. */
-  left(): string {
-    return readFileSync(this.folder.at("cloud"), "utf8");
+  readState(): string {
+    return readFileSync(this.directory.resolve("cloud"), "utf8");
   }
 }

@@ -5,7 +5,7 @@ import { promisifyRpc } from "../../cli/lib/evaluate/monitor/promisify";
 import { startPluginProcess } from "../../cli/lib/evaluate/runtime/pluginProcess";
 
 /** Starts a plugin and returns the schema that it serves. */
-export async function pluginSchema(
+export async function fetchPluginSchema(
   ...args: Parameters<typeof startPluginProcess>
 ): Promise<string> {
   const service = await startPluginProcess(...args);

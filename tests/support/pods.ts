@@ -1,4 +1,4 @@
-import { find, tryKubectl } from "./kubectl";
+import { findKubeObject, tryKubectl } from "./kubectl";
 
 export interface ContainerStatus {
   name: string;
@@ -29,31 +29,31 @@ function listStatuses({ status }: Pod): ContainerStatus[] {
 }
 
 /** Returns the restart count of each container. */
-export function restarts(pod: Pod): Record<string, number> {
+export function getRestartCounts(pod: Pod): Record<string, number> {
   return Object.fromEntries(
     listStatuses(pod).map(({ name, restartCount }) => [name, restartCount]),
   );
 }
 
 /** A script that kills a container's main process, the only child of PID 1. PID 1 can't be killed from inside. */
-export const killRole = "kill -9 $(</proc/1/task/1/children)";
+export const killMainProcessScript = "kill -9 $(</proc/1/task/1/children)";
 
 /** Returns the reason why a container is waiting, or undefined if it isn't. */
-export function waitingFor(pod: Pod, container: string): string | undefined {
+export function getWaitingReason(pod: Pod, container: string): string | undefined {
   return listStatuses(pod).find(({ name }) => name === container)?.state?.waiting?.reason;
 }
 
 /** Lists the names of the running containers, including sidecars. */
-export function roles(pod: Pod): string[] {
+export function listRunningContainers(pod: Pod): string[] {
   return listStatuses(pod)
     .filter(({ state }) => state?.running !== undefined)
     .map(({ name }) => name);
 }
 
 /** Collects a pod's status, events and logs for a failure message. */
-export async function diagnosis(namespace: string, pod: string): Promise<string> {
+export async function collectPodDiagnostics(namespace: string, pod: string): Promise<string> {
   // Read each log separately, because `--all-containers` fails while any container is waiting.
-  const found = await find<Pod>(["pod", "-n", namespace, pod]);
+  const found = await findKubeObject<Pod>(["pod", "-n", namespace, pod]);
   const names = found === undefined ? [] : listStatuses(found).map(({ name }) => name);
   const commands = [
     ["get", "pod", pod, "-o", "wide"],

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { eventually } from "./docker";
 
 /** Third-party server processes that run on the loopback interface for the duration of a test. */
-export class Programs {
+export class ServerProcesses {
   private readonly started: ChildProcess[] = [];
 
   /** Starts a server and polls `isReady` with its stdout so far. An error from `isReady` counts as not ready. */

@@ -2,14 +2,14 @@ import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "n
 import { delimiter, join } from "node:path";
 import * as automation from "@pulumi/pulumi/automation";
 import { packageRoot } from "../../components/util";
-import { outputOf } from "./command";
+import { runForOutput } from "./command";
 import { removeNamespace } from "./kubectl";
-import { made } from "./made";
-import { testRegistry } from "./needs";
-import { type Repository, startRepository } from "./repository";
-import { temporaryFolder } from "./scratch";
-import { executableOnPath } from "./searchPath";
-import { testImage } from "./testImage";
+import { requireInitialized } from "./made";
+import { getTestRegistry } from "./needs";
+import { type PackageRepository, startRepository } from "./repository";
+import { createTempDir } from "./scratch";
+import { findExecutableOnPath } from "./searchPath";
+import { getTestImage } from "./testImage";
 
 const sources = [
   "package.json",
@@ -26,14 +26,14 @@ const sources = [
 /**
  * Configuration that enables the same services as the shared test image, so that the build reuses its package layers.
  */
-export const rolesOfTestImage = {
+export const testImageServicesConfig = {
   "tproxy.enabled": "true",
   "services.oneform.enabled": "true",
   "services.oneks.enabled": "true",
 } as const;
 
 /** Provides a front-end stack with this additional configuration for the suite. The stack is not deployed yet. */
-export function engineForChapter(
+export function useEngineProject(
   name: string,
   values: Readonly<Record<string, string>>,
 ): { readonly project: EngineProject } {
@@ -42,10 +42,10 @@ export function engineForChapter(
     project = await EngineProject.withFrontEnd(name);
     await project.configure(values);
   });
-  after(() => project?.end(name));
+  after(() => project?.remove(name));
   return {
     get project() {
-      return made(project);
+      return requireInitialized(project);
     },
   };
 }
@@ -53,15 +53,15 @@ export function engineForChapter(
 /** A copy of this repository's stack with a local backend, run by the real Pulumi engine. */
 export class EngineProject {
   /** The package repository that the front-end's image is built from. */
-  private repository: Repository | undefined;
+  private repository: PackageRepository | undefined;
 
   private constructor(
-    readonly folder: string,
+    readonly directory: string,
     readonly stack: automation.Stack,
   ) {}
 
   static async create(stackName: string): Promise<EngineProject> {
-    const directory = temporaryFolder();
+    const directory = createTempDir();
     const root = packageRoot();
     for (const path of sources) {
       cpSync(join(root, path), join(directory, path), {
@@ -73,7 +73,7 @@ export class EngineProject {
     useInstalledEngine();
     const stack = await automation.LocalWorkspace.createOrSelectStack(
       { stackName, workDir: directory },
-      { envVars: engineEnvironment(directory) },
+      { envVars: buildEngineEnv(directory) },
     );
     return new EngineProject(directory, stack);
   }
@@ -85,16 +85,16 @@ export class EngineProject {
   }
 
   /** The text of the stack configuration file. */
-  get declared(): string {
-    return readFileSync(this.settingsFile, "utf8");
+  get configText(): string {
+    return readFileSync(this.configFile, "utf8");
   }
 
-  set declared(text: string) {
-    writeFileSync(this.settingsFile, text);
+  set configText(text: string) {
+    writeFileSync(this.configFile, text);
   }
 
-  private get settingsFile(): string {
-    return join(this.folder, `Pulumi.${this.stack.name}.yaml`);
+  private get configFile(): string {
+    return join(this.directory, `Pulumi.${this.stack.name}.yaml`);
   }
 
   /** Creates a stack for a front-end in the namespace `name`. The stack builds the image unless `image` is given. */
@@ -109,7 +109,7 @@ export class EngineProject {
       name,
       version: repository.version,
       ...(image ??
-        ((await hasDockerProvider()) ? buildImageConfig(repository) : await builtImage())),
+        ((await hasDockerProvider()) ? buildImageConfig(repository) : await getTestImageConfig())),
       "expose.type": "LoadBalancer",
       "storage.size": "2Gi",
     });
@@ -117,7 +117,7 @@ export class EngineProject {
   }
 
   /** Cleans up by deleting the namespace, which is faster than `destroy` because nothing waits for each object. */
-  async end(name: string): Promise<void> {
+  async remove(name: string): Promise<void> {
     await this.repository?.stop();
     await removeNamespace(name);
   }
@@ -129,12 +129,12 @@ export class EngineProject {
   /** The path of the state file. */
   get stateFile(): string {
     const project = "opennebula-kubernetes";
-    return join(this.folder, ".pulumi", "stacks", project, `${this.stack.name}.json`);
+    return join(this.directory, ".pulumi", "stacks", project, `${this.stack.name}.json`);
   }
 
   /** Reads everything that the backend stores: the state, its backups and the history. */
-  stateText(): string {
-    const backend = join(this.folder, ".pulumi");
+  readBackendFiles(): string {
+    const backend = join(this.directory, ".pulumi");
     const files = readdirSync(backend, { recursive: true, withFileTypes: true });
     return files
       .filter((entry) => entry.isFile())
@@ -145,16 +145,16 @@ export class EngineProject {
 
 /** Returns true if Pulumi's Docker provider is installed. */
 async function hasDockerProvider(): Promise<boolean> {
-  if (executableOnPath("pulumi-resource-docker", process.env) !== undefined) return true;
-  const plugins = JSON.parse(await outputOf("pulumi", ["plugin", "ls", "--json"])) as {
+  if (findExecutableOnPath("pulumi-resource-docker", process.env) !== undefined) return true;
+  const plugins = JSON.parse(await runForOutput("pulumi", ["plugin", "ls", "--json"])) as {
     name: string;
   }[];
   return plugins.some(({ name }) => name === "docker");
 }
 
-function buildImageConfig({ url, keyUrl }: Repository): Record<string, string> {
+function buildImageConfig({ url, keyUrl }: PackageRepository): Record<string, string> {
   return {
-    "image.build.registry": testRegistry() ?? "",
+    "image.build.registry": getTestRegistry() ?? "",
     "image.build.network": "host",
     "image.build.packageRepository": url,
     "image.build.packageKey": keyUrl,
@@ -162,8 +162,8 @@ function buildImageConfig({ url, keyUrl }: Repository): Record<string, string> {
 }
 
 /** Returns the configuration that selects the shared test image. */
-export async function builtImage(): Promise<Record<string, string>> {
-  return { "image.reference": (await testImage()).reference };
+export async function getTestImageConfig(): Promise<Record<string, string>> {
+  return { "image.reference": (await getTestImage()).reference };
 }
 
 /** Removes node_modules from PATH, because npm's `pulumi` wrapper downloads its own engine. */
@@ -175,7 +175,7 @@ export function useInstalledEngine(): void {
 }
 
 /** Returns the environment for a local backend in `directory`, with a test passphrase. */
-export function engineEnvironment(directory: string): Record<string, string> {
+export function buildEngineEnv(directory: string): Record<string, string> {
   return {
     PULUMI_BACKEND_URL: `file://${directory}`,
     PULUMI_CONFIG_PASSPHRASE: "only for tests",
@@ -185,7 +185,7 @@ export function engineEnvironment(directory: string): Record<string, string> {
 }
 
 /** Runs an operation that must fail, and returns its error message. */
-export async function failureOf(run: () => Promise<unknown>): Promise<string> {
+export async function captureFailure(run: () => Promise<unknown>): Promise<string> {
   try {
     await run();
   } catch (error) {

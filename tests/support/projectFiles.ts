@@ -2,22 +2,22 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 
 /** The root directory of this repository. */
-export const projectFolder = join(__dirname, "..", "..");
+export const projectRoot = join(__dirname, "..", "..");
 
 /** Reads a file from tests/fixtures. */
-export function fixture(path: string): string {
-  return readFileSync(join(projectFolder, "tests", "fixtures", path), "utf8");
+export function readFixture(path: string): string {
+  return readFileSync(join(projectRoot, "tests", "fixtures", path), "utf8");
 }
 
 const ignoredDirs = new Set(["node_modules", ".git", "bin", "rehearsal", ".pulumi"]);
 
-const siteDependencies = join(projectFolder, "docs", "site", "node_modules");
+const siteDependencies = join(projectRoot, "docs", "site", "node_modules");
 
 function listFiles(directory: string): string[] {
   return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
     const path = join(directory, entry.name);
     if (entry.isDirectory()) {
-      const isIgnored = ignoredDirs.has(entry.name) && directory === projectFolder;
+      const isIgnored = ignoredDirs.has(entry.name) && directory === projectRoot;
       return isIgnored || path === siteDependencies ? [] : listFiles(path);
     }
     return entry.isFile() ? [path] : [];
@@ -30,24 +30,24 @@ function readFirstLine(file: string): string {
 
 /** Lists the project's files that match a predicate, relative to the project root. */
 function findProjectFiles(predicate: (path: string) => boolean): string[] {
-  return listFiles(projectFolder)
+  return listFiles(projectRoot)
     .filter(predicate)
-    .map((path) => relative(projectFolder, path))
+    .map((path) => relative(projectRoot, path))
     .sort();
 }
 
 /** Lists the shell scripts and sourced files. Scripts in the image have no extension, so the first line counts too. */
-export function shellScripts(): string[] {
+export function listShellScripts(): string[] {
   return findProjectFiles(
     (path) =>
       path.endsWith(".sh") || /^#!.*\b(ba|da)?sh\b|^# shellcheck /.test(readFirstLine(path)),
   );
 }
 
-export function dockerfiles(): string[] {
+export function listDockerfiles(): string[] {
   return findProjectFiles((path) => /(^|\/)Dockerfile(\.\w+)?$/.test(path));
 }
 
-export function workflows(): string[] {
+export function listWorkflows(): string[] {
   return findProjectFiles((path) => /\/\.github\/workflows\/[^/]+\.ya?ml$/.test(path));
 }

@@ -1,16 +1,16 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { outputsByType } from "../../cli/lib/evaluate/resources/placeholders";
-import { publicKeyOf, sampleKeys } from "./sampleKeys";
-import { isObject, textAt, type JsonObject } from "./wire";
+import { deriveSamplePublicKey, sampleKeys } from "./sampleKeys";
+import { isObject, getStringAt, type JsonObject } from "./wire";
 
 /** A load balancer address in a Service's status. */
-export interface Ingress {
+export interface LoadBalancerIngress {
   readonly ip?: string;
   readonly hostname?: string;
 }
 
 /** The values that the mock providers generate. They are fixed, so that tests can trace them. */
-export const made = {
+export const generatedValues = {
   password: "canary-made-password",
   privateKey: (name: string): string => `canary-made-key-of-${name}\n`,
   publicKey: (name: string): string => `ssh-made AAAA-${name}`,
@@ -21,7 +21,7 @@ export const made = {
 };
 
 /** The credentials that the restore Job extracts from a backup. */
-export const restored = {
+export const restoredCredentials = {
   "oneadmin-password": "canary-restored-password",
   "ssh-private-key": sampleKeys.pkcs1.privateKey,
   ssh_host_key: sampleKeys.openssh.privateKey,
@@ -29,7 +29,7 @@ export const restored = {
 };
 
 /** The environment that the mock providers simulate. */
-export interface World {
+export interface MockEnvironment {
   /** True during a preview, in which nothing is created and missing outputs are unknown. */
   readonly preview: boolean;
   /**
@@ -37,9 +37,9 @@ export interface World {
    * preview of a new Service.
    */
   readonly balancer:
-    | readonly Ingress[]
+    | readonly LoadBalancerIngress[]
     | "unknown"
-    | ((service: string, isRead: boolean) => readonly Ingress[]);
+    | ((service: string, isRead: boolean) => readonly LoadBalancerIngress[]);
   /** The metadata of the namespace, if it already exists. */
   readonly namespace: object | undefined;
   /** The result that a Job has written to its ConfigMap, if any. */
@@ -47,11 +47,11 @@ export interface World {
 }
 
 /** Returns a resource's state as the real provider would. A type without a mock gets no outputs. */
-export function answer(
+export function mockResource(
   type: string,
   name: string,
   inputs: JsonObject,
-  environment: World,
+  environment: MockEnvironment,
 ): pulumi.runtime.MockResourceResult {
   if (type.startsWith("kubernetes:")) return mockKubernetesObject(type, name, inputs, environment);
   const { preview } = environment;
@@ -60,26 +60,26 @@ export function answer(
 }
 
 /** Mocks provider function calls. `getPublicKey` of the tls provider derives the key, and throws for an invalid one. */
-export function answerToCall(token: string, inputs: JsonObject): JsonObject {
+export function mockCall(token: string, inputs: JsonObject): JsonObject {
   if (token !== "tls:index/getPublicKey:getPublicKey") return {};
   const form = "privateKeyPem" in inputs ? "privateKeyPem" : "privateKeyOpenssh";
-  return { publicKeyOpenssh: `${publicKeyOf(textAt(inputs, form))}\n` };
+  return { publicKeyOpenssh: `${deriveSamplePublicKey(getStringAt(inputs, form))}\n` };
 }
 
 const outputGenerators: Readonly<Record<string, (name: string) => string>> = {
-  privateKeyOpenssh: made.privateKey,
-  publicKeyOpenssh: (name) => `${made.publicKey(name)}\n`,
-  privateKeyPem: made.privateKeyPem,
-  publicKeyPem: made.publicKeyPem,
-  certPem: made.certificate,
-  result: () => made.password,
+  privateKeyOpenssh: generatedValues.privateKey,
+  publicKeyOpenssh: (name) => `${generatedValues.publicKey(name)}\n`,
+  privateKeyPem: generatedValues.privateKeyPem,
+  publicKeyPem: generatedValues.publicKeyPem,
+  certPem: generatedValues.certificate,
+  result: () => generatedValues.password,
 };
 
 /** Returns the same outputs as the `manifests` command, with values instead of placeholders. */
 function buildProviderOutputs(type: string, name: string, inputs: JsonObject): JsonObject {
   if (type === "docker:index/image:Image") {
-    const image = textAt(inputs, "imageName").replace(/:[^:/]+$/, "");
-    return { repoDigest: `${image}@${made.digest}` };
+    const image = getStringAt(inputs, "imageName").replace(/:[^:/]+$/, "");
+    return { repoDigest: `${image}@${generatedValues.digest}` };
   }
   const outputs = (outputsByType[type] ?? []).filter((key) => !(key in inputs));
   return Object.fromEntries(
@@ -91,7 +91,7 @@ function mockKubernetesObject(
   type: string,
   name: string,
   inputs: JsonObject,
-  environment: World,
+  environment: MockEnvironment,
 ): pulumi.runtime.MockResourceResult {
   const inputMetadata = isObject(inputs["metadata"]) ? inputs["metadata"] : {};
   const metadata = {
@@ -109,7 +109,7 @@ function withClusterIp({ spec }: JsonObject): object {
 }
 
 // Other objects can already exist only if the namespace does.
-function getLiveMetadata(type: string, name: string, { namespace }: World): object {
+function getLiveMetadata(type: string, name: string, { namespace }: MockEnvironment): object {
   if (namespace === undefined) return {};
   if (type === "kubernetes:core/v1:Namespace" && name.endsWith("-namespace-found")) {
     return namespace;
@@ -124,7 +124,11 @@ function encodeValues(texts: Readonly<Record<string, string>>): JsonObject {
 }
 
 // Returns the fields that controllers and Jobs have written to the object.
-function getLiveFields(type: string, name: string, { balancer, written }: World): JsonObject {
+function getLiveFields(
+  type: string,
+  name: string,
+  { balancer, written }: MockEnvironment,
+): JsonObject {
   if (type === "kubernetes:core/v1:Service" && balancer !== "unknown") {
     const addresses =
       typeof balancer === "function"
@@ -133,7 +137,7 @@ function getLiveFields(type: string, name: string, { balancer, written }: World)
     return { status: { loadBalancer: { ingress: addresses.map((address) => ({ ...address })) } } };
   }
   if (type === "kubernetes:core/v1:Secret" && name.endsWith("-restored-credentials")) {
-    return { data: encodeValues(restored) };
+    return { data: encodeValues(restoredCredentials) };
   }
   if (type !== "kubernetes:core/v1:ConfigMap" || written === undefined) return {};
   if (/-hypervisor(-states|s-last)$/.test(name)) return { data: { hypervisors: written } };

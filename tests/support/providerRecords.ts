@@ -1,5 +1,5 @@
 import type { JsonObject } from "../../cli/lib/util/json";
-import { fixture } from "./projectFiles";
+import { readFixture } from "./projectFiles";
 
 /** An object in the cluster, and its entry in Pulumi's state. */
 export interface ProviderRecord {
@@ -15,6 +15,6 @@ export interface ProviderRecord {
  * What real versions of pulumi-kubernetes wrote for the front-end's Service on Kubernetes 1.32, without the component's hooks.
  * Recorded with `kubectl get --show-managed-fields` and `pulumi stack export`; only names and addresses were changed.
  */
-export const providerRecords = JSON.parse(fixture("provider-service.json")) as Readonly<
+export const providerRecords = JSON.parse(readFixture("provider-service.json")) as Readonly<
   Record<"created by 4.25" | "created by 4.32" | "updated by 4.32", ProviderRecord>
 >;

@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers";
 import { connect } from "node:tls";
 
 /** An HTTPS host name, and the address that it resolves to. */
-export interface PublicName {
+export interface HttpsEndpoint {
   readonly name: string;
   readonly address: string;
   readonly port?: number;
@@ -13,17 +13,17 @@ export interface PublicName {
 }
 
 /** An HTTP response. */
-export interface Answer {
+export interface HttpsResponse {
   readonly status: number;
   readonly text: string;
 }
 
 /** Sends a GET request, or a POST request if there is a body. */
-export function ask(
-  { name, address: host, port = 443, authority: ca }: PublicName,
+export function requestHttps(
+  { name, address: host, port = 443, authority: ca }: HttpsEndpoint,
   path: string,
   body?: Buffer,
-): Promise<Answer> {
+): Promise<HttpsResponse> {
   const headers = { host: name, ...(body === undefined ? {} : { "content-length": body.length }) };
   const method = body === undefined ? "GET" : "POST";
   const options = { host, port, path, method, headers, ca, servername: name, timeout: 120_000 };
@@ -41,7 +41,7 @@ export function ask(
 }
 
 /** Returns the serial number of the server's certificate, or "" if the TLS handshake or verification fails. */
-export async function serialOf(endpoint: PublicName): Promise<string> {
+export async function readCertificateSerial(endpoint: HttpsEndpoint): Promise<string> {
   const { name, address: host, port = 443, authority: ca } = endpoint;
   const socket = connect({ host, port, ca, servername: name });
   const handshake = once(socket, "secureConnect");

@@ -8,10 +8,10 @@ import type {
 } from "../../cli/lib/pulumi/cli/runner";
 import { hasPassphrase } from "../../cli/lib/pulumi/state/localBackend";
 import { type JsonObject, getObjects } from "../../cli/lib/util/json";
-import { begins } from "./engineEvents";
+import { buildStepStartEvent } from "./engineEvents";
 
 /** A stack in the fake backend. */
-export interface StubStack {
+export interface FakeStack {
   /** Configuration values by key. A secret is revealed only on request. */
   readonly config?: Readonly<Record<string, string | { readonly secret: string }>>;
   /** Environment variables from an ESC environment. A secret is hidden without a passphrase. */
@@ -29,29 +29,29 @@ export interface StubStack {
 }
 
 /** A fake Pulumi CLI with in-memory backends and stacks. */
-export class PulumiStub implements PulumiCli {
+export class FakePulumiCli implements PulumiCli {
   /** The commands that ran with their output shown to the user. */
-  readonly ran: string[] = [];
+  readonly commands: string[] = [];
   /** The environment of the last command in `commands`. */
   env: NodeJS.ProcessEnv = {};
   /** Stacks by the URL of their backend. */
-  readonly backends: Record<string, Record<string, StubStack>> = {};
+  readonly backends: Record<string, Record<string, FakeStack>> = {};
   /** URL of the backend that the user is logged in to. */
   login: string | undefined = "https://cloud";
   /** Exit codes by command. Default: 0. */
-  readonly codes: Record<string, number> = {};
+  readonly exitCodes: Record<string, number> = {};
   version = "3.270.0";
   /** The engine events of a preview and of an update. */
   readonly events: { preview: readonly EngineEvent[]; up: readonly EngineEvent[] } = {
-    preview: [changeOf("create", true)],
-    up: [changeOf("create", false)],
+    preview: [buildConfigMapStepEvent("create", true)],
+    up: [buildConfigMapStepEvent("create", false)],
   };
   /** Runs during an update, which finishes when the promise settles. */
-  working: (options: ExecOptions) => Promise<void> = () => Promise.resolve();
+  onUpdate: (options: ExecOptions) => Promise<void> = () => Promise.resolve();
   /** The selected stack. */
   selected: string | undefined;
   /** The values passed to `config set`, by path. */
-  readonly typed: Record<string, string> = {};
+  readonly configValuesSet: Record<string, string> = {};
   /** The state that was imported last. */
   imported: JsonObject | undefined;
   /** The stack tags. */
@@ -59,7 +59,7 @@ export class PulumiStub implements PulumiCli {
   /** The output of a preview or an update. */
   output = "";
   /** If set, the result of every query except for the version and the selected stack. */
-  answer: ProcessResult | undefined;
+  queryResult: ProcessResult | undefined;
 
   query(
     [command = "", ...args]: readonly string[],
@@ -70,8 +70,8 @@ export class PulumiStub implements PulumiCli {
     if (command === "stack" && args[0] === "--show-name" && this.selected !== undefined) {
       return Promise.resolve(succeed(this.selected));
     }
-    if (this.answer !== undefined) return Promise.resolve(this.answer);
-    const stacks = this.stacksFor(env);
+    if (this.queryResult !== undefined) return Promise.resolve(this.queryResult);
+    const stacks = this.getStacks(env);
     if (stacks === undefined) {
       const reason =
         "PULUMI_ACCESS_TOKEN must be set for login during non-interactive CLI sessions";
@@ -89,14 +89,14 @@ export class PulumiStub implements PulumiCli {
   }
 
   private onStack(
-    stack: StubStack,
-    stacks: Record<string, StubStack>,
+    stack: FakeStack,
+    stacks: Record<string, FakeStack>,
     [command, ...args]: readonly string[],
     env: NodeJS.ProcessEnv,
     input: string,
   ): ProcessResult {
     if (command === "config" && args[0] === "set") {
-      this.typed[args.at(-3) ?? ""] = input;
+      this.configValuesSet[args.at(-3) ?? ""] = input;
       return succeed("");
     }
     if (command === "config") {
@@ -137,11 +137,11 @@ export class PulumiStub implements PulumiCli {
   }
 
   run(args: readonly string[], { env }: ExecOptions): Promise<number> {
-    this.ran.push(args.join(" "));
+    this.commands.push(args.join(" "));
     this.env = env;
-    const stacks = this.stacksFor(env) ?? {};
+    const stacks = this.getStacks(env) ?? {};
     if (args.includes("--create")) stacks[args.at(-1) ?? ""] = {};
-    return Promise.resolve(this.codes[args[0] ?? ""] ?? 0);
+    return Promise.resolve(this.exitCodes[args[0] ?? ""] ?? 0);
   }
 
   async observe(
@@ -152,27 +152,30 @@ export class PulumiStub implements PulumiCli {
     const code = await this.run(args, options);
     const isPreview = args[0] === "preview";
     this.events[isPreview ? "preview" : "up"].forEach(onEvent);
-    if (!isPreview) await this.working(options);
+    if (!isPreview) await this.onUpdate(options);
     return { code, output: this.output };
   }
 
-  private stacksFor(env: NodeJS.ProcessEnv): Record<string, StubStack> | undefined {
+  private getStacks(env: NodeJS.ProcessEnv): Record<string, FakeStack> | undefined {
     const url = env["PULUMI_BACKEND_URL"] || this.login;
     return url === undefined ? undefined : (this.backends[url] ??= {});
   }
 }
 
-function isSealed({ isSealed = false }: StubStack, env: NodeJS.ProcessEnv): boolean {
+function isSealed({ isSealed = false }: FakeStack, env: NodeJS.ProcessEnv): boolean {
   if (typeof isSealed === "boolean") return isSealed;
   const isWrong = env["PULUMI_CONFIG_PASSPHRASE"] !== undefined;
   return isWrong || env["PULUMI_CONFIG_PASSPHRASE_FILE"] !== isSealed.file;
 }
 
 /** Builds the event for the start of a step on a ConfigMap. */
-export function changeOf(op: "create" | "same" | "update", planning: boolean): EngineEvent {
+export function buildConfigMapStepEvent(
+  op: "create" | "same" | "update",
+  planning: boolean,
+): EngineEvent {
   const inputs = { metadata: { name: "sample" } };
   const type = "kubernetes:core/v1:ConfigMap";
-  return begins({ op, type, name: "sample", planning, inputs: [inputs, inputs] });
+  return buildStepStartEvent({ op, type, name: "sample", planning, inputs: [inputs, inputs] });
 }
 
 function succeed(value: unknown): ProcessResult {
@@ -181,7 +184,7 @@ function succeed(value: unknown): ProcessResult {
 }
 
 function formatConfigJson(
-  { config = {} }: StubStack,
+  { config = {} }: FakeStack,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
 ): ProcessResult {
@@ -209,7 +212,7 @@ const passphraseError = { code: 1, stdout: "", stderr: "error: passphrase must b
 
 /** Formats the human-readable tables of `pulumi config`. */
 function formatConfigTables(
-  { variables = {} }: StubStack,
+  { variables = {} }: FakeStack,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
 ): ProcessResult {
@@ -228,7 +231,7 @@ function exportState({
   providers = {},
   resources: others = [],
   pending = [],
-}: StubStack): JsonObject {
+}: FakeStack): JsonObject {
   const resources = Object.entries(providers).flatMap(([name, inputs]): JsonObject[] => {
     const urn = `urn:pulumi:dev::sample::pulumi:providers:kubernetes::${name}`;
     return [

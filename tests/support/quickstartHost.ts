@@ -3,9 +3,9 @@ import { dirname, join } from "node:path";
 import type { CommandResult } from "./command";
 import { buildImage, docker, eventually, tryDocker } from "./docker";
 import { alpineAppliances } from "./marketplace";
-import { projectFolder } from "./projectFiles";
-import { Scratch, temporaryFolder } from "./scratch";
-import { executableOnPath } from "./searchPath";
+import { projectRoot } from "./projectFiles";
+import { TempDir, createTempDir } from "./scratch";
+import { findExecutableOnPath } from "./searchPath";
 
 const hostImage = "quickstart-test-host";
 const sites = ["get.k3s.io", "marketplace.opennebula.io", "downloads.opennebula.io"];
@@ -26,16 +26,16 @@ export const frontEndImage = "opennebula:7.4.0-000000000000";
 /** A disposable server for `quickstart`, in a container. See tests/quickstart-host/README.md. */
 export class QuickstartHost {
   readonly name = `quickstart-test-${process.pid}`;
-  private readonly engine = dirname(executableOnPath("pulumi", process.env) ?? "");
+  private readonly engine = dirname(findExecutableOnPath("pulumi", process.env) ?? "");
 
   /** Builds and boots the host. `image` is a front-end image with real OpenNebula packages. */
   async start(image: string, repository: string, kubernetes: string): Promise<void> {
     await buildImage({
-      context: join(projectFolder, "tests/quickstart-host"),
+      context: join(projectRoot, "tests/quickstart-host"),
       tag: hostImage,
       args: {},
     });
-    const tempDir = new Scratch(temporaryFolder());
+    const tempDir = new TempDir(createTempDir());
     const catalog =
       process.env["OPENNEBULA_TEST_CATALOG"] ??
       tempDir.write("catalog.json", JSON.stringify(alpineAppliances));
@@ -43,7 +43,7 @@ export class QuickstartHost {
     const mounts = [
       `${realpathSync(process.execPath)}:/usr/local/bin/node`,
       `${kubernetes}:/opt/kubernetes`,
-      `${projectFolder}:/opt/project`,
+      `${projectRoot}:/opt/project`,
       `${catalog}:/srv/catalog.json`,
       `${await saveImages(image, tempDir)}:/srv/images.tar`,
       ...shared.map((directory) => `${directory}:${directory}`),
@@ -115,7 +115,7 @@ export class QuickstartHost {
 }
 
 /** Saves the pause image, and the front-end's image with the certificate of the test host's sites. Returns the archive's path. */
-async function saveImages(image: string, tempDir: Scratch): Promise<string> {
+async function saveImages(image: string, tempDir: TempDir): Promise<string> {
   const dockerfiles = {
     "quickstart-pause": 'FROM debian:12-slim\nENTRYPOINT ["sleep", "infinity"]',
     [frontEndImage]: [
@@ -126,6 +126,6 @@ async function saveImages(image: string, tempDir: Scratch): Promise<string> {
   for (const [tag, dockerfile] of Object.entries(dockerfiles)) {
     await docker(["build", "--tag", tag, "-"], dockerfile);
   }
-  await docker(["save", "--output", tempDir.at("images.tar"), ...Object.keys(dockerfiles)]);
-  return tempDir.at("images.tar");
+  await docker(["save", "--output", tempDir.resolve("images.tar"), ...Object.keys(dockerfiles)]);
+  return tempDir.resolve("images.tar");
 }

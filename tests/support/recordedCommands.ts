@@ -1,10 +1,10 @@
 import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { temporaryFolder } from "./scratch";
+import { createTempDir } from "./scratch";
 
 /** Creates fake `docker` and `kind` commands that record their calls. `docker image` succeeds after `docker build`. */
-export function recordedCommands(): { env: NodeJS.ProcessEnv; calls: () => string[] } {
-  const bin = temporaryFolder();
+export function createFakeContainerTools(): { env: NodeJS.ProcessEnv; calls: () => string[] } {
+  const bin = createTempDir();
   const log = join(bin, "calls");
   const scripts = {
     docker: `case $1 in image) test -e "${bin}/built" ;; build) echo "#9 [stage-2 4/9] RUN x" >&2; touch "${bin}/built" ;; esac`,

@@ -7,14 +7,14 @@ import { minimal } from "./scenarios";
 export type LooseArgs = Readonly<Record<string, unknown>>;
 
 /** Merges unchecked arguments into the minimal ones. */
-export function loosely(args: LooseArgs): OpenNebulaArgs {
+export function withMinimalArgs(args: LooseArgs): OpenNebulaArgs {
   return { ...minimal, ...args };
 }
 
 /** The message with which the arguments are refused; "" when they are allowed. */
 export function refusalOf(args: LooseArgs, name = "one"): string {
   try {
-    resolveSettings(name, loosely(args));
+    resolveSettings(name, withMinimalArgs(args));
     return "";
   } catch (error) {
     return error instanceof Error ? error.message : String(error);

@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { type CommandResult, runCommand } from "./command";
-import { projectFolder } from "./projectFiles";
-import { Scratch, temporaryFolder } from "./scratch";
+import { projectRoot } from "./projectFiles";
+import { TempDir, createTempDir } from "./scratch";
 
 const gitConfig = [
   "user.name=Operator",
@@ -12,24 +12,24 @@ const gitConfig = [
 ];
 
 /** A user's Pulumi project in a temporary directory, with Git helpers. */
-export class RehearsalProject extends Scratch {
-  readonly folder = this.path;
+export class UserProject extends TempDir {
+  readonly directory = this.path;
 
   /** Writes the files, keyed by name. `Pulumi.yaml` has a default. */
   constructor(files: Readonly<Record<string, string>>) {
-    super(temporaryFolder());
+    super(createTempDir());
     const all = { "Pulumi.yaml": "name: sample\nruntime: nodejs\n", ...files };
     for (const [name, content] of Object.entries(all)) this.write(name, content);
-    symlinkSync(join(projectFolder, "node_modules"), join(this.folder, "node_modules"));
+    symlinkSync(join(projectRoot, "node_modules"), join(this.directory, "node_modules"));
   }
 
   read(name: string): string {
-    return readFileSync(this.at(name), "utf8");
+    return readFileSync(this.resolve(name), "utf8");
   }
 
   git(...args: string[]): string {
     return execFileSync("git", [...gitConfig.flatMap((setting) => ["-c", setting]), ...args], {
-      cwd: this.folder,
+      cwd: this.directory,
       encoding: "utf8",
     });
   }
@@ -42,29 +42,29 @@ export class RehearsalProject extends Scratch {
   }
 
   /** Runs one of the package's executables in the project, such as "opennebulaDiff". */
-  cli(command: string, flags: readonly string[], env = {}): Promise<CommandResult> {
-    const file = join(projectFolder, "bin", "cli", `${command}.js`);
-    const options = { cwd: this.folder, env: { ...process.env, ...env } };
+  runCli(command: string, flags: readonly string[], env = {}): Promise<CommandResult> {
+    const file = join(projectRoot, "bin", "cli", `${command}.js`);
+    const options = { cwd: this.directory, env: { ...process.env, ...env } };
     return runCommand(process.execPath, [file, ...flags], options);
   }
 
-  rehearse(...flags: string[]): Promise<CommandResult> {
-    return this.cli("opennebulaRehearse", flags);
+  render(...flags: string[]): Promise<CommandResult> {
+    return this.runCli("opennebulaRehearse", flags);
   }
 
   /** Reads the rendered manifests, keyed by file name. */
-  manifests(directory = join("rehearsal", "dev")): Record<string, string> {
-    const names = readdirSync(this.at(directory)).filter((name) => name.endsWith(".yaml"));
+  readManifests(directory = join("rehearsal", "dev")): Record<string, string> {
+    const names = readdirSync(this.resolve(directory)).filter((name) => name.endsWith(".yaml"));
     return Object.fromEntries(names.map((name) => [name, this.read(join(directory, name))]));
   }
 }
 
 /** Renders the manifests of a program in a throwaway project. */
-export async function rehearseProgram(
+export async function renderProgram(
   files: Readonly<Record<string, string>>,
   ...flags: string[]
 ): Promise<CommandResult & { manifests: Record<string, string> }> {
-  const project = new RehearsalProject(files);
-  const result = await project.rehearse(...flags);
-  return { ...result, manifests: result.code === 0 ? project.manifests() : {} };
+  const project = new UserProject(files);
+  const result = await project.render(...flags);
+  return { ...result, manifests: result.code === 0 ? project.readManifests() : {} };
 }

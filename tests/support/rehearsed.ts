@@ -3,8 +3,8 @@ import { basename, join } from "node:path";
 import { load } from "js-yaml";
 import { listStackNames } from "../../cli/lib/evaluate/config/stackConfig";
 import { readProject } from "../../cli/lib/yaml/projectFile";
-import { rehearseHere } from "./inProcess";
-import { projectFolder } from "./projectFiles";
+import { evaluateInProcess } from "./inProcess";
+import { projectRoot } from "./projectFiles";
 
 /** The fields that all Kubernetes objects share. */
 export interface Manifest {
@@ -15,52 +15,52 @@ export interface Manifest {
 }
 
 /** A stack that can be evaluated offline. */
-export interface RehearsedStack {
+export interface StackLocation {
   /** The name used in test titles. */
   title: string;
   /** The project directory. */
-  folder: string;
+  directory: string;
   stack: string;
   /** Overrides the project's program. */
   program?: string;
 }
 
 /** The program of this repository's stacks. */
-export const ownProgram = join(projectFolder, "stack", "index.ts");
+export const repositoryProgram = join(projectRoot, "stack", "index.ts");
 
 /** Renders a stack's manifests, in the order in which they are applied. */
-export async function rehearsed(
-  { folder: cwd, stack, program }: RehearsedStack,
+export async function renderStackManifests(
+  { directory: cwd, stack, program }: StackLocation,
   withSecrets = false,
 ): Promise<Manifest[]> {
-  const { files } = await rehearseHere({ cwd, stack, program, withSecrets });
+  const { files } = await evaluateInProcess({ cwd, stack, program, withSecrets });
   return files.map(({ text }) => load(text) as Manifest);
 }
 
 /** Returns true if an object's kind is built into Kubernetes, as opposed to a custom resource. */
-export function isOfKubernetes({ apiVersion }: Manifest): boolean {
+export function isBuiltInKind({ apiVersion }: Manifest): boolean {
   const [group = ""] = apiVersion.split("/");
   return !group.includes(".") || /^[a-z.]+(?<!gateway\.networking)\.k8s\.io$/.test(group);
 }
 
 /** Lists the stacks of this repository and of its examples. */
-export function shippedStacks(): RehearsedStack[] {
-  const examples = join(projectFolder, "examples");
+export function listShippedStacks(): StackLocation[] {
+  const examples = join(projectRoot, "examples");
   const directories = readdirSync(examples)
     .map((name) => join(examples, name))
     // These need their own dependencies installed.
     .filter((directory) => !existsSync(join(directory, "package.json")))
     .filter((directory) => readProject(directory).language === "nodejs");
   return [
-    ...listStackNames(readProject(projectFolder)).map((stack): RehearsedStack => ({
+    ...listStackNames(readProject(projectRoot)).map((stack): StackLocation => ({
       title: `stack ${stack}`,
-      folder: projectFolder,
+      directory: projectRoot,
       stack,
-      program: ownProgram,
+      program: repositoryProgram,
     })),
-    ...directories.map((directory): RehearsedStack => ({
+    ...directories.map((directory): StackLocation => ({
       title: `example ${basename(directory)}`,
-      folder: directory,
+      directory,
       stack: "dev",
     })),
   ];

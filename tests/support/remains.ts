@@ -1,21 +1,21 @@
-import { OutsideHost } from "./outsideHost";
+import { ExternalHost } from "./outsideHost";
 
 /** Collects cleanup actions for what a suite has created, and runs them in reverse order. */
-export class Remains {
-  private readonly removals: (() => unknown)[] = [];
+export class Cleanup {
+  private readonly actions: (() => unknown)[] = [];
 
   add(action: () => unknown): void {
-    this.removals.push(action);
+    this.actions.push(action);
   }
 
   /** Adds a host outside the cluster, and registers its removal. */
-  async outsideHost(hasFiles = true): Promise<OutsideHost> {
-    const host = await OutsideHost.add(hasFiles);
+  async addExternalHost(hasFiles = true): Promise<ExternalHost> {
+    const host = await ExternalHost.add(hasFiles);
     this.add(() => host.remove());
     return host;
   }
 
-  async remove(): Promise<void> {
-    for (const action of this.removals.reverse()) await action();
+  async run(): Promise<void> {
+    for (const action of this.actions.reverse()) await action();
   }
 }

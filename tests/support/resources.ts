@@ -3,13 +3,15 @@ import type { EvaluationContext } from "../../cli/lib/evaluate/monitor/mockMonit
 import type { Registration, ResourceRequest } from "../../cli/lib/evaluate/resources/resource";
 
 /** Builds an evaluation context with defaults. */
-export function siteOf(overrides: Partial<EvaluationContext> = {}): EvaluationContext {
+export function buildEvaluationContext(
+  overrides: Partial<EvaluationContext> = {},
+): EvaluationContext {
   const defaults = { cwd: ".", config: {}, secretKeys: [], withSecrets: false };
   return { project: { name: "p" }, stack: "s", ...defaults, ...overrides };
 }
 
 /** Builds a resource request to the monitor with defaults. */
-export function requestOf(
+export function buildResourceRequest(
   type: string,
   name: string,
   overrides: Partial<ResourceRequest> = {},
@@ -26,16 +28,22 @@ export function requestOf(
 }
 
 /** Builds a resource registration with defaults. */
-export function registrationOf(
+export function buildRegistration(
   type: string,
   name: string,
   overrides: Partial<Registration> = {},
 ): Registration {
-  return { ...requestOf(type, name), urn: name, existing: false, state: {}, ...overrides };
+  return {
+    ...buildResourceRequest(type, name),
+    urn: name,
+    existing: false,
+    state: {},
+    ...overrides,
+  };
 }
 
 /** Builds an evaluation result that is empty by default. */
-export function rehearsalOf(overrides: Partial<Evaluation> = {}): Evaluation {
+export function buildEvaluation(overrides: Partial<Evaluation> = {}): Evaluation {
   return {
     project: "cloud",
     projectDir: "/cloud",

@@ -1,10 +1,10 @@
 import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { componentType, packageName } from "../../components/util";
-import { type CommandResult, outputOf, runCommand } from "./command";
-import { engineEnvironment, useInstalledEngine } from "./project";
-import { projectFolder } from "./projectFiles";
-import { Scratch, temporaryFolder } from "./scratch";
+import { type CommandResult, runForOutput, runCommand } from "./command";
+import { buildEngineEnv, useInstalledEngine } from "./project";
+import { projectRoot } from "./projectFiles";
+import { TempDir, createTempDir } from "./scratch";
 
 /** How a user runs the component. "plugin" reaches it as other languages do, without needing their language host. */
 export type Route = "wrapper" | "typescript" | "python" | "plugin" | "inline";
@@ -90,13 +90,13 @@ const projects = {
   // As after `pulumi package add`, Pulumi starts the package's folder as a plugin.
   python: {
     runtime: { name: "python", options: { toolchain: "pip", virtualenv: "venv" } },
-    plugins: { providers: [{ name: packageName, path: projectFolder }] },
+    plugins: { providers: [{ name: packageName, path: projectRoot }] },
   },
 };
 
 /** One stack, "test", with a program for each route. All programs declare the same resources. */
 export class RoutedStack {
-  private readonly scratch = new Scratch(temporaryFolder());
+  private readonly scratch = new TempDir(createTempDir());
 
   static async create(): Promise<RoutedStack> {
     useInstalledEngine();
@@ -108,15 +108,15 @@ export class RoutedStack {
 
   /** Installs Pulumi's Python SDK for the route "python". */
   async installPython(): Promise<void> {
-    const cwd = this.scratch.at("python");
-    await outputOf("python3", ["-m", "venv", "venv"], { cwd, seconds: 600 });
+    const cwd = this.scratch.resolve("python");
+    await runForOutput("python3", ["-m", "venv", "venv"], { cwd, seconds: 600 });
     const pip = ["-m", "pip", "install", "--quiet", "--no-compile", "pulumi"];
-    await outputOf(join(cwd, "venv", "bin", "python"), pip, { cwd, seconds: 600 });
+    await runForOutput(join(cwd, "venv", "bin", "python"), pip, { cwd, seconds: 600 });
   }
 
   /** Makes the Node programs use the package in a compiled checkout. */
   installPackage(checkout: string): void {
-    const link = this.scratch.at("node_modules", packageName);
+    const link = this.scratch.resolve("node_modules", packageName);
     rmSync(link, { force: true });
     symlinkSync(checkout, link);
   }
@@ -131,17 +131,17 @@ export class RoutedStack {
     args: readonly string[],
     variables: NodeJS.ProcessEnv = {},
   ): Promise<Pick<CommandResult, "code"> & { output: string }> {
-    const cwd = this.scratch.at(route === "wrapper" ? "typescript" : route);
+    const cwd = this.scratch.resolve(route === "wrapper" ? "typescript" : route);
     const env = {
       ...process.env,
-      ...engineEnvironment(this.scratch.path),
-      PATH: [this.scratch.at("bin"), process.env["PATH"]].join(delimiter),
+      ...buildEngineEnv(this.scratch.path),
+      PATH: [this.scratch.resolve("bin"), process.env["PATH"]].join(delimiter),
       PULUMI_STACK: "test",
       PULUMI_NODEJS_TYPESCRIPT: String(route === "wrapper" || route === "typescript"),
       PULUMI_NODEJS_TRANSPILE_ONLY: "true",
       ...variables,
     };
-    const wrapper = ["node", join(projectFolder, "bin", "cli", "main.js"), ...args, "--stack=test"];
+    const wrapper = ["node", join(projectRoot, "bin", "cli", "main.js"), ...args, "--stack=test"];
     const [command = "", ...rest] =
       route === "wrapper"
         ? wrapper
@@ -173,7 +173,7 @@ export class RoutedStack {
   }
 
   private async readDeployment(): Promise<Deployment> {
-    const file = this.scratch.at("state.json");
+    const file = this.scratch.resolve("state.json");
     await this.succeed("typescript", ["stack", "export", "--file", file]);
     return (JSON.parse(readFileSync(file, "utf8")) as { deployment: Deployment }).deployment;
   }
@@ -185,17 +185,17 @@ export class RoutedStack {
       scratch.write(`${route}/Pulumi.yaml`, JSON.stringify({ name: "routes", ...settings }));
       if (route === "typescript") continue;
       symlinkSync(
-        scratch.at("typescript", "Pulumi.test.yaml"),
-        scratch.at(route, "Pulumi.test.yaml"),
+        scratch.resolve("typescript", "Pulumi.test.yaml"),
+        scratch.resolve(route, "Pulumi.test.yaml"),
       );
     }
     scratch.write("package.json", "{}");
-    mkdirSync(scratch.at("node_modules"));
+    mkdirSync(scratch.resolve("node_modules"));
     for (const name of ["@pulumi", "typescript"]) {
-      symlinkSync(join(projectFolder, "node_modules", name), scratch.at("node_modules", name));
+      symlinkSync(join(projectRoot, "node_modules", name), scratch.resolve("node_modules", name));
     }
-    this.installPackage(projectFolder);
-    const plugin = `#!/bin/sh\nexec node '${join(projectFolder, "bin", "plugin.js")}' "$@"\n`;
+    this.installPackage(projectRoot);
+    const plugin = `#!/bin/sh\nexec node '${join(projectRoot, "bin", "plugin.js")}' "$@"\n`;
     scratch.write(`bin/pulumi-resource-${packageName}`, plugin, 0o755);
   }
 }

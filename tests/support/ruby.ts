@@ -1,14 +1,14 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import type { Library } from "./library";
-import { projectFolder } from "./projectFiles";
+import type { ScriptSandbox } from "./library";
+import { projectRoot } from "./projectFiles";
 import { skipBecause } from "./skip";
 
 /** Ruby code that loads `PlayedOned`, an in-process fake that a program can use in place of `Oned`. */
-export const inPlace = `require "${join(projectFolder, "tests/fixtures/in_place")}"\n`;
+export const fakeOnedPrelude = `require "${join(projectRoot, "tests/fixtures/in_place")}"\n`;
 
 /** Skips the suite if a Ruby gem is missing. */
-export function needGem(scripts: Library, name: string): void {
+export function requireGem(scripts: ScriptSandbox, name: string): void {
   before(async function () {
     const { code } = await scripts.script(`ruby -r ${name} -e 0`);
     if (code !== 0) skipBecause(this, `the Ruby gem ${name} is not installed`);
@@ -16,13 +16,13 @@ export function needGem(scripts: Library, name: string): void {
 }
 
 /** Skips the suite if the nokogiri gem is missing. */
-export function needNokogiri(scripts: Library): void {
-  needGem(scripts, "nokogiri");
+export function requireNokogiri(scripts: ScriptSandbox): void {
+  requireGem(scripts, "nokogiri");
 }
 
 /** Runs Ruby code with these files of docker/library loaded, and returns its stdout. */
-export async function rubyOutput(
-  scripts: Library,
+export async function runRuby(
+  scripts: ScriptSandbox,
   files: readonly string[],
   code: string,
   variables: NodeJS.ProcessEnv = {},

@@ -1,30 +1,30 @@
 import { spawn } from "node:child_process";
 import { delimiter, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { projectFolder } from "./projectFiles";
-import { temporaryFolder } from "./scratch";
-import { executableOnPath } from "./searchPath";
+import { projectRoot } from "./projectFiles";
+import { createTempDir } from "./scratch";
+import { findExecutableOnPath } from "./searchPath";
 
 /** The environment that makes scripts fork Ruby programs from the fork server, which avoids the startup time. */
-export interface RubyForks {
+export interface RubyForkServer {
   readonly variables: NodeJS.ProcessEnv;
   /** Names of the libraries that the server failed to preload. */
   readonly missing: readonly string[];
 }
 
-const fixtures = join(projectFolder, "tests", "fixtures", "ruby");
-let started: Promise<RubyForks> | undefined;
+const fixtures = join(projectRoot, "tests", "fixtures", "ruby");
+let started: Promise<RubyForkServer> | undefined;
 
 /** Starts one fork server per test process, with Ruby's large libraries preloaded. Does nothing without Ruby. */
-export function rubyForks(): Promise<RubyForks> {
+export function getRubyForkServer(): Promise<RubyForkServer> {
   started ??= start();
   return started;
 }
 
-async function start(): Promise<RubyForks> {
-  const ruby = executableOnPath("ruby", process.env);
+async function start(): Promise<RubyForkServer> {
+  const ruby = findExecutableOnPath("ruby", process.env);
   if (ruby === undefined) return { variables: {}, missing: ["ruby"] };
-  const socket = join(temporaryFolder(), "forks");
+  const socket = join(createTempDir(), "forks");
   const server = spawn(ruby, [join(fixtures, "forks.rb"), socket], {
     env: { ...process.env, LANG: "C.UTF-8" },
     stdio: ["pipe", "pipe", "inherit"],

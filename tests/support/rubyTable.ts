@@ -1,19 +1,19 @@
 import { expect } from "chai";
-import type { Library } from "./library";
+import type { ScriptSandbox } from "./library";
 
 /** A test title, Ruby code, and its expected output. */
-export type RubyRow = readonly [title: string, code: string, printed: string | RegExp];
+export type RubyCase = readonly [title: string, code: string, printed: string | RegExp];
 
 const raftDir = "/usr/local/lib/opennebula-kubernetes/raft";
 
 /**
  * Defines a test for each case. Loads the files of docker/library/raft and `setup` once, and runs each case in a fork.
  */
-export function testRuby(
-  scripts: Library,
+export function itRunsRuby(
+  scripts: ScriptSandbox,
   files: readonly string[],
   setup: string,
-  cases: readonly RubyRow[],
+  cases: readonly RubyCase[],
 ): void {
   let printed: readonly string[] = [];
   before(async () => {

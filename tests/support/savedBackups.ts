@@ -1,5 +1,5 @@
-import type { KeptData } from "./keptData";
-import { at, type JsonObject, textAt, textsAt } from "./wire";
+import type { PersistentData } from "./keptData";
+import { getAt, type JsonObject, getStringAt, getStringsAt } from "./wire";
 
 /** The state of a front-end that its backups depend on. */
 interface BackupContext {
@@ -17,16 +17,16 @@ interface BackupContext {
 }
 
 /** Simulates all configured backups. */
-export function saveBackups(
-  data: KeptData,
+export function simulateBackups(
+  data: PersistentData,
   inCluster: ReadonlySet<string>,
   frontEnd: BackupContext,
 ): void {
   const { args, namespace, userPasswords, cloud, key, findInputs, identifySecret } = frontEnd;
   simulateVmBackups(data, inCluster, frontEnd);
   if (findInputs("CronJob", "one-backup") === undefined) return;
-  const volume = textAt(args, "backup.repository.volume.existingClaim") || "one-backup";
-  const location = at(args, "backup.repository.s3") ? "backups" : `${namespace}/${volume}`;
+  const volume = getStringAt(args, "backup.repository.volume.existingClaim") || "one-backup";
+  const location = getAt(args, "backup.repository.s3") ? "backups" : `${namespace}/${volume}`;
   const passwords = ["password", "former-password"]
     .map((field) => identifySecret("one-backup", field))
     .filter((password) => password !== "");
@@ -38,24 +38,24 @@ export function saveBackups(
  * but not that of the secondary repository.
  */
 function simulateVmBackups(
-  data: KeptData,
+  data: PersistentData,
   inCluster: ReadonlySet<string>,
   { namespace, cloud, userPasswords, findInputs, identify }: BackupContext,
 ): void {
   const passwords = (secret: string): string[] => {
-    const settings = at(findInputs("Secret", secret), "stringData.settings.json");
-    return textsAt(settings, "made").map(identify);
+    const settings = getAt(findInputs("Secret", secret), "stringData.settings.json");
+    return getStringsAt(settings, "made").map(identify);
   };
   if (findInputs("CronJob", "one-vm-backup") === undefined) return;
   const saved = { cloud, key: "" };
   const primary = `${namespace}/one-vm-backup`;
-  const { repository } = data.at(primary);
-  const known = repository?.cloud === cloud ? [...repository.opens] : [];
+  const { repository } = data.getStore(primary);
+  const known = repository?.cloud === cloud ? [...repository.passwords] : [];
   data.save(primary, passwords("one-vm-backup"), known, userPasswords, saved);
   const replication = findInputs("CronJob", "one-vm-backup-copy");
   if (replication === undefined) return;
   const pod = "spec.jobTemplate.spec.template.spec.volumes.kept-passwords";
-  const retained = at(replication, pod) === undefined ? [] : [...inCluster];
+  const retained = getAt(replication, pod) === undefined ? [] : [...inCluster];
   // Once VM backups are disabled, only the cluster retains the secondary repository's password.
   data.save(`${namespace}/copies`, passwords("one-vm-backup-copy"), retained, userPasswords, saved);
 }

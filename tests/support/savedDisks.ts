@@ -1,5 +1,5 @@
 /** The XML of a VM with one disk and one NIC, as stored in a backup. */
-export const description = `<VM><ID>42</ID><NAME>web</NAME><TEMPLATE><CPU>1</CPU><MEMORY>512</MEMORY>
+export const sampleVmXml = `<VM><ID>42</ID><NAME>web</NAME><TEMPLATE><CPU>1</CPU><MEMORY>512</MEMORY>
 <DISK><DISK_ID>0</DISK_ID><IMAGE_ID>7</IMAGE_ID><TYPE>FILE</TYPE><TARGET>vda</TARGET><SIZE>100</SIZE></DISK>
 <NIC><NIC_ID>0</NIC_ID><NAME>NIC0</NAME><IP>10.0.0.5</IP><MAC>02:00:0a:00:00:05</MAC></NIC></TEMPLATE><USER_TEMPLATE/></VM>`;
 
@@ -12,7 +12,10 @@ const snapshots = JSON.stringify([
 ]).replaceAll('"', '\\"');
 
 /** Builds a script that fakes restic, with these disks in each snapshot. */
-export function resticWith(disks: readonly string[] = ["first disk"], vmXml = description): string {
+export function buildFakeRestic(
+  disks: readonly string[] = ["first disk"],
+  vmXml = sampleVmXml,
+): string {
   const directory = "/var/lib/one/datastores/0/42/backup";
   const files: Record<string, string> = {
     [`${directory}/vm.xml`]: Buffer.from(vmXml).toString("base64"),

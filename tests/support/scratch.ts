@@ -8,22 +8,22 @@ process.on("exit", () => {
 });
 
 /** Creates a temporary directory that is removed when the process exits. */
-export function temporaryFolder(): string {
+export function createTempDir(): string {
   return mkdtempSync(join(root, "test-"));
 }
 
 /** A test's temporary directory. */
-export class Scratch {
+export class TempDir {
   constructor(public path = "") {}
 
   /** Returns the path of an entry in the directory. */
-  at(...names: string[]): string {
+  resolve(...names: string[]): string {
     return join(this.path, ...names);
   }
 
   /** Writes a file, creating its parent directories, and returns its path. */
   write(name: string, text: string | Buffer = "", mode?: number): string {
-    const file = this.at(name);
+    const file = this.resolve(name);
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, text, { mode });
     return file;
@@ -31,11 +31,11 @@ export class Scratch {
 }
 
 /** Provides an empty directory for each test of the suite, and restores `process.env` after each test. */
-export function scratchForEach(): Scratch {
-  const tempDir = new Scratch();
+export function useTempDir(): TempDir {
+  const tempDir = new TempDir();
   const originalEnv = { ...process.env };
   beforeEach(() => {
-    tempDir.path = temporaryFolder();
+    tempDir.path = createTempDir();
   });
   afterEach(() => {
     for (const name of Object.keys(process.env)) Reflect.deleteProperty(process.env, name);

@@ -16,7 +16,7 @@ function isInstalledByUser(directory: string): boolean {
 }
 
 /** Lists all executables with this name in PATH order, ignoring node_modules. */
-export function executablesOnPath(name: string, env: NodeJS.ProcessEnv): string[] {
+export function listExecutablesOnPath(name: string, env: NodeJS.ProcessEnv): string[] {
   return (env["PATH"] ?? "")
     .split(delimiter)
     .filter(isInstalledByUser)
@@ -25,6 +25,6 @@ export function executablesOnPath(name: string, env: NodeJS.ProcessEnv): string[
 }
 
 /** Returns the first executable with this name on PATH, ignoring node_modules. */
-export function executableOnPath(name: string, env: NodeJS.ProcessEnv): string | undefined {
-  return executablesOnPath(name, env)[0];
+export function findExecutableOnPath(name: string, env: NodeJS.ProcessEnv): string | undefined {
+  return listExecutablesOnPath(name, env)[0];
 }

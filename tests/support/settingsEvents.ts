@@ -1,5 +1,5 @@
 /** Faults and user actions around an `up`. */
-export interface Events {
+export interface UpdateEvents {
   /** The number of the step that fails. Step 1 registers the component's arguments. */
   readonly failing?: number;
   /** The hypervisor is off. */

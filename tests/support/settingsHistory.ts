@@ -1,17 +1,17 @@
 import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
 import { OpenNebula } from "../../index";
-import { chances, oneOf, someOf } from "./chances";
-import { sideInProcess } from "./inProcess";
+import { createRandom, pickRandom, sampleRandom } from "./chances";
+import { snapshotInProcess } from "./inProcess";
 import { sampleKeys } from "./sampleKeys";
 import { minimal } from "./scenarios";
-import { SettingsCloud } from "./settingsCloud";
-import type { Events } from "./settingsEvents";
+import { ClusterModel } from "./settingsCloud";
+import type { UpdateEvents } from "./settingsEvents";
 import type { JsonObject } from "./wire";
 
 type ArgsByPath = Readonly<Record<string, unknown>>;
 
 /** An `up` with changed arguments, keyed by property path. An undefined value removes the argument. */
-export type Up = readonly [changes: ArgsByPath, events?: Events];
+export type ModelUpdate = readonly [changes: ArgsByPath, events?: UpdateEvents];
 
 const generations = [undefined, [1, 2], [2, 1], [2]];
 const bucket = { s3: { bucket: "backups", accessKeyId: "id", secretAccessKey: "key" } };
@@ -21,7 +21,7 @@ const shared = { accessMode: "ReadWriteMany" };
 /** Backups that outlive the cluster, with a user-supplied password. */
 const externalBackup = { repository: bucket, password: "a-first-password" };
 /** The manual's disaster recovery procedure after the namespace was deleted. */
-const recovery: Up = [
+const recovery: ModelUpdate = [
   { backup: externalBackup, restore: { snapshot: "latest" } },
   { isNamespaceGone: true, isSaved: true },
 ];
@@ -95,7 +95,7 @@ function evaluate(args: JsonObject): Promise<StackSnapshot | string> {
   const key = JSON.stringify(args);
   const found =
     snapshots.get(key) ??
-    sideInProcess(() => Reflect.construct(OpenNebula, ["one", args])).then(
+    snapshotInProcess(() => Reflect.construct(OpenNebula, ["one", args])).then(
       (snapshot) => ({
         ...snapshot,
         resources: snapshot.resources.filter(({ type }) => relevantTypes.test(type)),
@@ -107,8 +107,10 @@ function evaluate(args: JsonObject): Promise<StackSnapshot | string> {
 }
 
 /** Runs updates until one violates an invariant. Returns each update's result, and the violations. */
-export async function play(updates: readonly Up[]): Promise<{ log: string[]; broken: string[] }> {
-  const cloud = new SettingsCloud();
+export async function runUpdateSequence(
+  updates: readonly ModelUpdate[],
+): Promise<{ log: string[]; broken: string[] }> {
+  const cloud = new ClusterModel();
   const log: string[] = [];
   let values: ArgsByPath = {};
   for (const [changes, events = {}] of updates) {
@@ -120,20 +122,20 @@ export async function play(updates: readonly Up[]): Promise<{ log: string[]; bro
     log.push(`${shown}: ${result}`);
     // The user reverts a rejected change.
     if (!result.startsWith("rejected")) values = next;
-    if (cloud.broken.length > 0) break;
+    if (cloud.violations.length > 0) break;
   }
-  return { log, broken: [...cloud.broken] };
+  return { log, broken: [...cloud.violations] };
 }
 
 /** Generates a reproducible random sequence of updates. */
-export function historyOf(seed: number): Up[] {
-  const random = chances(seed);
-  const group = oneOf(argumentGroups, random);
+export function generateUpdateSequence(seed: number): ModelUpdate[] {
+  const random = createRandom(seed);
+  const group = pickRandom(argumentGroups, random);
   const isLikely = (probability: number): boolean => random() < probability;
-  return Array.from({ length: 3 + Math.floor(random() * 4) }, (_, index): Up => {
+  return Array.from({ length: 3 + Math.floor(random() * 4) }, (_, index): ModelUpdate => {
     if ("restore" in group && index === 0) return [{ backup: externalBackup }, { isSaved: true }];
     if ("restore" in group && isLikely(0.2)) return recovery;
-    const changed = someOf(Object.entries(group), 1 + Math.floor(random() * 2), random);
+    const changed = sampleRandom(Object.entries(group), 1 + Math.floor(random() * 2), random);
     return [
       Object.fromEntries(
         changed.map(([path, choices]) => [path, choices[Math.floor(random() * choices.length)]]),

@@ -22,12 +22,12 @@ const sdk = pulumi as unknown as SdkInternals;
 Object.assign(pulumi.Resource, { callsites: () => [] });
 
 /** Returns an Output that is unknown during the preview. */
-export function unknownUntilUpdate(): pulumi.Output<string> {
+export function createUnknownOutput(): pulumi.Output<string> {
   return pulumi.output(sdk.unknown) as pulumi.Output<string>;
 }
 
 /** Resolves an Output. Throws if the Output is unknown, instead of waiting forever. */
-export async function valueOf<T>(output: pulumi.Input<T>): Promise<pulumi.Unwrap<T>> {
+export async function resolveOutput<T>(output: pulumi.Input<T>): Promise<pulumi.Unwrap<T>> {
   const internals = pulumi.output(output) as unknown as OutputInternals<pulumi.Unwrap<T>>;
   if (!(await internals.isKnown)) throw new Error("The Output is unknown");
   return internals.promise();
@@ -39,19 +39,19 @@ export function isKnown(output: pulumi.Output<unknown>): Promise<boolean> {
 }
 
 /** A program's return value, and the errors thrown while its Outputs resolved. */
-export interface Settled<T> {
+export interface ProgramOutcome<T> {
   readonly result: T;
   /** The distinct error messages. The SDK reports an error once for each resource that depends on the value. */
   readonly errors: readonly string[];
 }
 
 /** Runs `work` with separate SDK settings and a separate root resource, so that programs don't affect each other. */
-export function withOwnState<T>(work: () => T): T {
+export function withIsolatedSdkState<T>(work: () => T): T {
   return (state as unknown as StateInternals).withLocalStorage(work);
 }
 
 /** Runs a program and waits until all its resources are registered. */
-export async function settle<T>(program: () => T): Promise<Settled<T>> {
+export async function runUntilSettled<T>(program: () => T): Promise<ProgramOutcome<T>> {
   const errors = new Set<string>();
   const { stackTraceLimit } = Error;
   // The SDK captures a stack trace for each promise, which takes 80% of the time of a mock deployment.

@@ -3,7 +3,7 @@ import type { JsonObject } from "../../cli/lib/util/json";
 import { componentType } from "../../components/util";
 
 /** Builds a snapshot resource. `key` is "TYPE::NAME", preceded by the types of its parents, each followed by "$". */
-export function declared(
+export function buildSnapshotResource(
   key: string,
   inputs: JsonObject = {},
   overrides: Partial<SnapshotResource> = {},
@@ -14,15 +14,23 @@ export function declared(
 }
 
 /** A front-end without arguments. */
-export const frontEnd = declared(`${componentType}::one`, {}, { frontEnd: "one" });
+export const frontEndResource = buildSnapshotResource(
+  `${componentType}::one`,
+  {},
+  { frontEnd: "one" },
+);
 
 /** Builds a stack snapshot with these resources. */
-export function sideOf(...resources: SnapshotResource[]): StackSnapshot {
+export function buildStackSnapshot(...resources: SnapshotResource[]): StackSnapshot {
   return { project: "cloud", stack: "dev", resources, encrypted: {} };
 }
 
 /** Builds a snapshot resource for one of the front-end's Kubernetes objects. */
-export function objectIn(kind: string, inputs: JsonObject = {}, name = "one"): SnapshotResource {
+export function buildFrontEndResource(
+  kind: string,
+  inputs: JsonObject = {},
+  name = "one",
+): SnapshotResource {
   const key = `${componentType}$kubernetes:core/v1:${kind}::${name}`;
-  return declared(key, { kind, ...inputs }, { frontEnd: "one" });
+  return buildSnapshotResource(key, { kind, ...inputs }, { frontEnd: "one" });
 }

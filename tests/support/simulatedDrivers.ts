@@ -2,7 +2,7 @@ import type { PlainPod } from "./podParts";
 import type { Manifest } from "./rehearsed";
 
 /** Patches a front-end's StatefulSet to simulate hypervisors and storage, as `demo` does. */
-export function simulated(manifest: Manifest): Manifest {
+export function withSimulatedDrivers(manifest: Manifest): Manifest {
   if (manifest.kind !== "StatefulSet") return manifest;
   const copy = structuredClone(manifest);
   const { template } = copy["spec"] as { template: { spec: PlainPod } };

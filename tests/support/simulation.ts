@@ -1,8 +1,8 @@
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import type { Place } from "./kubectl";
-import type { OutsideHost } from "./outsideHost";
+import type { ContainerRef } from "./kubectl";
+import type { ExternalHost } from "./outsideHost";
 
 /** Follows a pod's log for the monitor daemon's reports of messages from unknown hosts. */
 export class MonitorLog {
@@ -10,7 +10,7 @@ export class MonitorLog {
   readonly numbers = new Set<number>();
   private readonly child: ChildProcessByStdio<null, Readable, null>;
 
-  constructor({ namespace, pod, container = "oned" }: Place) {
+  constructor({ namespace, pod, container = "oned" }: ContainerRef) {
     const args = ["logs", "--follow", "-n", namespace, pod, "-c", container];
     this.child = spawn("kubectl", args, { stdio: ["ignore", "pipe", "ignore"] });
     createInterface(this.child.stdout).on("line", (line) => {
@@ -25,7 +25,7 @@ export class MonitorLog {
 }
 
 /** A message that a simulated hypervisor sent. */
-export interface Sent {
+export interface SentMessage {
   readonly number: number;
   readonly host: number;
   readonly type: string;
@@ -49,33 +49,33 @@ export interface SimulationSettings {
 }
 
 /** The default first sequence number: above any real host ID, but within the range that OpenNebula parses. */
-export const firstSimulated = 1_000_000_000;
+export const firstSequenceNumber = 1_000_000_000;
 
 /** Simulated hypervisors that send monitoring messages from a host outside the cluster. */
-export class Simulation {
-  readonly sent: Sent[] = [];
+export class MonitoringSimulation {
+  readonly sent: SentMessage[] = [];
   /** Sequence numbers of the messages whose TCP connection failed. */
   readonly refused = new Set<number>();
   /** Settles when all messages have been sent. */
-  readonly ended: Promise<void>;
+  readonly finished: Promise<void>;
 
-  constructor(host: OutsideHost, settings: SimulationSettings) {
-    const defaults = { port: 4124, factor: 1, firstNumber: firstSimulated, areHosts: false };
+  constructor(host: ExternalHost, settings: SimulationSettings) {
+    const defaults = { port: 4124, factor: 1, firstNumber: firstSequenceNumber, areHosts: false };
     const resolved: Required<SimulationSettings> = { ...defaults, ...settings };
-    this.ended = host.program("simulate", [JSON.stringify(resolved)], (line) => {
-      this.take(line);
+    this.finished = host.runProgram("simulate", [JSON.stringify(resolved)], (line) => {
+      this.recordLine(line);
     });
   }
 
   /** Counts the sent datagrams, and those that appear in none of the logs. */
-  datagrams(logs: readonly MonitorLog[]): { readonly sent: number; readonly lost: number } {
+  countDatagrams(logs: readonly MonitorLog[]): { readonly sent: number; readonly lost: number } {
     // VM state messages use TCP.
     const sent = this.sent.filter(({ type }) => type !== "STATE_VM");
     const lost = sent.filter(({ number }) => !logs.some(({ numbers }) => numbers.has(number)));
     return { sent: sent.length, lost: lost.length };
   }
 
-  private take(line: string): void {
+  private recordLine(line: string): void {
     const [number = "", host = "", type = "", time = ""] = line.split(" ");
     if (host === "failed") this.refused.add(Number(number));
     else this.sent.push({ number: Number(number), host: Number(host), type, time: Number(time) });

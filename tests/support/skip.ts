@@ -1,5 +1,5 @@
 import type { Context } from "mocha";
-import { executableOnPath } from "./searchPath";
+import { findExecutableOnPath } from "./searchPath";
 
 /**
  * Skips the current test, or the whole suite if called in a `before` hook. Appends the reason to the titles, because a
@@ -21,7 +21,7 @@ export function skipBecause(context: Context, reason: string): never {
 /** Skips the suite if one of these commands is missing. */
 export function skipWithout(...commands: readonly string[]): void {
   before(function () {
-    const missing = commands.filter((name) => !executableOnPath(name, process.env));
+    const missing = commands.filter((name) => !findExecutableOnPath(name, process.env));
     if (missing.length > 0) skipBecause(this, `not on PATH: ${missing.join(", ")}`);
   });
 }

@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect } from "chai";
-import { projectFolder } from "./projectFiles";
+import { projectRoot } from "./projectFiles";
 
 /** Compares text with the reviewed file `tests/snapshots/NAME.txt`. `UPDATE_SNAPSHOTS=1` rewrites the file. */
 export function expectSnapshot(name: string, text: string): void {
-  const file = join(projectFolder, "tests", "snapshots", `${name}.txt`);
+  const file = join(projectRoot, "tests", "snapshots", `${name}.txt`);
   if (process.env["UPDATE_SNAPSHOTS"] === "1") {
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, text);

@@ -4,25 +4,25 @@ import { readStackConfig } from "../../cli/lib/evaluate/config/stackConfig";
 import { readProject } from "../../cli/lib/yaml/projectFile";
 import { resolveSettings } from "../../components/resolve";
 import { readComponentConfig as readArguments } from "../../stack/config";
-import { projectFolder } from "./projectFiles";
-import { type Scratch, scratchForEach } from "./scratch";
+import { projectRoot } from "./projectFiles";
+import { type TempDir, useTempDir } from "./scratch";
 
 /** Wraps YAML in a `config:` key, unless it is already a complete stack configuration file. */
-export function stackFile(text: string): string {
+export function toStackConfigFile(text: string): string {
   const isComplete = /^\W*config|^---/im.test(text);
   return isComplete ? text : `config:\n${text.replace(/^(?=.)/gm, "  ")}\n`;
 }
 
 /** Validates a stack configuration file as this repository's program does. Returns the error message, or "". */
-export async function answerToFile(directory: Scratch, text: string): Promise<string> {
+export async function validateConfigFile(directory: TempDir, text: string): Promise<string> {
   await pulumi.runtime.setMocks(
     { newResource: ({ inputs }) => ({ id: "", state: inputs as object }), call: () => ({}) },
     "opennebula-kubernetes",
     "dev",
   );
-  directory.write("Pulumi.dev.yaml", stackFile(text));
+  directory.write("Pulumi.dev.yaml", toStackConfigFile(text));
   try {
-    const project = { ...readProject(projectFolder), stackConfigDir: directory.path };
+    const project = { ...readProject(projectRoot), stackConfigDir: directory.path };
     const { values, secretKeys } = readStackConfig(project, "dev");
     pulumi.runtime.setAllConfig(values, [...secretKeys]);
     const { name, args } = readArguments();
@@ -36,19 +36,19 @@ export async function answerToFile(directory: Scratch, text: string): Promise<st
 }
 
 /** An invalid configuration, the hint that its error must contain, and the configuration after following the hint. */
-export type Mistake = readonly [invalid: string, hint: string, corrected: string];
+export type ConfigMistake = readonly [invalid: string, hint: string, corrected: string];
 
 /** Defines a suite that checks that each mistake is rejected with a hint, and that following the hint fixes it. */
-export function itLeads(subject: string, mistakes: readonly Mistake[]): void {
+export function describeConfigMistakes(subject: string, mistakes: readonly ConfigMistake[]): void {
   describe(subject, () => {
-    const directory = scratchForEach();
+    const directory = useTempDir();
     for (const [invalid, hint, corrected] of mistakes) {
       it(`rejects ${invalid.replace(/\s+/g, " ").slice(0, 60)} with the hint: ${hint}`, async () => {
-        const message = await answerToFile(directory, invalid);
+        const message = await validateConfigFile(directory, invalid);
         expect(message)
           .to.contain(hint)
           .and.not.to.match(/canary/i);
-        expect(await answerToFile(directory, corrected), corrected).to.equal("");
+        expect(await validateConfigFile(directory, corrected), corrected).to.equal("");
         for (const [, line = ""] of hint.matchAll(/`([^`]+)`/g)) {
           expect(normalize(corrected)).to.contain(normalize(line));
         }

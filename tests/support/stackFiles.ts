@@ -2,20 +2,20 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { readStackConfig } from "../../cli/lib/evaluate/config/stackConfig";
 import { readProject } from "../../cli/lib/yaml/projectFile";
-import { projectFolder } from "./projectFiles";
+import { projectRoot } from "./projectFiles";
 
 /** The values of a stack configuration file by key, or null if the file is rejected. */
-export type FileReading = Readonly<Record<string, unknown>> | null;
+export type ParsedConfig = Readonly<Record<string, unknown>> | null;
 
 /** The fixture that records how the Pulumi engine parses each file in configSamples.ts. */
-export const recordFile = join(projectFolder, "tests", "fixtures", "stack-files.json");
+export const recordedConfigsFile = join(projectRoot, "tests", "fixtures", "stack-files.json");
 
-export function recordedReadings(): Readonly<Record<string, FileReading>> {
-  return JSON.parse(readFileSync(recordFile, "utf8")) as Record<string, FileReading>;
+export function readRecordedConfigs(): Readonly<Record<string, ParsedConfig>> {
+  return JSON.parse(readFileSync(recordedConfigsFile, "utf8")) as Record<string, ParsedConfig>;
 }
 
 /** Parses JSON values, so that comparisons ignore the order of object keys. */
-export function readingOf(values: Iterable<readonly [string, string]>): FileReading {
+export function toParsedConfig(values: Iterable<readonly [string, string]>): ParsedConfig {
   return Object.fromEntries([...values].map(([key, value]) => [key, parseValue(value)]));
 }
 
@@ -24,9 +24,9 @@ function parseValue(value: string): unknown {
 }
 
 /** Parses the configuration file of the stack "dev" as the CLI does. */
-export function ownReading(directory: string): FileReading {
+export function parseConfigWithCli(directory: string): ParsedConfig {
   try {
-    return readingOf(Object.entries(readStackConfig(readProject(directory), "dev").values));
+    return toParsedConfig(Object.entries(readStackConfig(readProject(directory), "dev").values));
   } catch {
     return null;
   }

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { library } from "./playedScripts";
-import { scratchForEach } from "./scratch";
-import { Tenants } from "./tenants";
-import { s3, VmBackupRole } from "./vmBackupRole";
+import { imageLibraryDir } from "./playedScripts";
+import { useTempDir } from "./scratch";
+import { HostileTenantCloud } from "./tenants";
+import { s3BackupSettings, VmBackupHarness } from "./vmBackupRole";
 
 const play = "tenants.rb";
 
@@ -17,46 +17,51 @@ const restic = `case "$* " in
 esac`;
 
 /** Runs every operation that touches tenants' objects against a `HostileTenantCloud`. */
-export class TenantRounds {
-  private readonly role = new VmBackupRole();
-  private readonly folder = scratchForEach();
+export class TenantIsolationCheck {
+  private readonly harness = new VmBackupHarness();
+  private readonly directory = useTempDir();
 
   /**
    * Runs backup, restore test, `restoreCount` restores and patching, and returns the violations of tenant isolation.
    */
-  async wrongs(seed: number, tenantCount: number, restoreCount: number): Promise<string[]> {
-    const cloud = new Tenants(seed, tenantCount);
-    this.role.cloud = cloud;
-    for (const [snapshot, text] of cloud.descriptions) this.folder.write(snapshot, text);
+  async findViolations(seed: number, tenantCount: number, restoreCount: number): Promise<string[]> {
+    const cloud = new HostileTenantCloud(seed, tenantCount);
+    this.harness.cloud = cloud;
+    for (const [snapshot, text] of cloud.descriptions) this.directory.write(snapshot, text);
     const before = snapshotTenantObjects(cloud);
-    await this.task(cloud, "run 1");
-    if (cloud.backedUp() < tenantCount) {
-      cloud.wrongs.push(`only ${cloud.backedUp()} VMs were backed up`);
+    await this.runTask(cloud, "run 1");
+    if (cloud.countBackedUpVms() < tenantCount) {
+      cloud.wrongs.push(`only ${cloud.countBackedUpVms()} VMs were backed up`);
     }
-    await this.task(cloud, "trial 60");
+    await this.runTask(cloud, "trial 60");
     for (let user = 10; user < 10 + restoreCount; user++) {
       cloud.restored = user;
-      await this.task(cloud, `restore ${cloud.machineOf(user)}`);
+      await this.runTask(cloud, `restore ${cloud.getVmId(user)}`);
       cloud.restored = undefined;
     }
-    await this.patch();
+    await this.startPatchTestVm();
     const after = snapshotTenantObjects(cloud);
     const changed = Object.keys(before).filter((name) => before[name] !== after[name]);
     return [...cloud.wrongs, ...changed.map((name) => `${name} has changed`)];
   }
 
-  private async task(cloud: Tenants, args: string): Promise<void> {
+  private async runTask(cloud: HostileTenantCloud, args: string): Promise<void> {
     const commands = { restic, ssh: "echo its guest agent" };
-    const options = { variables: { DESCRIPTIONS: this.folder.path }, play };
-    const { code, stdout, stderr } = await this.role.task(args, s3, commands, options);
+    const options = { variables: { DESCRIPTIONS: this.directory.path }, play };
+    const { code, stdout, stderr } = await this.harness.runTask(
+      args,
+      s3BackupSettings,
+      commands,
+      options,
+    );
     // A failed step would pass the isolation checks without testing anything.
     if (code !== 0) cloud.wrongs.push(`${args} failed: ${(stderr + stdout).slice(0, 600)}`);
   }
 
   /** Starts the test VM that follows the patching of a host. */
-  private async patch(): Promise<void> {
-    const { stdout, stderr } = await this.role.script(
-      `played -r ${library}/maintenance/patches.rb -e '
+  private async startPatchTestVm(): Promise<void> {
+    const { stdout, stderr } = await this.harness.runScript(
+      `played -r ${imageLibraryDir}/maintenance/patches.rb -e '
         def Command.must(*) = nil
         patches = Maintenance::Patches.new(nil, 1, Cloud.new(Oned.new(port: 2633)))
         patches.send(:try_machine, Struct.new(:id, :name).new(0, "kvm1"))'`,
@@ -67,9 +72,9 @@ export class TenantRounds {
 }
 
 /** Serializes the tenants' objects, except for the VM lists of their backup jobs. */
-function snapshotTenantObjects(cloud: Tenants): Record<string, string> {
-  const { images, networks, templates, jobs, machines } = cloud;
-  const found = Object.entries({ images, networks, templates, jobs, machines }).flatMap(
+function snapshotTenantObjects(cloud: HostileTenantCloud): Record<string, string> {
+  const { images, networks, templates, jobs, vms } = cloud;
+  const found = Object.entries({ images, networks, templates, jobs, machines: vms }).flatMap(
     ([kind, pool]) =>
       [...pool].flatMap(([id, { fields, template, notes }]) =>
         Number(fields["UID"]) >= 10

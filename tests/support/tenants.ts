@@ -1,6 +1,6 @@
-import { escaped } from "../image/xmlRpc";
-import { chances, oneOf, someOf } from "./chances";
-import { PlayedCloud, type State } from "./playedCloud";
+import { escapeXml } from "../image/xmlRpc";
+import { createRandom, pickRandom, sampleRandom } from "./chances";
+import { FakeCloud, type FakeCloudState } from "./playedCloud";
 
 const managedBy = "opennebula-kubernetes";
 /** Attribute names that a hostile tenant sets wherever possible: those that this project or OpenNebula interprets. */
@@ -28,14 +28,14 @@ const hostileStrings = [
 const getImageId = (user: number | string): string => String(Number(user) + 5000);
 
 /** A fake cloud with hostile tenants, for tests/fixtures/tenants.rb. */
-export class Tenants extends PlayedCloud {
+export class HostileTenantCloud extends FakeCloud {
   /** Descriptions of the operations that affected another tenant's objects. */
   readonly wrongs: string[] = [];
   /** The XML of each backed-up VM, by snapshot ID. */
   readonly descriptions = new Map<string, string>();
   /** The owner of the VM that is being restored. */
   restored: number | undefined;
-  private readonly chance: () => number;
+  private readonly random: () => number;
   private made: object = {};
 
   constructor(
@@ -43,20 +43,20 @@ export class Tenants extends PlayedCloud {
     readonly count: number,
   ) {
     super();
-    this.chance = chances(seed);
+    this.random = createRandom(seed);
     this.addBackupDatastore();
     for (let user = 10; user < 10 + count; user++) this.addTenant(user);
   }
 
   /** Returns the ID of a tenant's VM. */
-  machineOf(user: number): string {
+  getVmId(user: number): string {
     return String(100_000 + user);
   }
 
   private addTenant(user: number): void {
-    const [id, victim] = [String(user), String(10 + Math.floor(this.chance() * this.count))];
+    const [id, victim] = [String(user), String(10 + Math.floor(this.random() * this.count))];
     const ownership = { UID: id, GID: id, STATE: "1" };
-    const template = this.hostile(victim);
+    const template = this.generateHostileAttributes(victim);
     for (const [kind, pool] of Object.entries({
       image: this.images,
       vn: this.networks,
@@ -65,43 +65,43 @@ export class Tenants extends PlayedCloud {
     })) {
       const fields = {
         ...ownership,
-        NAME: oneOf(objectNames, this.chance),
+        NAME: pickRandom(objectNames, this.random),
         TYPE: "0",
         REGTIME: "1",
       };
       pool.set(kind === "image" ? getImageId(user) : id, { fields, template: { ...template } });
     }
-    this.addMachine(user, victim);
+    this.addTenantVm(user, victim);
   }
 
   /** Generates attributes that refer to another tenant's objects. */
-  private hostile(victim: string): Record<string, string> {
+  private generateHostileAttributes(victim: string): Record<string, string> {
     const values = [
       managedBy,
       victim,
       getImageId(victim),
       "s3 vms",
       "unfinished one-0 0a",
-      ...hostileStrings.map(escaped),
+      ...hostileStrings.map(escapeXml),
     ];
-    const chosen = someOf(attributeNames.split(" "), 12, this.chance);
+    const chosen = sampleRandom(attributeNames.split(" "), 12, this.random);
     return {
-      ...Object.fromEntries(chosen.map((name) => [name, oneOf(values, this.chance)])),
-      ...(this.chance() < 0.5 && { MANAGED_BY: managedBy }),
+      ...Object.fromEntries(chosen.map((name) => [name, pickRandom(values, this.random)])),
+      ...(this.random() < 0.5 && { MANAGED_BY: managedBy }),
     };
   }
 
-  private addMachine(user: number, victim: string): void {
-    const vmId = this.machineOf(user);
-    const name = oneOf([...objectNames, `vm${user}`], this.chance);
-    this.run(vmId, name, { owner: String(user) });
+  private addTenantVm(user: number, victim: string): void {
+    const vmId = this.getVmId(user);
+    const name = pickRandom([...objectNames, `vm${user}`], this.random);
+    this.addVm(vmId, name, { owner: String(user) });
     const victimReferences = `<DISK><IMAGE_ID>${getImageId(victim)}</IMAGE_ID></DISK><NIC><NETWORK_ID>${victim}</NETWORK_ID></NIC>`;
-    const attributes = Object.entries(this.hostile(victim)).map(
+    const attributes = Object.entries(this.generateHostileAttributes(victim)).map(
       ([key, text]) => `<${key}>${text}</${key}>`,
     );
     // Network 9999 no longer exists, and other tenants have networks with its name.
-    const network = this.chance() < 0.5 ? String(user) : "9999";
-    const context = `<CONTEXT><TOKEN>YES</TOKEN><KEY>${oneOf(["$USER[TEMPLATE]", "$UNAME", "web"], this.chance)}</KEY></CONTEXT>`;
+    const network = this.random() < 0.5 ? String(user) : "9999";
+    const context = `<CONTEXT><TOKEN>YES</TOKEN><KEY>${pickRandom(["$USER[TEMPLATE]", "$UNAME", "web"], this.random)}</KEY></CONTEXT>`;
     this.descriptions.set(
       getSnapshotId(vmId),
       `<VM><ID>${vmId}</ID><TEMPLATE><CPU>1</CPU><MEMORY>64</MEMORY>${context}
@@ -116,15 +116,15 @@ export class Tenants extends PlayedCloud {
     return { ...super.toJSON(), wrongs, restored, made };
   }
 
-  override read(text: string): State {
-    const state = super.read(text) as State & Pick<this, "wrongs"> & { made: object };
+  override read(text: string): FakeCloudState {
+    const state = super.read(text) as FakeCloudState & Pick<this, "wrongs"> & { made: object };
     this.wrongs.splice(0, Infinity, ...state.wrongs);
     this.made = state.made;
     return state;
   }
 
   /** Counts the VMs that have a backup. */
-  backedUp(): number {
+  countBackedUpVms(): number {
     const backups = [...this.images.values()].filter(({ fields }) => fields["TYPE"] === "6");
     return new Set(backups.map(({ fields }) => JSON.stringify(fields["VMS"]))).size;
   }

@@ -1,11 +1,16 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { outputOf } from "./command";
+import { runForOutput } from "./command";
 import { buildImage, docker } from "./docker";
-import { testRegistry } from "./needs";
-import { projectFolder } from "./projectFiles";
-import { packageArguments, type Repository, shareRepository, startRepository } from "./repository";
-import { temporaryFolder } from "./scratch";
+import { getTestRegistry } from "./needs";
+import { projectRoot } from "./projectFiles";
+import {
+  getPackageBuildArgs,
+  type PackageRepository,
+  shareRepository,
+  startRepository,
+} from "./repository";
+import { createTempDir } from "./scratch";
 
 /** The front-end's image. */
 export interface TestImage {
@@ -13,7 +18,7 @@ export interface TestImage {
   reference: string;
   version: string;
   /** True if the image contains stub packages instead of OpenNebula's. */
-  standin: boolean;
+  isStub: boolean;
 }
 
 /** The environment variable that passes the built image to child processes. */
@@ -22,7 +27,7 @@ const sharedVariable = "OPENNEBULA_TEST_BUILT_IMAGE";
 let cachedImage: Promise<TestImage> | undefined;
 
 /** Returns the image that all test levels share. It is built and pushed once per run. */
-export function testImage(): Promise<TestImage> {
+export function getTestImage(): Promise<TestImage> {
   const shared = process.env[sharedVariable];
   cachedImage ??=
     shared === undefined ? buildTestImage() : Promise.resolve(JSON.parse(shared) as TestImage);
@@ -30,33 +35,33 @@ export function testImage(): Promise<TestImage> {
 }
 
 /** Builds the image for future child processes, and serves the packages that it was built from. */
-export async function shareImage(): Promise<Repository> {
+export async function shareImage(): Promise<PackageRepository> {
   const repository = await shareRepository();
   // The tests that need the image report the build error themselves.
-  const image = await testImage().catch(() => undefined);
+  const image = await getTestImage().catch(() => undefined);
   if (image !== undefined) process.env[sharedVariable] = JSON.stringify(image);
   return repository;
 }
 
 /** Returns the reference of an image with this OpenNebula version, built from the configured repository. */
-export async function imageWith(version: string): Promise<string> {
-  const defaultImage = await testImage();
+export async function getImageForVersion(version: string): Promise<string> {
+  const defaultImage = await getTestImage();
   if (defaultImage.version === version) return defaultImage.reference;
   const repository = await startRepository();
   return (await buildTestImage({ ...repository, version })).reference;
 }
 
-async function buildTestImage(source?: Repository): Promise<TestImage> {
+async function buildTestImage(source?: PackageRepository): Promise<TestImage> {
   const repository = source ?? (await startRepository());
-  const { version, standin } = repository;
-  const registry = testRegistry();
+  const { version, isStub } = repository;
+  const registry = getTestRegistry();
   const base = process.env["OPENNEBULA_TEST_BASE_IMAGE"];
-  const kind = [version, standin ? "standin" : "packages", ...(base?.match(/\w+/g) ?? [])];
+  const kind = [version, isStub ? "standin" : "packages", ...(base?.match(/\w+/g) ?? [])];
   const prefix = registry === undefined ? "" : `${registry}/`;
   const tag = `${prefix}opennebula-test:${kind.join("-")}`;
   const args = {
     ...(base === undefined ? {} : { BASE_IMAGE: base }),
-    ...packageArguments(repository),
+    ...getPackageBuildArgs(repository),
     OPENNEBULA_ROLES: "oneform oneks",
   };
   try {
@@ -64,21 +69,21 @@ async function buildTestImage(source?: Repository): Promise<TestImage> {
   } finally {
     await repository.stop();
   }
-  return { reference: registry === undefined ? tag : await pushed(tag), version, standin };
+  return { reference: registry === undefined ? tag : await pushTestImage(tag), version, isStub };
 }
 
 /** Copies the build context with group-writable files, as a Git clone has them under umask 002. */
 async function copyBuildContext(): Promise<string> {
-  const directory = temporaryFolder();
-  cpSync(join(projectFolder, "docker"), directory, { recursive: true });
-  await outputOf("chmod", ["-R", "g+w", directory]);
+  const directory = createTempDir();
+  cpSync(join(projectRoot, "docker"), directory, { recursive: true });
+  await runForOutput("chmod", ["-R", "g+w", directory]);
   // build/ isn't part of the image. Giving it the component's file modes lets both builds share the package layers.
-  await outputOf("chmod", ["-R", "g-w", join(directory, "build")]);
+  await runForOutput("chmod", ["-R", "g-w", join(directory, "build")]);
   return directory;
 }
 
 /** Pushes an image and returns its digest reference. */
-export async function pushed(tag: string): Promise<string> {
+export async function pushTestImage(tag: string): Promise<string> {
   const push = (): Promise<string> => docker(["push", "--quiet", tag]);
   // Retry once, because a registry can fail when it looks up a blob that it is still writing.
   await push().catch(push);

@@ -2,17 +2,19 @@ import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { buildIngressSpec } from "../../components/sunstone/routing";
 import type { CertificateFiles } from "./authority";
-import { freeAddress } from "./listen";
-import { Programs } from "./programs";
-import type { Scratch } from "./scratch";
-import { valueOf } from "./settle";
+import { findFreeLoopbackAddress } from "./listen";
+import { ServerProcesses } from "./programs";
+import type { TempDir } from "./scratch";
+import { resolveOutput } from "./settle";
 
 /** Settings of an entry point in Traefik's CLI syntax, such as `http.tls=true`. */
 export type EntryPoint = readonly string[];
 
 /** Builds a Traefik configuration that routes the paths of Sunstone's Ingress to a server. */
 async function buildRoutes(host: string, server: string, certificate: object): Promise<string> {
-  const { rules = [] } = await valueOf(buildIngressSpec("one", host, true, { annotations: {} }));
+  const { rules = [] } = await resolveOutput(
+    buildIngressSpec("one", host, true, { annotations: {} }),
+  );
   const paths = rules.flatMap(({ http }) => http?.paths ?? []);
   const routers = paths.map(({ path = "", pathType }, index) => {
     const matcher = pathType === "Prefix" ? "PathPrefix" : "Path";
@@ -28,9 +30,9 @@ async function buildRoutes(host: string, server: string, certificate: object): P
 export class Traefik {
   /** Addresses of the entry points, by name. */
   readonly addresses: Record<string, string> = {};
-  private readonly programs = new Programs();
+  private readonly programs = new ServerProcesses();
 
-  constructor(private readonly folder: Scratch) {}
+  constructor(private readonly directory: TempDir) {}
 
   async start(
     host: string,
@@ -38,27 +40,27 @@ export class Traefik {
     certificate: CertificateFiles,
     entryPoints: Readonly<Record<string, EntryPoint>>,
   ): Promise<void> {
-    const certFile = this.folder.write("tls.crt", certificate["tls.crt"]);
-    const keyFile = this.folder.write("tls.key", certificate["tls.key"]);
+    const certFile = this.directory.write("tls.crt", certificate["tls.crt"]);
+    const keyFile = this.directory.write("tls.key", certificate["tls.key"]);
     // JSON is YAML too.
-    const file = this.folder.write(
+    const file = this.directory.write(
       "routes.yml",
       await buildRoutes(host, server, { certFile, keyFile }),
     );
     // Disable the online update check.
     const flags = ["--global.checkNewVersion=false", `--providers.file.filename=${file}`];
     for (const [name, settings] of Object.entries({ ...entryPoints, ready: [] })) {
-      const address = await freeAddress();
+      const address = await findFreeLoopbackAddress();
       this.addresses[name] = address;
       flags.push(
         ...[`address=${address}`, ...settings].map((setting) => `--entryPoints.${name}.${setting}`),
       );
     }
-    const env = { HOME: this.folder.path, PATH: process.env["PATH"] };
-    await this.programs.start("traefik", flags, () => this.leads(host), env);
+    const env = { HOME: this.directory.path, PATH: process.env["PATH"] };
+    await this.programs.start("traefik", flags, () => this.isRouting(host), env);
   }
 
-  private async leads(host: string): Promise<boolean> {
+  private async isRouting(host: string): Promise<boolean> {
     const request = get(`http://${this.addresses["ready"] ?? ""}/fireedge`, { headers: { host } });
     const [response] = (await once(request, "response")) as [IncomingMessage];
     response.resume();

@@ -2,14 +2,23 @@ import type { ImageRelease, UpgradeTarget } from "../../cli/commands/twin/upgrad
 import { KubeApi } from "../../cli/lib/kubernetes/client";
 import { type Json, type JsonObject, getObject } from "../../cli/lib/util/json";
 import { resolveKubeContext } from "../../components/kubeClient/kubeconfig";
-import type { FrontEnd } from "./frontEnd";
-import { find, runJob } from "./kubectl";
+import type { TestFrontEnd } from "./frontEnd";
+import { findKubeObject, runJob } from "./kubectl";
 
 /** Backs up a front-end, and returns what is needed to clone it. */
-export async function twinParts(frontEnd: FrontEnd, running: ImageRelease, args: object) {
+export async function prepareCloneContext(
+  frontEnd: TestFrontEnd,
+  running: ImageRelease,
+  args: object,
+) {
   const { name, namespace, image } = frontEnd;
   await runJob(namespace, "one-backup");
-  const verification = await find<JsonObject>(["cronjob", "-n", namespace, "one-backup-verify"]);
+  const verification = await findKubeObject<JsonObject>([
+    "cronjob",
+    "-n",
+    namespace,
+    "one-backup-verify",
+  ]);
   if (verification === undefined) throw new Error("CronJob one-backup-verify not found");
   const declared = { version: image.version, image: image.reference };
   const subject: UpgradeTarget = {

@@ -5,9 +5,9 @@ import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
 import { getFieldChanges } from "../../cli/lib/plan/frontEndChange";
 import { computePlan } from "../../cli/lib/plan/plan";
 import { OpenNebula, type OpenNebulaArgs } from "../../index";
-import { sideInProcess } from "./inProcess";
-import { texts } from "./plans";
-import { fixture } from "./projectFiles";
+import { snapshotInProcess } from "./inProcess";
+import { listItemTexts } from "./plans";
+import { readFixture } from "./projectFiles";
 import { minimal } from "./scenarios";
 
 /** The front-end's inputs before each change. */
@@ -60,7 +60,7 @@ export const {
   changes: typicalChanges,
   further: furtherChanges,
   moves: typicalMoves,
-} = load(fixture("typical-changes.yaml")) as Changes;
+} = load(readFixture("typical-changes.yaml")) as Changes;
 
 /** Evaluates a program whose front-end has the base inputs merged with `args`. */
 export function snapshotWith(
@@ -68,7 +68,7 @@ export function snapshotWith(
   position: FrontEndPosition = {},
 ): Promise<StackSnapshot> {
   const { name = "one", formerName, below, wasAbove } = position;
-  return sideInProcess(() => {
+  return snapshotInProcess(() => {
     const parent = below ? new pulumi.ComponentResource("cloud:index:Cloud", below) : undefined;
     const aliases = [
       ...(formerName ? [{ name: formerName }] : []),
@@ -83,7 +83,7 @@ export function expectCompletePlan(before: StackSnapshot, after: StackSnapshot):
   const plan = computePlan(before, after);
   const items = plan.sections.flatMap((section) => section.items);
   if (items.some(({ code }) => code === "UpdateRejected")) return;
-  const text = texts(plan).join("\n");
+  const text = listItemTexts(plan).join("\n");
   const findStep = (kind: string) =>
     plan.steps.find((step) => step.kind === kind && step.name === "one");
   const restarts = getFieldChanges(findStep("StatefulSet"), "spec.template").length > 0;

@@ -1,5 +1,5 @@
 /** A container status in the Kubernetes API. */
-export interface Container {
+export interface ContainerStatusFixture {
   readonly name: string;
   readonly ready: boolean;
   readonly restartCount?: number;
@@ -9,16 +9,20 @@ export interface Container {
 
 const running = { running: {} };
 /** A healthy container. */
-export const hem: Container = { name: "hem", ready: true, state: running };
+export const healthyContainer: ContainerStatusFixture = {
+  name: "hem",
+  ready: true,
+  state: running,
+};
 
 /** Builds the status of a container that has exited and, unless overridden, is running again. */
-export const ended = (
+export const buildExitedContainer = (
   name: string,
   exitCode: number,
   message: string,
   overrides: object = {},
   finishedAt = "2026-01-01T00:04:00Z",
-): Container => ({
+): ContainerStatusFixture => ({
   name,
   ready: false,
   restartCount: 1,
@@ -27,23 +31,27 @@ export const ended = (
   ...overrides,
 });
 
-const buildWaitingContainer = (name: string, reason: string, message?: string): Container => ({
+const buildWaitingContainer = (
+  name: string,
+  reason: string,
+  message?: string,
+): ContainerStatusFixture => ({
   name,
   ready: false,
   state: { waiting: { reason, message } },
 });
 
 /** The status fields of a container in a crash loop. */
-export const again = { restartCount: 3, state: { waiting: { reason: "CrashLoopBackOff" } } };
+export const crashLooping = { restartCount: 3, state: { waiting: { reason: "CrashLoopBackOff" } } };
 
 /** An unready pod and its expected diagnosis. */
 export interface UnreadyPod {
-  readonly what: string;
+  readonly title: string;
   readonly state: "failed" | "stuck" | "unplaced" | "starting";
   /** A substring of the expected message. */
   readonly text: string;
-  readonly containers: readonly Container[];
-  readonly first?: readonly Container[];
+  readonly containers: readonly ContainerStatusFixture[];
+  readonly first?: readonly ContainerStatusFixture[];
   readonly conditions?: readonly object[];
 }
 
@@ -53,7 +61,11 @@ const failedInitContainer = {
   state: { terminated: { exitCode: 1, message: "no" } },
 };
 const oomKilled = { terminated: { exitCode: 137, reason: "OOMKilled" } };
-const newerSchema = ended("oned", 1, "waiting\ndatabase: the schema is from a newer OpenNebula\n");
+const newerSchema = buildExitedContainer(
+  "oned",
+  1,
+  "waiting\ndatabase: the schema is from a newer OpenNebula\n",
+);
 const unschedulable = { type: "PodScheduled", status: "False", message: "0/1 nodes: no cpu" };
 
 /**
@@ -61,42 +73,42 @@ const unschedulable = { type: "PodScheduled", status: "False", message: "0/1 nod
  */
 export const unreadyPods: readonly UnreadyPod[] = [
   {
-    what: "a starting pod",
+    title: "a starting pod",
     state: "starting",
     text: "oned",
-    containers: [{ name: "oned", ready: false, state: running }, hem],
+    containers: [{ name: "oned", ready: false, state: running }, healthyContainer],
   },
   {
-    what: "a permanent error",
+    title: "a permanent error",
     state: "failed",
     text: "database: the schema is from a newer OpenNebula",
-    containers: [hem, newerSchema],
+    containers: [healthyContainer, newerSchema],
   },
   {
-    what: "a permanent error in an init container",
+    title: "a permanent error in an init container",
     state: "failed",
     text: "no",
-    containers: [hem],
+    containers: [healthyContainer],
     first: [failedInitContainer],
   },
   {
-    what: "a temporary error",
+    title: "a temporary error",
     state: "starting",
     text: "database: connection refused",
-    containers: [ended("oned", 75, "database: connection refused", again)],
+    containers: [buildExitedContainer("oned", 75, "database: connection refused", crashLooping)],
   },
   {
-    what: "a container that failed once",
+    title: "a container that failed once",
     state: "starting",
     text: "no",
-    containers: [ended("fireedge", 1, "no")],
+    containers: [buildExitedContainer("fireedge", 1, "no")],
   },
   {
-    what: "a program that failed with a stack trace",
+    title: "a program that failed with a stack trace",
     state: "starting",
     text: "access denied",
     containers: [
-      ended(
+      buildExitedContainer(
         "oneflow",
         1,
         "a.rb:7:in `a': access denied (RuntimeError)\n\tfrom b.rb:8:in `<main>'\n",
@@ -104,41 +116,41 @@ export const unreadyPods: readonly UnreadyPod[] = [
     ],
   },
   {
-    what: "a container in a crash loop",
+    title: "a container in a crash loop",
     state: "failed",
     text: "no",
-    containers: [ended("fireedge", 1, "no", again)],
+    containers: [buildExitedContainer("fireedge", 1, "no", crashLooping)],
   },
   {
-    what: "a container that has recovered",
+    title: "a container that has recovered",
     state: "starting",
     text: "oned",
     containers: [
-      { ...ended("fireedge", 1, "no"), ready: true },
+      { ...buildExitedContainer("fireedge", 1, "no"), ready: true },
       { name: "oned", ready: false, state: running },
     ],
   },
   {
-    what: "an out-of-memory kill",
+    title: "an out-of-memory kill",
     state: "failed",
     text: "ran out of memory",
-    containers: [{ ...ended("oned", 137, "", again), lastState: oomKilled }],
+    containers: [{ ...buildExitedContainer("oned", 137, "", crashLooping), lastState: oomKilled }],
   },
   {
-    what: "a missing image",
+    title: "a missing image",
     state: "stuck",
     text: "ErrImagePull: not found",
-    containers: [hem],
+    containers: [healthyContainer],
     first: [buildWaitingContainer("prepare", "ErrImagePull", "not found")],
   },
   {
-    what: "a missing Secret",
+    title: "a missing Secret",
     state: "stuck",
     text: "CreateContainerConfigError: the node reports no details",
     containers: [buildWaitingContainer("oned", "CreateContainerConfigError")],
   },
   {
-    what: "an unschedulable pod",
+    title: "an unschedulable pod",
     state: "unplaced",
     text: "0/1 nodes: no cpu",
     containers: [],

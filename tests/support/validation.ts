@@ -6,7 +6,7 @@ import {
   Problems,
   ValidationError,
 } from "../../components/validation";
-import { type LooseArgs, loosely } from "./refusals";
+import { type LooseArgs, withMinimalArgs } from "./refusals";
 import { expectSnapshot } from "./snapshot";
 
 /** The code and property path of an expected problem. */
@@ -15,7 +15,7 @@ export type ExpectedProblem = readonly [code: ProblemCode, propertyPath: string]
 /** Validates the minimal arguments plus `args`, and returns the problems. */
 export function validate(args: LooseArgs, name = "one"): readonly Problem[] {
   try {
-    resolveSettings(name, loosely(args));
+    resolveSettings(name, withMinimalArgs(args));
     return [];
   } catch (error) {
     if (error instanceof ValidationError) return error.problems;

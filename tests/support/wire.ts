@@ -16,12 +16,12 @@ function markUnknowns(value: Json): JsonObject {
 }
 
 /** Replaces each secret with `[secret]`. */
-export function covered(value: JsonObject): JsonObject {
+export function withMaskedSecrets(value: JsonObject): JsonObject {
   return markUnknowns(secrets.maskSecrets(value, "[secret]"));
 }
 
 /** Replaces each secret with its plain value. */
-export function opened(value: JsonObject): JsonObject {
+export function withRevealedSecrets(value: JsonObject): JsonObject {
   return markUnknowns(secrets.revealSecrets(value));
 }
 
@@ -29,11 +29,11 @@ export function opened(value: JsonObject): JsonObject {
  * Returns the value at a path such as "spec.template.spec", or undefined. A list item is selected by index or by
  * `name`. The last key may contain dots.
  */
-export function at(value: Json | undefined, path: string): Json | undefined {
+export function getAt(value: Json | undefined, path: string): Json | undefined {
   if (isObject(value) && path in value) return value[path];
   const [key = "", ...rest] = path.split(".");
   const member = getMember(value, key);
-  return rest.length === 0 || member === undefined ? member : at(member, rest.join("."));
+  return rest.length === 0 || member === undefined ? member : getAt(member, rest.join("."));
 }
 
 function getMember(value: Json | undefined, key: string): Json | undefined {
@@ -42,19 +42,19 @@ function getMember(value: Json | undefined, key: string): Json | undefined {
 }
 
 /** Returns the list of objects at a path, or an empty list. */
-export function listAt(value: Json | undefined, path: string): JsonObject[] {
-  const list = at(value, path);
+export function getListAt(value: Json | undefined, path: string): JsonObject[] {
+  const list = getAt(value, path);
   return Array.isArray(list) ? list.filter(isObject) : [];
 }
 
 /** Returns the string at a path, or "". */
-export function textAt(value: Json | undefined, path: string): string {
-  const text = at(value, path);
+export function getStringAt(value: Json | undefined, path: string): string {
+  const text = getAt(value, path);
   return typeof text === "string" ? text : "";
 }
 
 /** Returns the list of strings at a path, or an empty list. */
-export function textsAt(value: Json | undefined, path: string): string[] {
-  const found = at(value, path);
+export function getStringsAt(value: Json | undefined, path: string): string[] {
+  const found = getAt(value, path);
   return Array.isArray(found) ? found.filter((item) => typeof item === "string") : [];
 }

@@ -1,14 +1,14 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { outputOf } from "./command";
-import { follow, kubectl, read } from "./kubectl";
-import type { Gap } from "./needs";
+import { runForOutput } from "./command";
+import { watchUntil, kubectl, readJsonPath } from "./kubectl";
+import type { SkipReason } from "./needs";
 
 const groupLabel = "testbed/group";
 const bridge = "tb-hosts";
 
 /** The reason why worker nodes are unavailable, or undefined if they are available. */
-export function workerNodesGap(): Gap {
+export function workerNodesGap(): SkipReason {
   return (process.env["TESTBED"] ?? "") === ""
     ? "TESTBED doesn't name a test bed, which provides the worker nodes"
     : undefined;
@@ -16,14 +16,14 @@ export function workerNodesGap(): Gap {
 
 /** Returns the name of the node that a pod is scheduled on. */
 export function findNodeOf(namespace: string, pod: string): Promise<string> {
-  return read("{.spec.nodeName}", "pod", "-n", namespace, pod);
+  return readJsonPath("{.spec.nodeName}", "pod", "-n", namespace, pod);
 }
 
 async function runNodeCommand(action: string, name: string): Promise<void> {
   const testbed = join(process.env["TESTBED"] ?? "", "testbed");
   // The test bed picks the next free address and pod range without a lock of its own.
   const lock = action === "add" ? ["flock", "--close", testbed] : [];
-  await outputOf("env", [...lock, testbed, "node", action, name], { seconds: 300 });
+  await runForOutput("env", [...lock, testbed, "node", action, name], { seconds: 300 });
 }
 
 /**
@@ -31,8 +31,8 @@ async function runNodeCommand(action: string, name: string): Promise<void> {
  * failure or return of one node could cut the healthy nodes off from DNS and the API server until their ARP entries expire.
  */
 async function pinGatewayAddress(): Promise<void> {
-  await outputOf("sysctl", ["-qw", `net.ipv4.conf.${bridge}.arp_notify=1`]);
-  await outputOf("ip", ["link", "set", bridge, "address", "02:00:00:00:08:01"]);
+  await runForOutput("sysctl", ["-qw", `net.ipv4.conf.${bridge}.arp_notify=1`]);
+  await runForOutput("ip", ["link", "set", bridge, "address", "02:00:00:00:08:01"]);
 }
 
 /** Worker nodes of the test bed that belong to one test and can lose their power or network. */
@@ -107,7 +107,14 @@ export class WorkerNodes {
   waitForReady(name: string, ready = true): Promise<void> {
     const condition = "{.status.conditions[?(@.type=='Ready')].status}";
     const question = `node ${name} is ${ready ? "Ready" : "NotReady"}`;
-    return follow(question, (line) => (line === "True") === ready, 180, condition, "node", name);
+    return watchUntil(
+      question,
+      (line) => (line === "True") === ready,
+      180,
+      condition,
+      "node",
+      name,
+    );
   }
 
   /** Removes a node for good, with its local volumes. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Access, answerOf } from "../image/xmlRpc";
+import { type OnedAccess, callAsOneadmin } from "../image/xmlRpc";
 import { eventually } from "./docker";
 
 /** A user whose creation oned has acknowledged. */
@@ -21,7 +21,7 @@ export class Writers {
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
-    private readonly access: Access,
+    private readonly access: OnedAccess,
     /** Prefix of the user names. */
     private readonly prefix = "user",
     /**
@@ -67,7 +67,7 @@ export class Writers {
   /** Lists the acknowledged users that are missing at an address, by default the front-end's. */
   async findLost(address = this.access.address): Promise<string[]> {
     const expected = this.acknowledged.map(({ id, name }) => `${name} (${id})`);
-    const readPool = () => answerOf({ ...this.access, address }, "userpool.info");
+    const readPool = () => callAsOneadmin({ ...this.access, address }, "userpool.info");
     // The responding pod may have just lost the leadership.
     const pool = await readPool().catch(() => sleep(10_000).then(readPool));
     const all = pool.matchAll(/<USER><ID>(\d+)<.*?<NAME>(.*?)</gs);
@@ -77,14 +77,14 @@ export class Writers {
 
   /** Deletes the acknowledged users, because a long run creates thousands. */
   async clean(): Promise<void> {
-    for (const { id } of this.acknowledged) await answerOf(this.access, "user.delete", id);
+    for (const { id } of this.acknowledged) await callAsOneadmin(this.access, "user.delete", id);
     this.forgetAfter(0);
   }
 
   private async attempt(): Promise<void> {
     const name = `${this.prefix}-${++this.number}`;
     const access = { ...this.access, seconds: 2 };
-    const allocation = answerOf(access, "user.allocate", name, "a-password", "core", []);
+    const allocation = callAsOneadmin(access, "user.allocate", name, "a-password", "core", []);
     await allocation.then(
       (id) => this.acknowledged.push({ id: Number(id), name, at: Date.now() }),
       () => undefined,

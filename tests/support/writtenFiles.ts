@@ -3,7 +3,7 @@ const withValue = (value: string): string => withConfig(`a:b: ${value}`);
 const encodeUtf16 = (text: string): Buffer => Buffer.from(`\uFEFF${text}`, "utf16le");
 
 /** Stack configuration files, keyed by the YAML feature that each one exercises. */
-export const writtenFiles: Readonly<Record<string, string | Buffer>> = {
+export const configSamples: Readonly<Record<string, string | Buffer>> = {
   "an octal number": withValue("04124"),
   "a YAML 1.2 octal number": withValue("0o755"),
   "a decimal number with a leading zero": withValue("0899"),

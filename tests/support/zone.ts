@@ -1,51 +1,58 @@
 import { runCommand } from "./command";
 import { eventually } from "./docker";
-import { apply, kubectl, losePod, outputIn, type Place, runIn } from "./kubectl";
-import { leaderOf } from "./members";
+import {
+  applyManifests,
+  kubectl,
+  forceDeletePod,
+  execInPod,
+  type ContainerRef,
+  tryExecInPod,
+} from "./kubectl";
+import { waitForLeaderPod } from "./members";
 import type { Writers } from "./writers";
 
 /** A fault that takes down the leader pod. */
-export interface Loss {
+export interface LeaderFault {
   readonly name: string;
   /** Injects the fault. Returns a function that repairs it, unless the pod recovers on its own. */
-  readonly happen: (pod: Place) => Promise<(() => Promise<void>) | undefined>;
+  readonly inject: (pod: ContainerRef) => Promise<(() => Promise<void>) | undefined>;
 }
 
 /** Lists the available faults. The kubelet fault requires a kubelet on this machine. */
-export async function losses(): Promise<readonly Loss[]> {
+export async function listLeaderFaults(): Promise<readonly LeaderFault[]> {
   const { stdout } = await runCommand("pgrep", ["-x", "kubelet"]);
   const kubelet = stdout.trim();
   return kubelet === "" ? portableFaults : [...portableFaults, buildFrozenKubeletFault(kubelet)];
 }
 
-export const deletionByForce: Loss = {
+export const forceDeletionFault: LeaderFault = {
   name: "the leader pod is force-deleted",
-  happen: (pod) => losePod(pod).then(() => undefined),
+  inject: (pod) => forceDeletePod(pod).then(() => undefined),
 };
 
-const portableFaults: readonly Loss[] = [
-  deletionByForce,
+const portableFaults: readonly LeaderFault[] = [
+  forceDeletionFault,
   {
     name: "the leader's oned is killed",
-    happen: async (pod) => {
-      await outputIn(pod, "pkill -KILL -x oned");
+    inject: async (pod) => {
+      await execInPod(pod, "pkill -KILL -x oned");
       return undefined;
     },
   },
   {
     name: "the leader's oned is frozen",
-    happen: async (pod) => {
-      await outputIn(pod, "pkill -STOP -x oned");
+    inject: async (pod) => {
+      await execInPod(pod, "pkill -STOP -x oned");
       return async () => {
-        await outputIn(pod, "pkill -CONT -x oned");
+        await execInPod(pod, "pkill -CONT -x oned");
       };
     },
   },
-  { name: "the leader is partitioned", happen: isolatePod },
+  { name: "the leader is partitioned", inject: isolatePod },
 ];
 
 /** Isolates a pod with a NetworkPolicy that denies all traffic. */
-async function isolatePod({ namespace, pod }: Place): Promise<() => Promise<void>> {
+async function isolatePod({ namespace, pod }: ContainerRef): Promise<() => Promise<void>> {
   const policy = {
     apiVersion: "networking.k8s.io/v1",
     kind: "NetworkPolicy",
@@ -55,22 +62,22 @@ async function isolatePod({ namespace, pod }: Place): Promise<() => Promise<void
       policyTypes: ["Ingress", "Egress"],
     },
   };
-  await apply([policy]);
+  await applyManifests([policy]);
   return async () => {
     await kubectl(["delete", "networkpolicy", "-n", namespace, "cut-off"]);
   };
 }
 
 /** Deletes the pod while the kubelet is frozen, so its containers keep running. */
-function buildFrozenKubeletFault(kubelet: string): Loss {
+function buildFrozenKubeletFault(kubelet: string): LeaderFault {
   return {
     name: "the leader pod is deleted while the kubelet is frozen",
-    happen: async (pod) => {
+    inject: async (pod) => {
       const resume = async (): Promise<void> => {
         await runCommand("kill", ["-CONT", kubelet]);
       };
       await runCommand("kill", ["-STOP", kubelet]);
-      await losePod(pod).catch(async (error: unknown) => {
+      await forceDeletePod(pod).catch(async (error: unknown) => {
         await resume();
         throw error;
       });
@@ -80,7 +87,7 @@ function buildFrozenKubeletFault(kubelet: string): Loss {
 }
 
 /** The durations of a failover, in seconds since the fault. */
-export interface Recovery {
+export interface FailoverTimes {
   /** Until the Service routes to another pod. */
   readonly leader: number;
   /** The longest interval without an acknowledged write. */
@@ -103,61 +110,61 @@ const waitUntilCaughtUp = "until healthy member; do sleep 0.5; done";
 const secondsSince = (time: number): number => (Date.now() - time) / 1000;
 
 /** The Raft cluster of a front-end with several replicas. */
-export class Zone {
+export class RaftCluster {
   constructor(private readonly frontEnd: { readonly namespace: string; readonly name: string }) {}
 
-  private place(pod: string): Place {
+  private getContainerRef(pod: string): ContainerRef {
     return { namespace: this.frontEnd.namespace, pod, container: "oned" };
   }
 
   /** Waits for a leader. Polls slowly, because each poll takes CPU time from the election. */
-  private leader(oldLeader?: string): Promise<string> {
-    return leaderOf(this.frontEnd, oldLeader, 250);
+  private waitForLeader(oldLeader?: string): Promise<string> {
+    return waitForLeaderPod(this.frontEnd, oldLeader, 250);
   }
 
   /** Retries a script in a pod until it succeeds. The pod may not exist yet, or may be replaced meanwhile. */
-  private ended(description: string, pod: string, script: string): Promise<void> {
+  private waitForScript(description: string, pod: string, script: string): Promise<void> {
     const succeeds = async (): Promise<boolean> =>
-      (await runIn(this.place(pod), script)).code === 0;
+      (await tryExecInPod(this.getContainerRef(pod), script)).code === 0;
     return eventually(description, succeeds, 180, 300);
   }
 
   /** Injects a fault into the leader, and waits until a new leader accepts writes and the old one has rejoined. */
-  async lose({ happen }: Loss, writers: Writers): Promise<Recovery> {
-    const oldLeader = await this.leader();
+  async failLeader({ inject }: LeaderFault, writers: Writers): Promise<FailoverTimes> {
+    const oldLeader = await this.waitForLeader();
     const faultTime = Date.now();
-    const repair = await happen(this.place(oldLeader));
+    const repair = await inject(this.getContainerRef(oldLeader));
     // Repair the fault even if no leader is elected, because a frozen process would block the following tests.
     let repairTime = faultTime;
-    const failover = await this.succession(oldLeader, writers, faultTime).finally(async () => {
+    const failover = await this.measureFailover(oldLeader, writers, faultTime).finally(async () => {
       if (repair !== undefined) repairTime = Date.now();
       await repair?.();
     });
-    await this.ended(`${oldLeader} follows`, oldLeader, waitUntilFollower);
+    await this.waitForScript(`${oldLeader} follows`, oldLeader, waitUntilFollower);
     const follower = secondsSince(repairTime);
-    await this.ended(`${oldLeader} has caught up`, oldLeader, waitUntilCaughtUp);
+    await this.waitForScript(`${oldLeader} has caught up`, oldLeader, waitUntilCaughtUp);
     return { ...failover, follower, ready: secondsSince(repairTime) };
   }
 
-  private async succession(
+  private async measureFailover(
     oldLeader: string,
     writers: Writers,
     faultTime: number,
-  ): Promise<Pick<Recovery, "leader" | "writes">> {
-    await this.leader(oldLeader);
+  ): Promise<Pick<FailoverTimes, "leader" | "writes">> {
+    await this.waitForLeader(oldLeader);
     const leader = secondsSince(faultTime);
     await writers.advance(1);
     return { leader, writes: Math.max(0, ...writers.listPausesSince(faultTime)) };
   }
 
   /** Returns a checksum of the user table of each replica. */
-  async users(replicas: number): Promise<string[]> {
+  async readUserChecksums(replicas: number): Promise<string[]> {
     const pods = Array.from(
       { length: replicas },
       (_, ordinal) => `${this.frontEnd.name}-${ordinal}`,
     );
     const query = "SELECT oid, name, body FROM user_pool ORDER BY oid";
     const script = `sqlite3 /var/lib/one/one.db "${query}" | sha256sum`;
-    return Promise.all(pods.map((pod) => outputIn(this.place(pod), script)));
+    return Promise.all(pods.map((pod) => execInPod(this.getContainerRef(pod), script)));
   }
 }

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { runCommand } from "../support/command";
-import { projectFolder } from "../support/projectFiles";
-import { rubyForks } from "../support/rubyForks";
-import { Scratch, temporaryFolder } from "../support/scratch";
+import { projectRoot } from "../support/projectFiles";
+import { getRubyForkServer } from "../support/rubyForks";
+import { TempDir, createTempDir } from "../support/scratch";
 import { skipBecause, skipWithout } from "../support/skip";
 
 /** The result of a Ruby test, as tests/caretaker/support.rb writes it. */
@@ -13,15 +13,15 @@ interface Outcome {
   text: string | null;
 }
 
-const testDirectory = join(projectFolder, "tests", "caretaker");
-const image = temporaryFolder();
+const testDirectory = join(projectRoot, "tests", "caretaker");
+const image = createTempDir();
 const files = readdirSync(testDirectory).filter((name) => name.endsWith("_test.rb"));
 
 /** Runs a Ruby test file and returns the results by test name. Results are missing if Ruby exits early. */
 async function runTestFile(file: string): Promise<Readonly<Record<string, Outcome>>> {
-  const scratch = new Scratch(temporaryFolder());
+  const scratch = new TempDir(createTempDir());
   const outcomesFile = scratch.write("outcomes.json", "{}");
-  const { variables } = await rubyForks();
+  const { variables } = await getRubyForkServer();
   const env = { ...process.env, ...variables, OUTCOMES: outcomesFile, IMAGE_ROOT: image };
   const { stdout, stderr } = await runCommand("ruby", [join(testDirectory, file)], {
     env,

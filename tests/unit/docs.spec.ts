@@ -8,18 +8,18 @@ import { resolveSettings } from "../../components/resolve";
 import { packageName } from "../../components/util";
 import type { OpenNebulaArgs } from "../../index";
 import { listAllAlertRules } from "../../scripts/docs/alertReference";
-import { exportedDocstrings } from "../../scripts/docs/docComments";
-import { generated } from "../../scripts/docs/generate";
+import { readExportedDocComments } from "../../scripts/docs/docComments";
+import { generatedFiles } from "../../scripts/docs/generate";
 import { readMetrics } from "../../scripts/docs/metricReference";
-import { type Properties, readSchema, shortName } from "../../scripts/docs/schema";
+import { type Properties, readSchema, getShortName } from "../../scripts/docs/schema";
 import { readSections } from "../../scripts/docs/tableOfContents";
-import { firstInputs } from "../../scripts/docs/topics";
-import { commandsOn, placesRun } from "../support/manual";
-import { projectFolder } from "../support/projectFiles";
+import { mainInputs } from "../../scripts/docs/topics";
+import { listManualCommands, listTestedManualLocations } from "../support/manual";
+import { projectRoot } from "../support/projectFiles";
 import { sampleKeys } from "../support/sampleKeys";
 
 function readText(path: string): string {
-  return readFileSync(join(projectFolder, path), "utf8");
+  return readFileSync(join(projectRoot, path), "utf8");
 }
 
 function listMatches(text: string, pattern: RegExp): string[] {
@@ -27,7 +27,7 @@ function listMatches(text: string, pattern: RegExp): string[] {
 }
 
 describe("the generated documentation", () => {
-  for (const [file, content] of Object.entries(generated)) {
+  for (const [file, content] of Object.entries(generatedFiles)) {
     it(`${file} is up to date`, async function () {
       // The CLI reference loads every command.
       this.timeout(120_000);
@@ -39,7 +39,7 @@ describe("the generated documentation", () => {
 
 /** Returns the Markdown files in a directory and its subdirectories, except the site's package. */
 function listPages(directory: string): string[] {
-  return readdirSync(join(projectFolder, directory), { withFileTypes: true }).flatMap((entry) => {
+  return readdirSync(join(projectRoot, directory), { withFileTypes: true }).flatMap((entry) => {
     const path = `${directory}/${entry.name}`;
     if (entry.isDirectory()) return path === "docs/site" ? [] : listPages(path);
     return path.endsWith(".md") ? [path] : [];
@@ -68,7 +68,7 @@ function listAnchors(page: string): string[] {
 function isLinkValid(page: string, link: string): boolean {
   const [path = "", anchor] = link.split("#");
   const target = path === "" ? page : join(dirname(page), path);
-  if (!existsSync(join(projectFolder, target))) return false;
+  if (!existsSync(join(projectRoot, target))) return false;
   return anchor === undefined || listAnchors(target).includes(anchor);
 }
 
@@ -123,7 +123,7 @@ it("the metrics reference lists every metric that an alert uses", () => {
 });
 
 describe("the handwritten pages", () => {
-  const handwritten = guides.filter((page) => !(page in generated));
+  const handwritten = guides.filter((page) => !(page in generatedFiles));
   const all = ["README.md", ...handwritten].map(readText).join("\n");
 
   it("name scripts that exist", () => {
@@ -183,15 +183,15 @@ describe("the emergency pages", () => {
     "hosts/add-hosts.md",
   ];
   const places = [...new Set([...others, ...pages])]
-    .flatMap(commandsOn)
-    .map(({ page, place }) => `${page}: ${place}`);
+    .flatMap(listManualCommands)
+    .map(({ page, location }) => `${page}: ${location}`);
   const list = load(readText("tests/unrun.yaml")) as Record<string, Record<string, string>>;
   const exempt = Object.entries(list).flatMap(([page, reasons]) =>
     Object.keys(reasons).map((place) => `${page}: ${place}`),
   );
 
   it("have a test for each command, or an exemption in tests/unrun.yaml", () => {
-    const run = placesRun();
+    const run = listTestedManualLocations();
     const untested = places.filter((place) => !run.has(place));
     expect({
       missing: untested.filter((place) => !exempt.includes(place)),
@@ -227,7 +227,7 @@ describe("the deployment guide", () => {
     const page = readText("docs/getting-started/deploy.md");
     const [sentence = ""] = listMatches(page, /only ten inputs: (.*?)\. /g);
     expect(listMatches(sentence, /`(\w+)`/g))
-      .to.deep.equal(firstInputs)
+      .to.deep.equal(mainInputs)
       .and.have.length(10);
   });
 });
@@ -308,7 +308,7 @@ function addLoginKey(args: Pick<OpenNebulaArgs, "enrolment">): typeof args {
 
 /** Concatenates the files below a directory, and joins string literals that continue on the next line. */
 function readSources(directory: string): string {
-  return readdirSync(join(projectFolder, directory), { recursive: true, withFileTypes: true })
+  return readdirSync(join(projectRoot, directory), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => readFileSync(join(entry.parentPath, entry.name), "utf8"))
     .join("\n")
@@ -319,10 +319,10 @@ function readSources(directory: string): string {
 /** Lists the property paths of all inputs, such as "image.build.registry". */
 function listInputPaths(): string[] {
   const { inputs, types } = readSchema();
-  const ours = exportedDocstrings();
+  const ours = readExportedDocComments();
   const listPaths = (prefix: string, properties: Properties): string[] =>
     Object.entries(properties).flatMap(([name, { $ref = "" }]) => {
-      const type = shortName($ref);
+      const type = getShortName($ref);
       const nested = ours.has(type) ? (types.get(type)?.properties ?? {}) : {};
       return [`${prefix}${name}`, ...listPaths(`${prefix}${name}.`, nested)];
     });

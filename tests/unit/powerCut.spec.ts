@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { runCommand } from "../support/command";
-import { commandsOf } from "../support/manual";
-import { scratchForEach } from "../support/scratch";
+import { readManualCommands } from "../support/manual";
+import { useTempDir } from "../support/scratch";
 import { skipWithout } from "../support/skip";
 
 /** Returns a VM as OpenNebula 7.4.0 lists it. `userId` is the user who last stopped the VM, or -1 if no user did. */
@@ -15,14 +15,17 @@ const [off, active] = [8, 3];
 const [noUser, oneadmin] = [-1, 0];
 
 describe("The manual's command for recovering from a power outage", () => {
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   skipWithout("bash", "jq");
 
   async function runCommandFromManual(vms: object | readonly object[]): Promise<string> {
     scratch.write("pool.json", JSON.stringify({ VM_POOL: { VM: vms } }));
-    const command = commandsOf("backup/disaster-recovery.md", "Recover from a power outage");
+    const command = readManualCommands(
+      "backup/disaster-recovery.md",
+      "Recover from a power outage",
+    );
     // A shell function stubs `onevm`.
-    const onevm = `onevm() { if [[ $1 == list ]]; then cat ${scratch.at("pool.json")}; else echo "$*"; fi; }`;
+    const onevm = `onevm() { if [[ $1 == list ]]; then cat ${scratch.resolve("pool.json")}; else echo "$*"; fi; }`;
     const script = command.replace("npx opennebula-kubernetes one bash", "bash");
     const { stdout, stderr } = await runCommand("bash", [
       "--norc",

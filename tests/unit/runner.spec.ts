@@ -4,7 +4,7 @@ import { parseTestOptions } from "../runner/levels";
 import { emptyResults, isSuccess, listSlowest, sumResults } from "../runner/results";
 import { runMocha } from "../runner/runMocha";
 import { runCommand, type CommandResult } from "../support/command";
-import { scratchForEach } from "../support/scratch";
+import { useTempDir } from "../support/scratch";
 
 const root = join(__dirname, "..", "..");
 
@@ -45,20 +45,20 @@ describe("test results", () => {
 });
 
 describe("test runner", () => {
-  const folder = scratchForEach();
+  const folder = useTempDir();
 
   function runTests(args: string[], extraEnv: Record<string, string> = {}): Promise<CommandResult> {
     const env = {
       ...extraEnv,
       OPENNEBULA_TEST_FOLDER: folder.path,
-      DOCKER_HOST: `unix://${folder.at("none.sock")}`,
+      DOCKER_HOST: `unix://${folder.resolve("none.sock")}`,
     };
     const command = ["--import=tsx", join(root, "tests/run.ts"), ...args];
     return runCommand(process.execPath, command, { cwd: root, env: { ...process.env, ...env } });
   }
 
   it("summarizes all levels, isolates the environment, and doesn't retry a failed test", async () => {
-    const createOnce = `require("node:fs").mkdirSync(${JSON.stringify(folder.at("made"))})`;
+    const createOnce = `require("node:fs").mkdirSync(${JSON.stringify(folder.resolve("made"))})`;
     folder.write("unit/a.spec.ts", 'it("a", (done) => { setTimeout(done, 60); }); it.skip("b");');
     folder.write(
       "component/c.spec.ts",

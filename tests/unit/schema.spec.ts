@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { packageRoot } from "../../components/util";
 import { readSchemaFromSources } from "../../scripts/schema/generate";
-import { outputOf } from "../support/command";
-import { pluginSchema } from "../support/pluginSchema";
+import { runForOutput } from "../support/command";
+import { fetchPluginSchema } from "../support/pluginSchema";
 
 describe("schema.json", () => {
   const before = process.cwd();
@@ -25,7 +25,7 @@ describe("schema.json", () => {
   it("is served by a clone too, without the package names and the download URL of a release", async () => {
     const runner = require.resolve("@pulumi/pulumi/cmd/run-plugin");
     const args = [runner, packageRoot(), "127.0.0.1:1"];
-    const served = JSON.parse(await pluginSchema(process.execPath, args, tmpdir())) as object;
+    const served = JSON.parse(await fetchPluginSchema(process.execPath, args, tmpdir())) as object;
     const committed = readFileSync(join(packageRoot(), "schema.json"), "utf8");
     const { resources, types } = JSON.parse(committed) as Record<string, object>;
     expect(served).to.deep.include({ resources, types });
@@ -35,7 +35,7 @@ describe("schema.json", () => {
 
   it("isn't served to a program that loads a clone by its path", async () => {
     const script = "Object.keys(require(process.argv[1])).join()";
-    const exported = await outputOf(process.execPath, ["--print", script, packageRoot()]);
+    const exported = await runForOutput(process.execPath, ["--print", script, packageRoot()]);
     expect(exported.split(",")).to.include("OpenNebula");
   });
 });

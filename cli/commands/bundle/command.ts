@@ -38,7 +38,7 @@ project with its npm packages. See docs/getting-started/air-gapped.md.`,
   notes: "Exit codes: 0 if the bundle is complete, 1 if none was written, 2 for invalid options.",
 } as const;
 
-export const bundle = createStackCommand(spec, async (options, context) => {
+export const runBundle = createStackCommand(spec, async (options, context) => {
   const defaultOut = join(options.cwd, "bundle", options.stack);
   const out = resolve(context.execOptions.cwd, options.out ?? defaultOut);
   checkReplaceable(out);

@@ -43,7 +43,10 @@ Without a cluster, the command creates one with kind, k3d or minikube.`,
 /** Long enough to pull the image over a slow connection. */
 const startTimeoutSeconds = 900;
 
-export async function demo(args: readonly string[], cli: CommandContext): Promise<CommandResult> {
+export async function runDemo(
+  args: readonly string[],
+  cli: CommandContext,
+): Promise<CommandResult> {
   const flags = parseCommandArguments(spec, args, cli.execOptions.env);
   if (flags.help) return { text: formatHelp(spec), code: 0 };
   const clusters = new DemoClusterStore(cli.execOptions.env);

@@ -65,7 +65,7 @@ interface DiffOptions extends CompareOptions {
   readonly failOn: keyof typeof failingVerdicts;
 }
 
-export async function diff(
+export async function runDiff(
   args: readonly string[],
   { execOptions: { env }, log }: Pick<CommandContext, "execOptions" | "log">,
   computePlans = compareRevisions,

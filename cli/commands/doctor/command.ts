@@ -17,7 +17,7 @@ const spec = {
   notes: "Exit codes: 0 no check failed, 1 a check failed, 2 invalid options.",
 } as const;
 
-export const doctor = createStackCommand(spec, async (options, context) => {
+export const runDoctor = createStackCommand(spec, async (options, context) => {
   const findings = await runPreflightChecks(options, context);
   const text = options.json ? formatJson(findings) : formatPreflightFindings(findings);
   return { text, code: getPreflightExitCode(findings) };

@@ -29,7 +29,7 @@ engine, cluster or Docker.`,
   },
 } as const;
 
-export async function manifests(
+export async function runManifests(
   args: readonly string[],
   { execOptions, pulumi }: CommandContext,
 ): Promise<CommandResult> {

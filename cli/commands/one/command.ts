@@ -32,7 +32,7 @@ const spec = {
 const slowWarning =
   'OpenNebula hasn\'t responded for 10 s. See "OpenNebula hangs" in docs/operations/troubleshooting.md.';
 
-export async function one(
+export async function runOne(
   args: readonly string[],
   context: CommandContext,
 ): Promise<CommandResult> {

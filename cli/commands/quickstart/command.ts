@@ -36,7 +36,7 @@ and prompts before the first change. Run it again to resume. It supports Debian 
   },
 } as const;
 
-export async function quickstart(
+export async function runQuickstart(
   args: readonly string[],
   cli: CommandContext,
 ): Promise<CommandResult> {

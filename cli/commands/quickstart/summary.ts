@@ -14,7 +14,7 @@ const sunstonePort = 2616;
 const sunstonePath = "/fireedge/sunstone";
 
 /** How the user reaches this host and the cloud on it. */
-export interface Access {
+export interface AccessDetails {
   readonly vm: FirstVm;
   /** True if known_hosts has an entry for the VM's address, such as from a VM that was deleted. */
   readonly isAddressKnown: boolean;
@@ -53,7 +53,7 @@ export async function buildSummary(context: QuickstartContext): Promise<string> 
 }
 
 /** Formats the addresses, passwords and `ssh` commands. The last line logs in to the VM from this host. */
-export function formatAccess(access: Access): string {
+export function formatAccess(access: AccessDetails): string {
   const { vm, serviceAddress } = access;
   const { login, port, note } = locateHost(access);
   const portOption = port === 22 ? [] : ["-p", String(port)];
@@ -84,7 +84,7 @@ export function formatAccess(access: Access): string {
 }
 
 /** Returns how a workstation logs in to this host. Behind NAT, the host doesn't know its public address. */
-function locateHost(access: Access): { login: string; port: number; note: string } {
+function locateHost(access: AccessDetails): { login: string; port: number; note: string } {
   const [client = "", , server = "", serverPort] = (access.connection ?? "").split(" ");
   const isRemote = isIPv4(server) && !server.startsWith("127.");
   const address = isRemote ? server : access.hostAddress;

@@ -1,6 +1,10 @@
 import { type Downtime, monitorDowntime } from "../../lib/frontend/downtimeMonitor";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import { addPlanTotals, recordRestarts, takeForecasts } from "../../lib/pulumi/state/stackTags";
+import {
+  addPlanTotals,
+  recordRestarts,
+  consumeDowntimeForecasts,
+} from "../../lib/pulumi/state/stackTags";
 import { withTimeoutFallback } from "../../lib/util/async";
 import { formatDuration } from "../../lib/util/time";
 import { readProject } from "../../lib/yaml/projectFile";
@@ -64,7 +68,7 @@ async function reportAccuracy(
   try {
     const { name } = readProject(backend.execOptions.cwd);
     const accuracy = measurePlanAccuracy(name, backend.stack, plan, events, downtimes);
-    const forecasts = await takeForecasts(backend);
+    const forecasts = await consumeDowntimeForecasts(backend);
     const matched = accuracy.planned - accuracy.mismatches.length;
     if (accuracy.planned > 0) await addPlanTotals(backend, { planned: accuracy.planned, matched });
     await recordRestarts(backend, getPlainRestartTimes(downtimes, plan));

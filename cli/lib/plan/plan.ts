@@ -25,7 +25,7 @@ import {
 import { addressRule, networkRule } from "./rules/network";
 import { recoveryRule } from "./rules/recovery";
 import { describeRenames, describeRetention } from "./rules/renames";
-import { restartRule, versionRule } from "./rules/restart";
+import { restartRule, versionChangeRule } from "./rules/restart";
 import { storageRule } from "./rules/storage";
 import { tlsRule } from "./rules/tls";
 
@@ -73,7 +73,7 @@ const lifecycleRules: readonly PlanRule[] = [
 const updateRules: readonly PlanRule[] = [
   lifecycleRule,
   storageRule,
-  versionRule,
+  versionChangeRule,
   restartRule,
   daemonsRule,
   hypervisorsRule,

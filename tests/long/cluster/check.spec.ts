@@ -1,33 +1,33 @@
 import { expect } from "chai";
 import { isObject, type JsonObject, getObjects, getString } from "../../../cli/lib/util/json";
 import { eventually } from "../../support/docker";
-import { kubectl, losePod, runJob } from "../../support/kubectl";
-import { made } from "../../support/made";
-import { Remains } from "../../support/remains";
-import { needRealHosts, type RealCloud, startRealCloud, withBackups } from "./faults/realCloud";
-import type { Server } from "./faults/server";
-import { Writers } from "./faults/writers";
+import { kubectl, forceDeletePod, runJob } from "../../support/kubectl";
+import { requireInitialized } from "../../support/made";
+import { Cleanup } from "../../support/remains";
+import { requireRealHosts, type RealCloud, startRealCloud, withBackups } from "./faults/realCloud";
+import type { KvmHost } from "./faults/server";
+import { WritingVms } from "./faults/writers";
 
 const datastore = "/var/lib/one/datastores/0";
 
 describe("`check` on real KVM hosts", function () {
   this.timeout(1_800_000);
-  const remains = new Remains();
+  const remains = new Cleanup();
   let cloud: RealCloud;
-  let vms: Writers;
-  let first: Server;
-  let second: Server;
+  let vms: WritingVms;
+  let first: KvmHost;
+  let second: KvmHost;
 
   before(async function () {
-    await needRealHosts(this);
+    await requireRealHosts(this);
     cloud = await startRealCloud(remains, 2, withBackups);
-    [first, second] = [made(cloud.servers[0]), made(cloud.servers[1])];
-    vms = new Writers(cloud);
-    await vms.furnish();
+    [first, second] = [requireInitialized(cloud.servers[0]), requireInitialized(cloud.servers[1])];
+    vms = new WritingVms(cloud);
+    await vms.createImage();
   });
 
-  afterEach(() => vms.end());
-  after(() => remains.remove());
+  afterEach(() => vms.terminateAll());
+  after(() => remains.run());
 
   /** Runs `check` in the pod as the CLI does, and returns its JSON result. */
   async function check(...args: string[]): Promise<JsonObject> {
@@ -52,36 +52,36 @@ describe("`check` on real KVM hosts", function () {
 
   /** Starts a live migration from the first host to the second, and returns while it is in progress. */
   async function startMigration(id: number): Promise<void> {
-    await first.inside("virsh", "-c", "qemu:///system", "migrate-setspeed", `one-${id}`, "1");
+    await first.exec("virsh", "-c", "qemu:///system", "migrate-setspeed", `one-${id}`, "1");
     await vms.run(`onevm migrate --live ${id} ${second.host.name}`);
     const findIncoming = ["pgrep", "-f", `^/usr/bin/qemu.*guest=one-${id},.*-incoming`];
     const isArriving = (): Promise<boolean> =>
-      second.inside(...findIncoming).then(Boolean, () => false);
+      second.exec(...findIncoming).then(Boolean, () => false);
     await eventually("the VM is migrating", isArriving, 60, 50);
   }
 
   /** Resumes a VM and asserts that its disk is intact. */
   async function expectResume(id: number, starts: number): Promise<void> {
     await vms.run(`onevm resume ${id}`);
-    await vms.becomes(id, "runn");
-    const isOn = async (): Promise<boolean> => (await vms.written(id)).starts === starts + 1;
+    await vms.waitForState(id, "runn");
+    const isOn = async (): Promise<boolean> => (await vms.readRecord(id)).starts === starts + 1;
     await eventually("the VM has booted from its previous disk", isOn, 60);
   }
 
   it("reports the remains of a migration after a killed VM or a failed host", async () => {
     const id = await vms.start("moving", first);
-    const { starts } = await vms.written(id);
+    const { starts } = await vms.readRecord(id);
     await startMigration(id);
-    await first.inside("pkill", "-KILL", "-f", `^/usr/bin/qemu.*guest=one-${id},`);
-    await vms.becomes(id, "runn");
+    await first.exec("pkill", "-KILL", "-f", `^/usr/bin/qemu.*guest=one-${id},`);
+    await vms.waitForState(id, "runn");
     expect(await listFindingIds()).to.deep.equal([`not-running-${id}`]);
     await repair(`not-running-${id}`);
-    await vms.becomes(id, "poff");
+    await vms.waitForState(id, "poff");
     await expectResume(id, starts);
 
     await startMigration(id);
     await first.powerOff();
-    await vms.becomes(id, "runn");
+    await vms.waitForState(id, "runn");
     await first.start();
     // The leftover on the other host looks newer than the real disk.
     expect(await listFindingIds("--lock"))
@@ -89,53 +89,53 @@ describe("`check` on real KVM hosts", function () {
       .and.not.to.include(`two-copies-${id}`);
     await repair("unused-disks");
     await vms.run(`onehost forceupdate ${first.host.name}`);
-    await vms.becomes(id, "poff", 300);
+    await vms.waitForState(id, "poff", 300);
     await expectResume(id, starts + 1);
     expect(await listFindingIds("--lock")).to.deep.equal([]);
   });
 
   it("saves the only copy of a disk after a failed migration and a wrong recovery", async () => {
     const id = await vms.start("stranded", first);
-    const { starts } = await vms.written(id);
+    const { starts } = await vms.readRecord(id);
     await vms.run(`onevm poweroff --hard ${id}`);
-    await vms.becomes(id, "poff");
-    await second.inside("install", "-d", "-o", "root", datastore);
+    await vms.waitForState(id, "poff");
+    await second.exec("install", "-d", "-o", "root", datastore);
     await vms.run(`onevm migrate ${id} ${second.host.name}`);
-    await vms.becomes(id, "fail");
+    await vms.waitForState(id, "fail");
     expect(await listFindingIds()).to.deep.equal([`disk-elsewhere-${id}`]);
     await vms.run(`onevm recover --success ${id}`);
-    await vms.becomes(id, "poff");
+    await vms.waitForState(id, "poff");
     expect(await listFindingIds()).to.deep.equal([`disk-elsewhere-${id}`]);
 
     // The periodic check follows soon, except during the first minutes of a front-end.
     await eventually("the VM is locked", () => isLocked(id), 480, 5000);
     const back = `onevm migrate ${id} ${first.host.name} 2>&1 || true`;
     expect(await vms.run(back)).to.contain("VM is locked");
-    await second.inside("chown", "-R", "oneadmin:", datastore);
+    await second.exec("chown", "-R", "oneadmin:", datastore);
     await repair(`disk-elsewhere-${id}`);
     await vms.run(`onevm migrate ${id} ${first.host.name}`);
-    await vms.becomes(id, "poff");
+    await vms.waitForState(id, "poff");
     await expectResume(id, starts);
   });
 
   it("preserves what VMs write after an interrupted backup", async () => {
     const [one, two] = [await vms.start("one", first), await vms.start("two", first)];
-    const before = [await vms.written(one), await vms.written(two)];
+    const before = [await vms.readRecord(one), await vms.readRecord(two)];
     await killBackup(one, two);
 
     // An operator recovers one VM by hand. The next backup would delete its active overlay.
     await vms.run(`onevm recover --failure ${one}`);
-    await vms.becomes(one, "runn");
+    await vms.waitForState(one, "runn");
     expect(await listFindingIds("--lock")).to.include(`unmerged-overlay-${one}`);
     expect(await isLocked(one)).to.equal(true);
     await repair(`unmerged-overlay-${one}`);
 
     await runJob(cloud.frontEnd.namespace, "one-vm-backup");
     expect(await listFindingIds("--lock")).to.deep.equal([]);
-    const after = [await vms.written(one), await vms.written(two)];
+    const after = [await vms.readRecord(one), await vms.readRecord(two)];
     expect(after.map(({ starts }) => starts)).to.deep.equal(before.map(({ starts }) => starts));
     for (const [index, { writes }] of after.entries()) {
-      expect(writes).to.be.greaterThan(made(before[index]).writes);
+      expect(writes).to.be.greaterThan(requireInitialized(before[index]).writes);
     }
   });
 
@@ -144,7 +144,7 @@ describe("`check` on real KVM hosts", function () {
     const { frontEnd } = cloud;
     const job = ["job", "-n", frontEnd.namespace, "first"];
     const slow = `#!/bin/bash\n[[ " $* " != *" convert "* ]] || sleep 600\nexec /usr/bin/qemu-img.real "$@"\n`;
-    await first.inside(
+    await first.exec(
       "bash",
       "-c",
       `cd /usr/bin && mv qemu-img qemu-img.real && printf %s '${slow}' >qemu-img && chmod 0755 qemu-img`,
@@ -153,17 +153,17 @@ describe("`check` on real KVM hosts", function () {
     for (const id of ids) {
       const overlay = ["test", "-s", `${datastore}/${id}/tmp/overlay_0.qcow2`];
       const hasOverlay = (): Promise<boolean> =>
-        first.inside(...overlay).then(
+        first.exec(...overlay).then(
           () => true,
           () => false,
         );
       await eventually(`VM ${id} writes to an overlay`, hasOverlay, 300);
     }
-    const { uid } = (await frontEnd.currentPod()).metadata;
-    await losePod(frontEnd.place("oned"));
+    const { uid } = (await frontEnd.getPod()).metadata;
+    await forceDeletePod(frontEnd.getContainerRef("oned"));
     await kubectl(["delete", ...job]);
-    await first.inside("bash", "-c", "mv /usr/bin/qemu-img.real /usr/bin/qemu-img; pkill -x sleep");
-    await frontEnd.podIs("there is a new pod", ({ metadata }) => metadata.uid !== uid);
-    await frontEnd.ready();
+    await first.exec("bash", "-c", "mv /usr/bin/qemu-img.real /usr/bin/qemu-img; pkill -x sleep");
+    await frontEnd.waitForPod("there is a new pod", ({ metadata }) => metadata.uid !== uid);
+    await frontEnd.waitUntilReady();
   }
 });

@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import { eventually } from "../../support/docker";
-import { ForeignTeam } from "../../support/foreignTeam";
-import { FrontEnd } from "../../support/frontEnd";
-import { find, kubectl, read } from "../../support/kubectl";
-import { fewer } from "../../support/members";
-import { databaseImageInCluster } from "../../support/otherImages";
-import { isReady, type Pod, restarts } from "../../support/pods";
+import { ForeignNamespace } from "../../support/foreignTeam";
+import { TestFrontEnd } from "../../support/frontEnd";
+import { findKubeObject, kubectl, readJsonPath } from "../../support/kubectl";
+import { exposedServicesWithoutUi } from "../../support/members";
+import { pushDatabaseImage } from "../../support/otherImages";
+import { isReady, type Pod, getRestartCounts } from "../../support/pods";
 
 const brokenSetting = {
   file: "/etc/one/oneflow-server.conf",
@@ -17,26 +17,29 @@ const cause =
 
 // The tests share one front-end and depend on their order.
 describe("A front-end with a bundled database in another team's namespace", () => {
-  const team = new ForeignTeam();
+  const team = new ForeignNamespace();
   let namespace: unknown;
-  let frontEnd: FrontEnd;
+  let frontEnd: TestFrontEnd;
 
   before(async () => {
-    const reference = databaseImageInCluster();
-    namespace = (await team.namespace())?.metadata;
-    const services = { ...fewer, oneflow: { ...fewer.oneflow, onFailure: "warn" as const } };
+    const reference = pushDatabaseImage();
+    namespace = (await team.findNamespace())?.metadata;
+    const services = {
+      ...exposedServicesWithoutUi,
+      oneflow: { ...exposedServicesWithoutUi.oneflow, onFailure: "warn" as const },
+    };
     const placement = { namespace: team.name, createNamespace: false };
-    frontEnd = await FrontEnd.deploy(
+    frontEnd = await TestFrontEnd.deploy(
       { ...placement, services, settings: [brokenSetting] },
       team.name,
     );
     await frontEnd.run("oneuser create early told-the-truth");
     const bundled = { reference: await reference, size: "1Gi" };
-    await frontEnd.update({ ...frontEnd.declared, database: { bundled, migrateFrom: "sqlite" } });
+    await frontEnd.update({ ...frontEnd.overrides, database: { bundled, migrateFrom: "sqlite" } });
   });
 
   const findDatabasePod = (): Promise<Pod | undefined> =>
-    find<Pod>(["pod", "-n", team.name, "one-database-0"]);
+    findKubeObject<Pod>(["pod", "-n", team.name, "one-database-0"]);
 
   const scale = (replicas: number): Promise<string> =>
     kubectl(["scale", "-n", team.name, "statefulset/one-database", `--replicas=${replicas}`]);
@@ -46,13 +49,13 @@ describe("A front-end with a bundled database in another team's namespace", () =
       ...team.labels,
       "kubernetes.io/metadata.name": team.name,
     });
-    expect((await team.namespace())?.metadata).to.deep.equal(namespace);
+    expect((await team.findNamespace())?.metadata).to.deep.equal(namespace);
     await team.restartPod();
   });
 
   it("contains the data migrated from SQLite", async () => {
     expect(await frontEnd.run("oneuser show early")).to.contain("early");
-    expect(await frontEnd.log("oned")).to.match(/user_pool: verified 3 identical rows/);
+    expect(await frontEnd.readLog("oned")).to.match(/user_pool: verified 3 identical rows/);
     const home = await frontEnd.run("ls /var/lib/one /var/lib/one/backups");
     expect(home)
       .to.match(/before-move-\w+\.db/)
@@ -70,18 +73,18 @@ describe("A front-end with a bundled database in another team's namespace", () =
   it("stays ready and emits an event when a sidecar with `onFailure: warn` fails", async () => {
     const selector = ["--field-selector", `involvedObject.name=${frontEnd.pod}`];
     const isReported = async (): Promise<boolean> =>
-      cause.test(await read("{..message}", "events", "-n", team.name, ...selector));
+      cause.test(await readJsonPath("{..message}", "events", "-n", team.name, ...selector));
     await eventually("an event reports the cause", isReported, 180);
-    const pod = await frontEnd.currentPod();
+    const pod = await frontEnd.getPod();
     expect(isReady(pod)).to.equal(true);
-    expect(restarts(pod)["oneflow"]).to.equal(0);
+    expect(getRestartCounts(pod)["oneflow"]).to.equal(0);
   });
 
   it("is unready while its database is unavailable, and recovers automatically", async () => {
     await scale(0);
-    await frontEnd.podIs("the pod isn't ready", (pod) => !isReady(pod));
+    await frontEnd.waitForPod("the pod isn't ready", (pod) => !isReady(pod));
     await scale(1);
-    await frontEnd.podIs("the pod is ready again", isReady);
+    await frontEnd.waitForPod("the pod is ready again", isReady);
     expect(await frontEnd.run("oneuser create late told-the-truth")).to.contain("ID: 3");
   });
 });

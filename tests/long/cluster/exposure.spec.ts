@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import { freeAddress, addressAnnotation } from "../../support/balancer";
+import { findFreeLoadBalancerIp, loadBalancerIpAnnotation } from "../../support/balancer";
 import { eventually } from "../../support/docker";
-import type { FrontEnd } from "../../support/frontEnd";
-import { apply, kubectl, outputIn, read } from "../../support/kubectl";
-import type { OutsideHost } from "../../support/outsideHost";
-import { OutsideView } from "../../support/outsideView";
+import type { TestFrontEnd } from "../../support/frontEnd";
+import { applyManifests, kubectl, execInPod, readJsonPath } from "../../support/kubectl";
+import type { ExternalHost } from "../../support/outsideHost";
+import { ExternalAccessFixture } from "../../support/outsideView";
 import type { Manifest } from "../../support/rehearsed";
-import { firstSimulated, MonitorLog } from "../../support/simulation";
+import { firstSequenceNumber, MonitorLog } from "../../support/simulation";
 import { skipBecause } from "../../support/skip";
 
 interface Service extends Manifest {
@@ -15,11 +15,11 @@ interface Service extends Manifest {
 }
 
 describe("A front-end with other `expose` settings", () => {
-  const view = OutsideView.forChapter();
-  let frontEnd: FrontEnd;
-  let host: OutsideHost;
+  const view = ExternalAccessFixture.forSuite();
+  let frontEnd: TestFrontEnd;
+  let host: ExternalHost;
   let address: string;
-  let nextNumber = firstSimulated;
+  let nextNumber = firstSequenceNumber;
 
   before(() => {
     ({ frontEnd, host, address } = view);
@@ -29,7 +29,7 @@ describe("A front-end with other `expose` settings", () => {
    * Asserts that UDP and TCP monitoring reach the monitor daemon at an address. Retries, because datagrams can be lost.
    */
   async function expectMonitoring(at: string, port = 4124): Promise<void> {
-    const log = new MonitorLog(frontEnd.place("oned"));
+    const log = new MonitorLog(frontEnd.getContainerRef("oned"));
     const arrives = async (send: (text: string) => Promise<void>): Promise<boolean> => {
       const number = nextNumber++;
       await send(`BEACON_HOST SUCCESS ${number} 0 eJwDAAAAAAE=`);
@@ -47,25 +47,29 @@ describe("A front-end with other `expose` settings", () => {
   }
 
   const readService = (name: string, template: string): Promise<string> =>
-    read(template, "service", "-n", frontEnd.namespace, name);
+    readJsonPath(template, "service", "-n", frontEnd.namespace, name);
 
   const listPorts = async (name: string): Promise<string[]> =>
     (await readService(name, "{range .spec.ports[*]}{.port}/{.protocol} {end}")).trim().split(" ");
 
   it("keeps the TCP monitoring port when the UDP port is added to an existing Service", async () => {
-    const other = await freeAddress();
-    const [external] = (await frontEnd.manifests()).filter(
+    const other = await findFreeLoadBalancerIp();
+    const [external] = (await frontEnd.renderManifests()).filter(
       ({ kind, metadata }) => kind === "Service" && metadata.name === frontEnd.name,
     ) as Service[];
     if (external === undefined) throw new Error("there is no external Service");
     const both = {
       ...external,
-      metadata: { ...external.metadata, name: "both", annotations: { [addressAnnotation]: other } },
+      metadata: {
+        ...external.metadata,
+        name: "both",
+        annotations: { [loadBalancerIpAnnotation]: other },
+      },
     };
     const tcp = external.spec.ports.filter(({ protocol }) => protocol === "TCP");
-    await apply([{ ...both, spec: { ...external.spec, ports: tcp } }]);
+    await applyManifests([{ ...both, spec: { ...external.spec, ports: tcp } }]);
     expect(await listPorts("both")).not.to.include("4124/UDP");
-    await apply([both]);
+    await applyManifests([both]);
     expect(await listPorts("both")).to.include.members(["4124/TCP", "4124/UDP", "22/TCP"]);
     await expectMonitoring(other ?? "");
     await kubectl(["delete", "service", "-n", frontEnd.namespace, "both"]);
@@ -73,8 +77,8 @@ describe("A front-end with other `expose` settings", () => {
 
   it("reaches its own address on the ports that its drivers dial", async () => {
     const ports = "for port in 22 4124; do : >/dev/tcp/$0/$port && echo $port; done";
-    const place = frontEnd.place("oned");
-    expect(await outputIn(place, `bash -c '${ports}' ${address}`)).to.equal("22\n4124");
+    const place = frontEnd.getContainerRef("oned");
+    expect(await execInPod(place, `bash -c '${ports}' ${address}`)).to.equal("22\n4124");
   });
 
   it("shares one address between two Services with the split layout", async () => {
@@ -82,7 +86,7 @@ describe("A front-end with other `expose` settings", () => {
       expose: {
         type: "LoadBalancer",
         layout: "split",
-        annotations: { [addressAnnotation]: address, "metallb.io/allow-shared-ip": "one" },
+        annotations: { [loadBalancerIpAnnotation]: address, "metallb.io/allow-shared-ip": "one" },
       },
     });
     await eventually("both have the address", async () => {
@@ -92,7 +96,7 @@ describe("A front-end with other `expose` settings", () => {
     });
     expect(await listPorts("one-udp")).to.deep.equal(["4124/UDP"]);
     await expectMonitoring(address);
-    expect(await host.unreachable(address, [22, 2633, 5030])).to.deep.equal([]);
+    expect(await host.listUnreachablePorts(address, [22, 2633, 5030])).to.deep.equal([]);
     // The test applied the manifests with kubectl, so nothing prunes this Service.
     await kubectl(["delete", "service", "-n", frontEnd.namespace, "one-udp"]);
   });
@@ -108,7 +112,7 @@ describe("A front-end with other `expose` settings", () => {
       tproxy: { enabled: false },
     });
     await expectMonitoring(node, 31124);
-    expect(await host.unreachable(node, [31022])).to.deep.equal([]);
+    expect(await host.listUnreachablePorts(node, [31022])).to.deep.equal([]);
     expect(await frontEnd.run("grep -w PORT /etc/one/monitord.conf")).to.match(/PORT *= *31124/);
   });
 
@@ -119,7 +123,7 @@ describe("A front-end with other `expose` settings", () => {
       monitorAddress: name,
       tproxy: { enabled: true, onegateRemoteAddr: name },
     });
-    host.knows(name, address);
+    host.addHostsEntry(name, address);
     await expectMonitoring(address);
     host.write("known_hosts", `${name} ${frontEnd.hostKey.publicKey}\n`);
     host.write("key", frontEnd.sshKey.privateKey);
@@ -145,6 +149,6 @@ describe("A front-end with other `expose` settings", () => {
       expose: { hostNetwork: true },
     });
     await expectMonitoring(node);
-    expect(await host.unreachable(node, [22, 2633, 5030])).to.deep.equal([]);
+    expect(await host.listUnreachablePorts(node, [22, 2633, 5030])).to.deep.equal([]);
   });
 });

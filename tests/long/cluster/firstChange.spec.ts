@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { kubectl, listOf, namespaceForChapter, tryKubectl } from "../../support/kubectl";
-import { deploy, oneOf } from "../../support/mocks";
+import { kubectl, serializeList, useNamespace, tryKubectl } from "../../support/kubectl";
+import { deploy, getOnlyResource } from "../../support/mocks";
 import { scenarios } from "../../support/scenarios";
 import { isObject, type JsonObject } from "../../support/wire";
 
@@ -24,7 +24,7 @@ const knownFailure =
  * exclusive fields.
  */
 describe("The preview of the first update", () => {
-  const namespace = namespaceForChapter("first-change");
+  const namespace = useNamespace("first-change");
 
   for (const { apiVersion, kind, fixed } of kinds) {
     it(`accepts the change of a ${kind} between any two configurations`, async () => {
@@ -32,7 +32,11 @@ describe("The preview of the first update", () => {
       const specs = new Map<string, JsonObject>();
       for (const [title, args] of Object.entries(scenarios)) {
         const deployed = await deploy(args, { balancer: [{ ip: "192.0.2.1" }] });
-        const { spec } = oneOf(deployed, `kubernetes:${group}:${kind}`, "one").open;
+        const { spec } = getOnlyResource(
+          deployed,
+          `kubernetes:${group}:${kind}`,
+          "one",
+        ).revealedInputs;
         // The scenario's title becomes the object name, so that errors identify it.
         if (isObject(spec)) specs.set(title.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-"), spec);
       }
@@ -44,13 +48,13 @@ describe("The preview of the first update", () => {
       const apply = ["apply", "--server-side", "--force-conflicts", "--field-manager=changer"];
       // Two Services can't share a node port, so they are tested one at a time.
       for (const batch of kind === "Service" ? all.map((entry) => [entry]) : [all]) {
-        const created = { input: listOf(batch.map(([name, spec]) => manifest(name, spec))) };
+        const created = { input: serializeList(batch.map(([name, spec]) => manifest(name, spec))) };
         await kubectl(["create", "--field-manager=maker", "-f", "-"], created);
         const updates = batch.flatMap(([name, spec]) => {
           const kept = Object.fromEntries(fixed.map((key) => [key, spec[key] ?? null]));
           return all.map(([, other]) => manifest(name, { ...other, ...kept }));
         });
-        const input = listOf(updates);
+        const input = serializeList(updates);
         const { stderr } = await tryKubectl([...apply, "--dry-run=server", "-f", "-"], {
           input,
           seconds: 300,

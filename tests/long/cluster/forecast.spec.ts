@@ -6,15 +6,15 @@ import { monitorDowntime } from "../../../cli/lib/frontend/downtimeMonitor";
 import { KubeApi } from "../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../cli/lib/util/json";
 import { resolveKubeContext } from "../../../components/kubeClient/kubeconfig";
-import { answerOf, type RpcValue } from "../../image/xmlRpc";
-import { chances } from "../../support/chances";
-import { FrontEnd } from "../../support/frontEnd";
-import { few } from "../../support/members";
-import { databaseImageInCluster } from "../../support/otherImages";
-import { namedRepository } from "../../support/repository";
+import { callAsOneadmin, type RpcValue } from "../../image/xmlRpc";
+import { createRandom } from "../../support/chances";
+import { TestFrontEnd } from "../../support/frontEnd";
+import { coreServices } from "../../support/members";
+import { pushDatabaseImage } from "../../support/otherImages";
+import { getConfiguredRepository } from "../../support/repository";
 import { skipBecause } from "../../support/skip";
-import { imageWith } from "../../support/testImage";
-import { twinParts } from "../../support/twinParts";
+import { getImageForVersion } from "../../support/testImage";
+import { prepareCloneContext } from "../../support/twinParts";
 
 const formerVersion = process.env["OPENNEBULA_TEST_FORMER_VERSION"];
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 1);
@@ -34,33 +34,35 @@ describe("The downtime that a clone predicts", function () {
   let previous: ImageRelease;
 
   before(async function () {
-    if (formerVersion === undefined || namedRepository() === undefined) {
+    if (formerVersion === undefined || getConfiguredRepository() === undefined) {
       skipBecause(
         this,
         "OPENNEBULA_TEST_FORMER_VERSION doesn't specify a version in a real repository",
       );
     }
-    previous = { version: formerVersion, image: await imageWith(formerVersion) };
+    previous = { version: formerVersion, image: await getImageForVersion(formerVersion) };
   });
 
   for (let seed = first; seed < first + rounds; seed++) {
     it(`is within 20% of the real upgrade (seed ${seed})`, async () => {
-      const size = generateSize(chances(seed));
+      const size = generateSize(createRandom(seed));
       const { hasServer, hasServices } = size;
-      const services = hasServices ? { oneflow: few.oneflow } : few;
+      const services = hasServices ? { oneflow: coreServices.oneflow } : coreServices;
       const commonArgs = {
         services,
         backup: { schedule: "0 0 1 1 *", password: "a-password-1" },
-        ...(hasServer
-          ? { database: { bundled: { reference: await databaseImageInCluster() } } }
-          : {}),
+        ...(hasServer ? { database: { bundled: { reference: await pushDatabaseImage() } } } : {}),
       };
       const image = { reference: previous.image };
-      const frontEnd = await FrontEnd.deploy({ ...commonArgs, version: previous.version, image });
+      const frontEnd = await TestFrontEnd.deploy({
+        ...commonArgs,
+        version: previous.version,
+        image,
+      });
       try {
         await fill(frontEnd, size);
         const announced = await predictDowntime(frontEnd, previous, commonArgs);
-        frontEnd.declared = commonArgs;
+        frontEnd.overrides = commonArgs;
         const real = await measureDowntime(frontEnd);
         const error = (announced - real) / real;
         process.stdout.write(
@@ -83,9 +85,9 @@ function generateSize(chance: () => number): Size {
 }
 
 /** Fills the database. The hosts are unreachable and the VMs on hold, which makes no difference to an upgrade. */
-async function fill(frontEnd: FrontEnd, size: Size): Promise<void> {
+async function fill(frontEnd: TestFrontEnd, size: Size): Promise<void> {
   const repeatCall = async (count: number, call: (number: number) => [string, ...RpcValue[]]) => {
-    for (let number = 0; number < count; number++) await answerOf(frontEnd, ...call(number));
+    for (let number = 0; number < count; number++) await callAsOneadmin(frontEnd, ...call(number));
   };
   await repeatCall(size.hosts, (number) => [
     "host.allocate",
@@ -104,11 +106,11 @@ async function fill(frontEnd: FrontEnd, size: Size): Promise<void> {
 }
 
 async function predictDowntime(
-  frontEnd: FrontEnd,
+  frontEnd: TestFrontEnd,
   running: ImageRelease,
   args: object,
 ): Promise<number> {
-  const { subject, verification, api, user } = await twinParts(frontEnd, running, args);
+  const { subject, verification, api, user } = await prepareCloneContext(frontEnd, running, args);
   const buildReader = () => Promise.resolve(buildVerificationReader(subject, verification));
   const means = { api, buildReader, keep: false };
   const { forecast } = await testUpgrade(subject, means, user);
@@ -117,9 +119,9 @@ async function predictDowntime(
 }
 
 /** Upgrades a front-end and measures the downtime as `up` does. */
-async function measureDowntime(frontEnd: FrontEnd): Promise<number> {
+async function measureDowntime(frontEnd: TestFrontEnd): Promise<number> {
   const api = await KubeApi.open(resolveKubeContext({}, { cwd: ".", env: process.env }));
-  const manifests = await frontEnd.manifests();
+  const manifests = await frontEnd.renderManifests();
   const objects = JSON.parse(JSON.stringify(manifests)) as readonly JsonObject[];
   const resources = objects.map((inputs) => ({ inputs }));
   const end = await monitorDowntime(api, resources);

@@ -1,22 +1,22 @@
 import { expect } from "chai";
 import type { TitledFinding } from "../../../cli/lib/preflight/result";
-import { Client } from "../../support/client";
+import { ClientPod } from "../../support/client";
 import { runCommand } from "../../support/command";
-import { FrontEnd } from "../../support/frontEnd";
-import { little } from "../../support/members";
-import { toldBy } from "../../support/toldBy";
+import { TestFrontEnd } from "../../support/frontEnd";
+import { lowCpuServices } from "../../support/members";
+import { runJsonReport } from "../../support/toldBy";
 
 describe("A deployed front-end", () => {
-  let frontEnd: FrontEnd;
+  let frontEnd: TestFrontEnd;
 
   before(async () => {
-    frontEnd = await FrontEnd.deploy({ services: little });
+    frontEnd = await TestFrontEnd.deploy({ services: lowCpuServices });
   });
 
   after(() => frontEnd.remove());
 
   it("passes the cluster checks of `doctor`", async () => {
-    const findings = await toldBy<TitledFinding[]>(frontEnd, "doctor");
+    const findings = await runJsonReport<TitledFinding[]>(frontEnd, "doctor");
     const subjects = ["Cluster", "Storage", "Namespace", "Rights", "Registry"];
     const failed = findings.filter(
       ({ verdict, subject }) => verdict === "fails" && subjects.includes(subject),
@@ -28,7 +28,7 @@ describe("A deployed front-end", () => {
 
   it("shuts down cleanly for a new password, and then rejects the old one", async () => {
     const { namespace, pod, password: oldPassword, name, image } = frontEnd;
-    const client = await Client.start(namespace, image.reference);
+    const client = await ClientPod.start(namespace, image.reference);
     await frontEnd.run("oneuser create witness told-the-truth");
     const follow = ["logs", "-n", namespace, pod, "-c", "oned", "--follow", "--tail=1"];
     const log = runCommand("kubectl", follow, { seconds: 120 });
@@ -36,8 +36,8 @@ describe("A deployed front-end", () => {
     await frontEnd.update();
     expect((await log).stdout).to.contain("All modules finalized");
     const service = `${name}.${namespace}.svc`;
-    expect(await client.logsIn(service, "oneadmin", frontEnd.password)).to.equal(true);
-    expect(await client.logsIn(service, "oneadmin", oldPassword)).to.equal(false);
-    expect(await client.logsIn(service, "witness", "told-the-truth")).to.equal(true);
+    expect(await client.canLogIn(service, "oneadmin", frontEnd.password)).to.equal(true);
+    expect(await client.canLogIn(service, "oneadmin", oldPassword)).to.equal(false);
+    expect(await client.canLogIn(service, "witness", "told-the-truth")).to.equal(true);
   });
 });

@@ -1,14 +1,14 @@
 import { once } from "node:events";
 import { inflateSync } from "node:zlib";
 import { expect } from "chai";
-import type { OutsideHost } from "../../support/outsideHost";
-import { OutsideView } from "../../support/outsideView";
-import { anotherHostKey, anotherKey } from "../../support/sampleKeys";
-import { executableOnPath } from "../../support/searchPath";
+import type { ExternalHost } from "../../support/outsideHost";
+import { ExternalAccessFixture } from "../../support/outsideView";
+import { generateHostKey, generateUserKey } from "../../support/sampleKeys";
+import { findExecutableOnPath } from "../../support/searchPath";
 import { skipBecause } from "../../support/skip";
 
 describe("The keys of a host and its front-end", () => {
-  const view = OutsideView.forChapter();
+  const view = ExternalAccessFixture.forSuite();
 
   const readLines = async (file: string): Promise<string[]> =>
     (await view.host.run(`cat ${file}`)).stdout.split("\n");
@@ -21,15 +21,15 @@ describe("The keys of a host and its front-end", () => {
     expect(await view.frontEnd.run(firstHop)).to.equal(view.frontEnd.pod);
   }
 
-  before(() => view.frontEnd.enrol({ hypervisors: [view.host.declared("kvm1")] }));
+  before(() => view.frontEnd.enroll({ hypervisors: [view.host.toHypervisorArgs("kvm1")] }));
 
   it("leave monitoring data readable on the network until `encryptMonitoring` is set", async function () {
-    if (executableOnPath("tcpdump", process.env) === undefined) {
+    if (findExecutableOnPath("tcpdump", process.env) === undefined) {
       skipBecause(this, "there is no tcpdump on PATH");
     }
     const { frontEnd, host, address } = view;
     expect(await captureReport(host, "MONITOR_HOST", address)).to.match(/FREECPU/);
-    const output = await frontEnd.enrol({ encryptMonitoring: true });
+    const output = await frontEnd.enroll({ encryptMonitoring: true });
     expect(output).to.match(/^kvm1: synchronized, monitoring restarted$/m);
     const report = await captureReport(host, "MONITOR_HOST", address);
     expect(report).not.to.match(/FREECPU|FREEMEMORY|USEDCPU/);
@@ -39,19 +39,19 @@ describe("The keys of a host and its front-end", () => {
   it("keep SSH working in both directions during a two-step rotation", async () => {
     const { frontEnd } = view;
     const [oldKey, oldHostKey] = [frontEnd.sshKey, frontEnd.hostKey];
-    const [next, nextHost] = [anotherKey(), anotherHostKey()];
+    const [next, nextHost] = [generateUserKey(), generateHostKey()];
     const keyRotation = {
       furtherSshPublicKeys: [next.publicKey],
       furtherHostPublicKeys: [nextHost.publicKey],
     };
     const done = /^kvm1: its SSH keys are up to date$/m;
-    expect(await frontEnd.enrol({ keyRotation })).to.match(done);
+    expect(await frontEnd.enroll({ keyRotation })).to.match(done);
     const both = [oldKey.publicKey, next.publicKey];
     expect(await readLines(".ssh/authorized_keys")).to.include.members(both);
     await expectFrontEndKnown();
 
     [frontEnd.sshKey, frontEnd.hostKey] = [next, nextHost];
-    expect(await frontEnd.enrol({ keyRotation: {} })).to.match(done);
+    expect(await frontEnd.enroll({ keyRotation: {} })).to.match(done);
     expect(await readLines(".ssh/authorized_keys")).to.include(next.publicKey);
     expect(await readLines(".ssh/authorized_keys")).not.to.include(oldKey.publicKey);
     const old = `${view.address} ${oldHostKey.publicKey}`;
@@ -61,7 +61,7 @@ describe("The keys of a host and its front-end", () => {
 });
 
 /** Captures the host's next datagram of a message type to an address, and returns the decompressed payload. */
-async function captureReport(host: OutsideHost, type: string, address: string): Promise<string> {
+async function captureReport(host: ExternalHost, type: string, address: string): Promise<string> {
   const filter = `udp and dst host ${address}`;
   // -A shows the text of each packet, -s 0 all of it.
   const child = host.spawn("tcpdump", "-i", "any", "-n", "-l", "-A", "-s", "0", filter);

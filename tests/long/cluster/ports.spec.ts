@@ -1,25 +1,25 @@
 import { expect } from "chai";
 import { eventually } from "../../support/docker";
-import { kubectl, read, runIn } from "../../support/kubectl";
-import { OutsideView, Questions } from "../../support/outsideView";
-import { isReady, killRole, waitingFor } from "../../support/pods";
+import { kubectl, readJsonPath, tryExecInPod } from "../../support/kubectl";
+import { ExternalAccessFixture, ExternalApiProbe } from "../../support/outsideView";
+import { isReady, killMainProcessScript, getWaitingReason } from "../../support/pods";
 
 describe("The API port, accessed from outside the cluster", () => {
-  const view = OutsideView.forChapter();
+  const view = ExternalAccessFixture.forSuite();
 
   async function expectAnswers(seconds: number, disturb: () => Promise<void>): Promise<void> {
-    const questions = new Questions(view, seconds);
-    await Promise.all([disturb(), questions.ended]);
+    const questions = new ExternalApiProbe(view, seconds);
+    await Promise.all([disturb(), questions.finished]);
     expect(questions.failures).to.deep.equal([]);
-    expect(questions.answered).to.be.greaterThan(seconds * 5);
+    expect(questions.successes).to.be.greaterThan(seconds * 5);
   }
 
   it("stays open while every sidecar is in a crash loop", async () => {
     const { frontEnd } = view;
     const crash = async (role: string): Promise<void> => {
       const isLooping = async (): Promise<boolean> => {
-        await runIn(frontEnd.place(role), killRole);
-        return waitingFor(await frontEnd.currentPod(), role) === "CrashLoopBackOff";
+        await tryExecInPod(frontEnd.getContainerRef(role), killMainProcessScript);
+        return getWaitingReason(await frontEnd.getPod(), role) === "CrashLoopBackOff";
       };
       await eventually(`${role} is in a crash loop`, isLooping, 50);
     };
@@ -27,7 +27,7 @@ describe("The API port, accessed from outside the cluster", () => {
     await expectAnswers(60, async () => {
       await Promise.all(sidecars.map(crash));
     });
-    await frontEnd.podIs("the pod is ready", isReady, 180);
+    await frontEnd.waitForPod("the pod is ready", isReady, 180);
   });
 
   it("routes only to pod 0 when a user scales the StatefulSet by hand", async () => {
@@ -41,7 +41,7 @@ describe("The API port, accessed from outside the cluster", () => {
         (await kubectl(second).catch(() => "")).includes("is a second replica of a front-end");
       await eventually("the second pod refuses to start", isRejected, 60);
       const slices = ["endpointslices", "-l", `kubernetes.io/service-name=${name}`];
-      expect(await read("{..targetRef.name}", "-n", namespace, ...slices)).to.equal(pod);
+      expect(await readJsonPath("{..targetRef.name}", "-n", namespace, ...slices)).to.equal(pod);
     });
     await scale(1);
   });

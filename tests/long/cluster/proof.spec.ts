@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { isObject, type JsonObject, getObjects, getString } from "../../../cli/lib/util/json";
 import { eventually } from "../../support/docker";
-import type { FrontEnd } from "../../support/frontEnd";
+import type { TestFrontEnd } from "../../support/frontEnd";
 import { kubectl } from "../../support/kubectl";
-import { Remains } from "../../support/remains";
-import { needRealHosts, startRealCloud, withBackups } from "./faults/realCloud";
+import { Cleanup } from "../../support/remains";
+import { requireRealHosts, startRealCloud, withBackups } from "./faults/realCloud";
 
 const vxlan = `NAME=between
 VN_MAD=vxlan
@@ -15,11 +15,11 @@ AR=[TYPE=ETHER,SIZE=4]`;
 
 describe("`check --all` on real KVM hosts", function () {
   this.timeout(3_600_000);
-  const remains = new Remains();
-  let frontEnd: FrontEnd;
+  const remains = new Cleanup();
+  let frontEnd: TestFrontEnd;
 
   before(async function () {
-    await needRealHosts(this);
+    await requireRealHosts(this);
     ({ frontEnd } = await startRealCloud(remains, 2, withBackups));
     await frontEnd.run(`onevnet create <<<'${vxlan}'`);
     const hasBackupJob = async (): Promise<boolean> =>
@@ -27,7 +27,7 @@ describe("`check --all` on real KVM hosts", function () {
     await eventually("there is a backup job", hasBackupJob, 300);
   });
 
-  after(() => remains.remove());
+  after(() => remains.run());
 
   /** Runs a script in the container that the CLI uses. */
   function runInPod(script: string): Promise<string> {

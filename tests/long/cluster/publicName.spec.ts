@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../index";
-import { Browser, browserGap } from "../../support/browser";
+import { Browser, getBrowserSkipReason } from "../../support/browser";
 import { eventually } from "../../support/docker";
-import { FrontEnd } from "../../support/frontEnd";
-import { apply, kubectl, namespaceForChapter, read } from "../../support/kubectl";
-import { ask, type PublicName } from "../../support/publicName";
+import { TestFrontEnd } from "../../support/frontEnd";
+import { applyManifests, kubectl, useNamespace, readJsonPath } from "../../support/kubectl";
+import { requestHttps, type HttpsEndpoint } from "../../support/publicName";
 import { skipBecause } from "../../support/skip";
 
 const name = "cloud.example.net";
@@ -12,7 +12,7 @@ const issuer = { name: "authority" };
 
 /** Returns the name of the first object of a kind, or "" if there is none or the kind is unknown. */
 const findFirstName = (kind: string): Promise<string> =>
-  read("{.items[0].metadata.name}", kind).catch(() => "");
+  readJsonPath("{.items[0].metadata.name}", kind).catch(() => "");
 
 /** Builds a cert-manager CA in a namespace, as an Issuer named "authority". */
 function buildCaObjects(namespace: string): object[] {
@@ -46,28 +46,28 @@ function buildCertificate(namespace: string, name: string, spec: object): object
 
 describe("Sunstone at a public URL, with cert-manager and real ingress controllers", function () {
   this.timeout(420_000);
-  const namespace = namespaceForChapter("front-end");
+  const namespace = useNamespace("front-end");
   let gatewayClassName: string;
-  let frontEnd: FrontEnd;
+  let frontEnd: TestFrontEnd;
   let authority: string;
-  let endpoint: PublicName;
+  let endpoint: HttpsEndpoint;
   let browser: Browser;
 
   before(async function () {
-    const gap = browserGap();
+    const gap = getBrowserSkipReason();
     if (gap !== undefined) skipBecause(this, gap);
     const className = await findFirstName("ingressclasses.networking.k8s.io");
     gatewayClassName = await findFirstName("gatewayclasses.gateway.networking.k8s.io");
-    const issuers = await read("{.metadata.name}", "crd", "issuers.cert-manager.io").catch(
+    const issuers = await readJsonPath("{.metadata.name}", "crd", "issuers.cert-manager.io").catch(
       () => "",
     );
     if ([className, gatewayClassName, issuers].includes("")) {
       skipBecause(this, "the cluster lacks cert-manager, an IngressClass or a GatewayClass");
     }
-    await apply(buildCaObjects(namespace));
-    frontEnd = await FrontEnd.deploy(buildArgs({ ingress: { className, issuer } }), namespace);
+    await applyManifests(buildCaObjects(namespace));
+    frontEnd = await TestFrontEnd.deploy(buildArgs({ ingress: { className, issuer } }), namespace);
     const file = String.raw`{.data.tls\.crt}`;
-    const encoded = await read(file, "secret", "authority", "-n", namespace);
+    const encoded = await readJsonPath(file, "secret", "authority", "-n", namespace);
     authority = Buffer.from(encoded, "base64").toString();
   });
 
@@ -82,7 +82,7 @@ describe("Sunstone at a public URL, with cert-manager and real ingress controlle
     const template = "{.status.addresses[*].value}{..ingress[*]['ip','hostname']}";
     let address = "";
     await eventually(`${kind} ${object} has an address`, async () => {
-      [address = ""] = (await read(template, kind, object, "-n", namespace)).split(" ");
+      [address = ""] = (await readJsonPath(template, kind, object, "-n", namespace)).split(" ");
       return address !== "";
     });
     return address;
@@ -101,7 +101,7 @@ describe("Sunstone at a public URL, with cert-manager and real ingress controlle
     const gateway = { ...kind, metadata: { name: "public", namespace }, spec };
     const certificate = buildCertificate(namespace, "public", { dnsNames: [name] });
     await kubectl(["delete", "ingress", "one", "-n", namespace]);
-    await apply([certificate, gateway]);
+    await applyManifests([certificate, gateway]);
     await frontEnd.update(buildArgs({ gateway: { name: "public", sectionName: "https" } }));
     return waitForAddress("gateway", "public");
   }
@@ -111,11 +111,12 @@ describe("Sunstone at a public URL, with cert-manager and real ingress controlle
       before(async () => {
         endpoint = { name, address: await setUp(), authority };
         browser = await Browser.create(authority, { [name]: endpoint.address });
-        const responds = async () => (await ask(endpoint, "/fireedge/sunstone")).status === 200;
+        const responds = async () =>
+          (await requestHttps(endpoint, "/fireedge/sunstone")).status === 200;
         await eventually("the name routes to Sunstone", () => responds().catch(() => false));
       });
       after(async () => {
-        await browser.remove();
+        await browser.close();
       });
 
       it("shows Sunstone to a browser", async () => {
@@ -124,32 +125,34 @@ describe("Sunstone at a public URL, with cert-manager and real ingress controlle
       });
 
       it("redirects from the root path to Sunstone", async () => {
-        expect((await ask(endpoint, "/")).status).to.equal(302);
+        expect((await requestHttps(endpoint, "/")).status).to.equal(302);
       });
 
       it("passes the WebSocket connections that consoles use", async function () {
-        if (!frontEnd.image.standin) {
+        if (!frontEnd.image.isStub) {
           skipBecause(this, "FireEdge accepts WebSockets only after a login");
         }
         const url = `wss://${name}/fireedge/websockets/hooks`;
-        expect(await browser.websocket(url)).to.equal("opened");
+        expect(await browser.probeWebSocket(url)).to.equal("opened");
       });
 
       it("accepts an upload of more than 10 MB", async function () {
-        if (!frontEnd.image.standin) {
+        if (!frontEnd.image.isStub) {
           skipBecause(this, "FireEdge accepts uploads only after a login");
         }
         const image = Buffer.alloc(24 * 2 ** 20);
-        const { status, text } = await ask(endpoint, "/fireedge/sunstone", image);
+        const { status, text } = await requestHttps(endpoint, "/fireedge/sunstone", image);
         expect(status).to.equal(200);
         expect(text).to.contain(`${image.length} bytes`);
       });
 
       it("waits for a response that takes more than a minute", async function () {
-        if (!frontEnd.image.standin) {
+        if (!frontEnd.image.isStub) {
           skipBecause(this, "FireEdge has no slow response without a login");
         }
-        expect((await ask(endpoint, "/fireedge/sunstone?seconds=65")).status).to.equal(200);
+        expect((await requestHttps(endpoint, "/fireedge/sunstone?seconds=65")).status).to.equal(
+          200,
+        );
       });
     });
   }

@@ -2,10 +2,15 @@ import { randomBytes } from "node:crypto";
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../index";
 import { eventually } from "../../support/docker";
-import { FrontEnd } from "../../support/frontEnd";
-import { kubectl, read } from "../../support/kubectl";
-import { all, forMembers, leaderOf, ofWhat } from "../../support/members";
-import { databaseImageInCluster } from "../../support/otherImages";
+import { TestFrontEnd } from "../../support/frontEnd";
+import { kubectl, readJsonPath } from "../../support/kubectl";
+import {
+  replicaPodNames,
+  replicaTestArgs,
+  waitForLeaderPod,
+  serverDescription,
+} from "../../support/members";
+import { pushDatabaseImage } from "../../support/otherImages";
 import { skipBecause } from "../../support/skip";
 
 /** The SQL client command for each database location. */
@@ -20,15 +25,15 @@ const buildStrayRecord = (distance: number, applied: 0 | 1): string =>
   `INSERT INTO logdb SELECT MAX(log_index) + ${distance}, 1, 'odd', ${applied}, 0, ${applied} FROM logdb`;
 
 for (const [location, client] of Object.entries(clients)) {
-  describe(`several replicas of ${ofWhat}, each with a database ${location},`, () => {
+  describe(`several replicas of ${serverDescription}, each with a database ${location},`, () => {
     const hasServer = location === "on a server";
-    let frontEnd: FrontEnd;
+    let frontEnd: TestFrontEnd;
 
     before(async () => {
       const declared: Partial<OpenNebulaArgs> = hasServer
-        ? { database: { bundled: { reference: await databaseImageInCluster(), size: "1Gi" } } }
+        ? { database: { bundled: { reference: await pushDatabaseImage(), size: "1Gi" } } }
         : {};
-      frontEnd = await FrontEnd.deploy({ ...forMembers, ...declared });
+      frontEnd = await TestFrontEnd.deploy({ ...replicaTestArgs, ...declared });
       await frontEnd.run("oneuser create witness told-the-truth");
     });
     after(() => frontEnd.remove());
@@ -39,13 +44,13 @@ for (const [location, client] of Object.entries(clients)) {
       query(pod, "SELECT name FROM user_pool ORDER BY oid");
 
     async function expectWitness(): Promise<void> {
-      for (const pod of all) expect(await listUsers(pod), pod).to.match(/^witness$/m);
+      for (const pod of replicaPodNames) expect(await listUsers(pod), pod).to.match(/^witness$/m);
     }
 
     /** Returns a follower other than pod 0. */
     async function findFollower(): Promise<string> {
-      const leader = await leaderOf(frontEnd);
-      return all.find((pod) => pod !== leader && pod !== "one-0") ?? "";
+      const leader = await waitForLeaderPod(frontEnd);
+      return replicaPodNames.find((pod) => pod !== leader && pod !== "one-0") ?? "";
     }
 
     async function expectRecordRemoved(pod: string): Promise<void> {
@@ -53,31 +58,34 @@ for (const [location, client] of Object.entries(clients)) {
       // The container may be restarting.
       const isGone = async (): Promise<boolean> => (await query(pod, left).catch(() => "")) === "0";
       await eventually("the record is gone", isGone);
-      await frontEnd.ready();
+      await frontEnd.waitUntilReady();
       await expectWitness();
     }
 
     it("scale up from one replica and all receive its data", async () => {
-      await frontEnd.update({ ...frontEnd.declared, replicas: 3 });
+      await frontEnd.update({ ...frontEnd.overrides, replicas: 3 });
       await expectWitness();
       if (!hasServer) return;
-      const names = await Promise.all(all.map((pod) => query(pod, "SELECT DATABASE()")));
+      const names = await Promise.all(
+        replicaPodNames.map((pod) => query(pod, "SELECT DATABASE()")),
+      );
       expect(names).to.deep.equal(["opennebula", "opennebula_1", "opennebula_2"]);
     });
 
     it("elect another leader when the leader's volume becomes unwritable", async () => {
-      const unfit = await leaderOf(frontEnd);
+      const unfit = await waitForLeaderPod(frontEnd);
       const folder = "~/.opennebula-kubernetes";
       await frontEnd.run(`chmod 0500 ${folder}`, unfit, "sshd");
-      await leaderOf(frontEnd, unfit);
+      await waitForLeaderPod(frontEnd, unfit);
       await frontEnd.run(`chmod 0700 ${folder}`, unfit, "sshd");
-      await frontEnd.ready();
+      await frontEnd.waitUntilReady();
     });
 
     it("remove an unreplicated record when oned rejoins, without a container restart", async () => {
       const lost = await findFollower();
       const count = '{.status.containerStatuses[?(@.name=="oned")].restartCount}';
-      const restarts = (): Promise<string> => read(count, "pod", "-n", frontEnd.namespace, lost);
+      const restarts = (): Promise<string> =>
+        readJsonPath(count, "pod", "-n", frontEnd.namespace, lost);
       const before = await restarts();
       await eventually("oned has run long enough to count as started", async () => {
         return Number(await frontEnd.run("ps -o etimes= -C oned", lost)) > 12;
@@ -102,7 +110,7 @@ for (const [location, client] of Object.entries(clients)) {
       const location = ["-n", frontEnd.namespace];
       await kubectl(["delete", "pvc", ...location, `data-${emptied}`, "--wait=false"]);
       await kubectl(["delete", "pod", ...location, emptied]);
-      await frontEnd.ready();
+      await frontEnd.waitUntilReady();
       await expectWitness();
       expect(await query(emptied, "SELECT * FROM former").catch(String)).to.match(/former/);
       const kept = "grep -c 'CREATE TABLE .former.' ~/backups/set-aside/database.sql";
@@ -112,16 +120,16 @@ for (const [location, client] of Object.entries(clients)) {
     it("change the schema and passwords in one update", async () => {
       // The real migrators would fail on a schema that is already current.
       const old = "UPDATE local_db_versioning SET version = '7.2.0'";
-      if (frontEnd.image.standin) for (const pod of all) await query(pod, old);
+      if (frontEnd.image.isStub) for (const pod of replicaPodNames) await query(pod, old);
       const login = "cat ~/.one/sunstone_auth";
       const previous = await frontEnd.run(login);
       frontEnd.password = randomBytes(12).toString("hex");
-      await frontEnd.update({ ...frontEnd.declared, keyRotation: { serveradminGeneration: 2 } });
+      await frontEnd.update({ ...frontEnd.overrides, keyRotation: { serveradminGeneration: 2 } });
       await expectWitness();
       const next = await frontEnd.run(login);
       expect(next).not.to.equal(previous);
       const bodies = "SELECT body FROM user_pool WHERE oid < 2 ORDER BY oid";
-      for (const pod of all) {
+      for (const pod of replicaPodNames) {
         await eventually(
           `${pod} has the new password`,
           async () => (await frontEnd.run(login, pod)) === next,
@@ -135,17 +143,17 @@ for (const [location, client] of Object.entries(clients)) {
 
     if (hasServer) {
       it("lose nothing when the server restarts", async function () {
-        if (frontEnd.image.standin) skipBecause(this, "the fake oned replicates nothing");
+        if (frontEnd.image.isStub) skipBecause(this, "the fake oned replicates nothing");
         const create = "oneuser create told$n told-the-truth >/dev/null && echo told$n || true";
-        const leader = await leaderOf(frontEnd);
+        const leader = await waitForLeaderPod(frontEnd);
         const creation = frontEnd.run(`for n in {1..40}; do ${create}; done`, leader);
         await eventually("some users are created", async () =>
           (await listUsers("one-0")).includes("told3"),
         );
         await kubectl(["delete", "pod", "-n", frontEnd.namespace, "one-database-0"]);
         const acknowledged = (await creation).split("\n");
-        await frontEnd.ready();
-        for (const pod of all) {
+        await frontEnd.waitUntilReady();
+        for (const pod of replicaPodNames) {
           await eventually(`${pod} has all users`, async () => {
             const present = new Set((await listUsers(pod)).split("\n"));
             return acknowledged.every((name) => present.has(name));
@@ -155,7 +163,7 @@ for (const [location, client] of Object.entries(clients)) {
 
       it("scale down to one replica without losing data", async () => {
         const before = await listUsers("one-0");
-        await frontEnd.update({ ...frontEnd.declared, replicas: 1 });
+        await frontEnd.update({ ...frontEnd.overrides, replicas: 1 });
         expect(await listUsers("one-0")).to.equal(before);
       });
     }

@@ -13,45 +13,51 @@ import {
 } from "../../../cli/commands/twin/clone/manifests";
 import { testUpgrade } from "../../../cli/commands/twin/upgradeTest";
 import { generateSshKeys, renderSimulation } from "../../../cli/lib/simulation/manifests";
-import { FrontEnd } from "../../support/frontEnd";
-import { evaluating } from "../../support/inProcess";
-import { kubectl, read, removeNamespace, runIn, startPod } from "../../support/kubectl";
-import { few } from "../../support/members";
-import { twinParts } from "../../support/twinParts";
+import { TestFrontEnd } from "../../support/frontEnd";
+import { createInProcessRunner } from "../../support/inProcess";
+import {
+  kubectl,
+  readJsonPath,
+  removeNamespace,
+  tryExecInPod,
+  startPod,
+} from "../../support/kubectl";
+import { coreServices } from "../../support/members";
+import { prepareCloneContext } from "../../support/twinParts";
 
 const ssh =
   "ssh -F /dev/null -o BatchMode=yes -o ConnectTimeout=5 -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null";
 
 const readPodIp = (namespace: string): Promise<string> =>
-  read("{.status.podIP}", "pod", "-n", namespace, "one-0");
+  readJsonPath("{.status.podIP}", "pod", "-n", namespace, "one-0");
 
 // The front-end's SSH server acts as a host, because it accepts oneadmin's key.
 describe("A clone with only one of its isolation barriers", () => {
   const namespace = `twin-test-${randomBytes(3).toString("hex")}`;
-  let frontEnd: FrontEnd;
+  let frontEnd: TestFrontEnd;
   let address: string;
   let twin: FrontEndClone;
   let source: BackupSource | undefined;
 
   before(async function () {
     this.timeout("20m");
-    frontEnd = await FrontEnd.deploy({
-      services: few,
+    frontEnd = await TestFrontEnd.deploy({
+      services: coreServices,
       backup: { schedule: "0 0 1 1 *", password: "a-password-1" },
     });
     address = await readPodIp(frontEnd.namespace);
     const { version, reference: image } = frontEnd.image;
     const release = { version, image };
-    const { subject, verification, api, user } = await twinParts(frontEnd, release, {});
+    const { subject, verification, api, user } = await prepareCloneContext(frontEnd, release, {});
     twin = new FrontEndClone(api, user, "one", namespace);
     // The pod keeps its network, and no network policy applies.
     await kubectl(["create", "namespace", namespace]);
     const credentials = { oneadminPassword: "a-password-1", ...generateSshKeys() };
     const args = {
       ...buildCurrentArgs(subject, release, { namespace, credentials }),
-      services: few,
+      services: coreServices,
     };
-    const objects = await renderSimulation("one", args, evaluating());
+    const objects = await renderSimulation("one", args, createInProcessRunner());
     const shape = { stage: "before", image, isCutOff: false } as const;
     await twin.apply(buildCloneManifests(objects, shape));
     source = await openBackupSource(api, user, buildVerificationReader(subject, verification));
@@ -66,7 +72,7 @@ describe("A clone with only one of its isolation barriers", () => {
   });
 
   const runInClone = (script: string, input = "") =>
-    runIn({ namespace, pod: "one-0", container: "oned" }, script, input);
+    tryExecInPod({ namespace, pod: "one-0", container: "oned" }, script, input);
 
   it("can't log in to a host, because it has none of the front-end's keys", async () => {
     const { code, stderr } = await runInClone(
@@ -89,7 +95,7 @@ describe("A clone with only one of its isolation barriers", () => {
     };
     await startPod(namespace, "cut", spec);
     const login = `umask 077; cat >/tmp/key; ${ssh} -i /tmp/key oneadmin@${address} true`;
-    const { code, stderr } = await runIn(
+    const { code, stderr } = await tryExecInPod(
       { namespace, pod: "cut" },
       login,
       frontEnd.sshKey.privateKey,
@@ -98,10 +104,10 @@ describe("A clone with only one of its isolation barriers", () => {
   });
 
   it("connects to no host even with keys and network, because its drivers are simulated", async function () {
-    if (frontEnd.image.standin) this.skip();
+    if (frontEnd.image.isStub) this.skip();
     const cloneAddress = await readPodIp(namespace);
     const countLogins = async (): Promise<number> =>
-      (await frontEnd.log("sshd")).split(cloneAddress).length;
+      (await frontEnd.readLog("sshd")).split(cloneAddress).length;
     const key = frontEnd.sshKey.privateKey;
     const { code, stderr } = await runInClone(
       `umask 077; rm -f ~/.ssh/id_rsa*; cat >~/.ssh/id_rsa; ${ssh} -i ~/.ssh/id_rsa oneadmin@${address} true`,
@@ -126,13 +132,13 @@ describe("An upgrade test on a clone", function () {
 
   it("rolls back with the same backup, and upgrades again if the clone is kept", async () => {
     const commonArgs = {
-      services: few,
+      services: coreServices,
       backup: { schedule: "0 0 1 1 *", password: "a-password-1" },
     };
-    const frontEnd = await FrontEnd.deploy(commonArgs);
+    const frontEnd = await TestFrontEnd.deploy(commonArgs);
     try {
       const { version, reference: image } = frontEnd.image;
-      const parts = await twinParts(frontEnd, { version, image }, commonArgs);
+      const parts = await prepareCloneContext(frontEnd, { version, image }, commonArgs);
       const { subject, verification, api, user } = parts;
       const buildReader = () => Promise.resolve(buildVerificationReader(subject, verification));
       const attempt = await testUpgrade(subject, { api, buildReader, keep: true }, user);

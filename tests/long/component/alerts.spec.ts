@@ -5,7 +5,7 @@ import { buildAlertRules } from "../../../components/metrics/alertRules";
 import { resolveAlerts } from "../../../components/metrics/settings";
 import { Problems } from "../../../components/validation";
 import { type CommandResult, runCommand } from "../../support/command";
-import { temporaryFolder } from "../../support/scratch";
+import { createTempDir } from "../../support/scratch";
 import { skipWithout } from "../../support/skip";
 
 const frontEnd = "cloud/one";
@@ -101,7 +101,7 @@ const cases: readonly (readonly [string, raised: number, quiet: number, ...serie
 
 describe("alert rules, evaluated by promtool", () => {
   skipWithout("promtool");
-  const directory = temporaryFolder();
+  const directory = createTempDir();
   writeFileSync(join(directory, "alerts.json"), JSON.stringify({ groups }));
 
   const promtool = (...args: string[]): Promise<CommandResult> =>

@@ -1,8 +1,8 @@
 import { createServer, type Server } from "node:http";
 import { expect } from "chai";
 import { BackupScripts } from "../../support/backupScripts";
-import { listen, shut } from "../../support/listen";
-import { lockedStore } from "../../support/lockedStore";
+import { listen, closeServer } from "../../support/listen";
+import { useObjectLockStore } from "../../support/lockedStore";
 
 // Clear inherited AWS variables, so that each test controls which credentials the scripts find.
 const noCredentials = {
@@ -17,7 +17,7 @@ const noCredentials = {
 
 describe("backups in an S3 bucket", function () {
   this.timeout(100_000);
-  const store = lockedStore(["weed"]);
+  const store = useObjectLockStore(["weed"]);
   const scripts = new BackupScripts();
   const credentialServers: Server[] = [];
 
@@ -26,7 +26,7 @@ describe("backups in an S3 bucket", function () {
   });
 
   after(() => {
-    for (const server of credentialServers) shut(server);
+    for (const server of credentialServers) closeServer(server);
   });
 
   it("use the IAM role of the pod's ServiceAccount", async () => {
@@ -38,12 +38,12 @@ describe("backups in an S3 bucket", function () {
       ...noCredentials,
       AWS_CONTAINER_CREDENTIALS_FULL_URI: `http://${await listen(server)}/`,
     };
-    const { code, stderr } = await scripts.role("backup", environment);
+    const { code, stderr } = await scripts.runEntrypoint("backup", environment);
     expect(code, stderr).to.equal(0);
   });
 
   it("fail with a hint if the ServiceAccount has no IAM role", async () => {
-    const { code, stderr } = await scripts.role("backup", noCredentials);
+    const { code, stderr } = await scripts.runEntrypoint("backup", noCredentials);
     expect(code).to.equal(1);
     expect(stderr).to.contain(
       "its ServiceAccount has no IAM role: annotate the ServiceAccount with",
@@ -51,12 +51,12 @@ describe("backups in an S3 bucket", function () {
   });
 
   it("can be restored but not created with a read-only access key", async () => {
-    scripts.write("access-key-id", "a-reader");
-    scripts.write("secret-access-key", "a-secret-key");
+    scripts.writeSecret("access-key-id", "a-reader");
+    scripts.writeSecret("secret-access-key", "a-secret-key");
     const { code, stdout, stderr } = await scripts.restore();
     expect(code, stderr).to.equal(0);
     expect(stdout).to.equal("oneadmin:secret\n");
-    const denied = await scripts.role("backup", { OPENNEBULA_REACH_SECONDS: "4" });
+    const denied = await scripts.runEntrypoint("backup", { OPENNEBULA_REACH_SECONDS: "4" });
     expect(denied.code).to.equal(1);
     expect(denied.stderr.trim().split("\n").at(-1)).to.match(
       /(?:can't be opened|failed to write the backup to repository s3:\S+): the object store denied access\. Correct the access key, or allow/,

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { outputOf } from "../../support/command";
-import { installedScripts } from "../../support/imageScripts";
-import { projectFolder } from "../../support/projectFiles";
+import { runForOutput } from "../../support/command";
+import { getInstalledScriptsDir } from "../../support/imageScripts";
+import { projectRoot } from "../../support/projectFiles";
 import { skipBecause, skipWithout } from "../../support/skip";
 
-const fixtures = join(projectFolder, "tests", "fixtures", "check");
+const fixtures = join(projectRoot, "tests", "fixtures", "check");
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 1);
 
 describe("consistency check on random clouds", function () {
@@ -18,12 +18,12 @@ describe("consistency check on random clouds", function () {
 
   /** Prints a Ruby expression for each `seed`, and returns the output. */
   const evaluateForSeeds = (clouds: number, expression: string): Promise<string> => {
-    const library = installedScripts();
+    const library = getInstalledScriptsDir();
     const scripts = ["check/probe", "check/task"].map((name) => join(library, name));
     const files = [...scripts, join(fixtures, "histories")];
     const code = `(1..${clouds * rounds}).each { |seed| puts ${expression} }`;
     const requires = files.flatMap((file) => ["-r", file]);
-    return outputOf("ruby", [...requires, "-e", code], { seconds: 3600 * rounds });
+    return runForOutput("ruby", [...requires, "-e", code], { seconds: 3600 * rounds });
   };
 
   it("finds 10,000 inconsistencies of all kinds, without false positives", async () => {
@@ -61,7 +61,9 @@ describe("disk repair of a VM under real libvirt and QEMU", function () {
 
   /** Runs shell steps as oneadmin on the VM's host, and returns the output. */
   const runOnHost = (steps: string): Promise<string> =>
-    outputOf("bash", [join(fixtures, "real-machine"), installedScripts(), steps], { seconds: 200 });
+    runForOutput("bash", [join(fixtures, "real-machine"), getInstalledScriptsDir(), steps], {
+      seconds: 200,
+    });
 
   it("restores the deleted directory of a running VM", async () => {
     const output =

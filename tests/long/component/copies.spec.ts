@@ -1,14 +1,14 @@
 import { setTimeout } from "node:timers/promises";
 import { expect } from "chai";
-import { BackupScripts, succeeded } from "../../support/backupScripts";
-import { lockedStore } from "../../support/lockedStore";
-import { fixture } from "../../support/projectFiles";
+import { BackupScripts, expectSuccess } from "../../support/backupScripts";
+import { useObjectLockStore } from "../../support/lockedStore";
+import { readFixture } from "../../support/projectFiles";
 
 const scripts = new BackupScripts();
 
 describe("backup replication to a bucket with Object Lock", function () {
   this.timeout(600_000);
-  const store = lockedStore(["minio", "weed"]);
+  const store = useObjectLockStore(["minio", "weed"]);
 
   /** Runs `backup-copy` as its Job does. `settings` overrides the default settings. */
   const replicate = (settings: object = {}, variables?: Record<string, string>) => {
@@ -41,7 +41,7 @@ describe("backup replication to a bucket with Object Lock", function () {
     );
 
   it("rejects a bucket without Object Lock, with a hint", async () => {
-    succeeded(await runWithBucket('s3.create_bucket(bucket: "open")'));
+    expectSuccess(await runWithBucket('s3.create_bucket(bucket: "open")'));
     const open = { s3: store().bucket("open") };
     const { code, stderr } = await replicate({ copy: open }, { OPENNEBULA_TASK: "check" });
     expect(code).to.equal(1);
@@ -52,17 +52,17 @@ describe("backup replication to a bucket with Object Lock", function () {
     const s3 = store().bucket("copies", "three");
     const [check, password] = [{ OPENNEBULA_TASK: "check" }, "another-password"];
     const former = "a-password-of-the-repository";
-    succeeded(await replicate({ copy: { s3 } }, check));
-    succeeded(await replicate({ copy: { s3 }, password, former }, check));
-    succeeded(await replicate({ copy: { s3 }, password }, check));
+    expectSuccess(await replicate({ copy: { s3 } }, check));
+    expectSuccess(await replicate({ copy: { s3 }, password, former }, check));
+    expectSuccess(await replicate({ copy: { s3 }, password }, check));
     const rejected = await replicate({ copy: { s3 } }, check);
     expect(rejected.stderr).to.contain("copies/three has a different password");
   });
 
   it("prevents deletion, and restores the state from before a deletion attempt", async () => {
-    succeeded(await scripts.role("backup"));
+    expectSuccess(await scripts.runEntrypoint("backup"));
     for (const days of [30, 20]) {
-      const result = succeeded(await replicate({ days }));
+      const result = expectSuccess(await replicate({ days }));
       const lockedUntil = Date.parse(/"lockedUntil":"([^"]+)"/.exec(result)?.[1] ?? "");
       expect((lockedUntil - Date.now()) / 86_400_000).to.be.within(days - 0.1, days + 0.1);
     }
@@ -76,16 +76,16 @@ describe("backup replication to a bucket with Object Lock", function () {
       end
       left.each { |one| s3.delete_object(bucket: "copies", key: one.key) }
       puts left.map { |one| one.key[/one.(\\w+)/, 1] }.uniq.sort.join(" ")`);
-    expect(succeeded(protectedPrefixes)).to.equal("config data index keys snapshots\n");
+    expect(expectSuccess(protectedPrefixes)).to.equal("config data index keys snapshots\n");
 
     const { accessKeyId, secretAccessKey } = store().bucket("copies");
-    scripts.write("access-key-id", accessKeyId);
-    scripts.write("secret-access-key", secretAccessKey);
+    scripts.writeSecret("access-key-id", accessKeyId);
+    scripts.writeSecret("secret-access-key", secretAccessKey);
     const secondary = { OPENNEBULA_BACKUP_REPOSITORY: `s3:${store().endpoint}/copies/one` };
     const current = await scripts.restore({ ...secondary, OPENNEBULA_REACH_SECONDS: "5" });
     expect(current.code).to.equal(1);
     const asOf = await scripts.restore({ ...secondary, OPENNEBULA_RESTORE_AS_OF: time });
-    expect(succeeded(asOf)).to.equal("oneadmin:secret\n");
+    expect(expectSuccess(asOf)).to.equal("oneadmin:secret\n");
   });
 
   it("fails if the primary repository has no backup", async () => {
@@ -103,7 +103,7 @@ describe("backup replication to a bucket with Object Lock", function () {
 
   it("locks backups for the configured days despite object store outages, and eventually deletes them", async () => {
     const seed = String(Math.floor(Math.random() * 1_000_000));
-    const variables = { TEXT: fixture("locked-bucket.rb"), SEED: seed, DAYS: "160" };
+    const variables = { TEXT: readFixture("locked-bucket.rb"), SEED: seed, DAYS: "160" };
     const { stdout, stderr } = await scripts.run('ruby -e "$TEXT"', variables);
     expect(stdout, `seed ${seed}: ${stderr}`).to.match(/^\d{1,3} true\n$/);
   });

@@ -11,9 +11,9 @@ import { serveMonitor } from "../../../cli/lib/evaluate/monitor/server";
 import type { JsonObject } from "../../../cli/lib/util/json";
 import { componentType } from "../../../components/util";
 import { pack, writeExecutable } from "../../../scripts/release/pluginExecutable";
-import { pluginSchema } from "../../support/pluginSchema";
-import { projectFolder } from "../../support/projectFiles";
-import { siteOf } from "../../support/resources";
+import { fetchPluginSchema } from "../../support/pluginSchema";
+import { projectRoot } from "../../support/projectFiles";
+import { buildEvaluationContext } from "../../support/resources";
 import { minimal } from "../../support/scenarios";
 
 describe("plugin executable for this platform", function () {
@@ -38,12 +38,12 @@ describe("plugin executable for this platform", function () {
   });
 
   it("serves the schema", async () => {
-    const schema = readFileSync(join(projectFolder, "schema.json"), "utf8");
-    expect(await pluginSchema(file, [], directory)).to.equal(schema);
+    const schema = readFileSync(join(projectRoot, "schema.json"), "utf8");
+    expect(await fetchPluginSchema(file, [], directory)).to.equal(schema);
   });
 
   it("constructs a front-end whose image is built from the bundled Docker context", async () => {
-    const monitor = new MockMonitor(siteOf({ cwd: directory }));
+    const monitor = new MockMonitor(buildEvaluationContext({ cwd: directory }));
     const service = await serveMonitor(monitor);
     const plugin = new ComponentPlugin(monitor.context, () => Promise.resolve(service.address), [
       file,

@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect } from "chai";
-import { outputOf } from "../../support/command";
-import { resticWith } from "../../support/savedDisks";
+import { runForOutput } from "../../support/command";
+import { buildFakeRestic } from "../../support/savedDisks";
 import { skipWithout } from "../../support/skip";
-import { VmBackupRole } from "../../support/vmBackupRole";
+import { VmBackupHarness } from "../../support/vmBackupRole";
 
 const nobodyId = 65534;
 /** Boot code that copies the first sector of its disk to the second sector, and halts. */
@@ -18,12 +18,12 @@ const bytes = bootSector.replaceAll(/../g, "\\x$&");
 const printDisk = `cd $(mktemp -d); printf "${bytes}" >raw; truncate -s 1M raw
   printf "\\x55\\xaa" | dd of=raw bs=1 seek=510 conv=notrunc status=none
   qemu-img convert -f raw -O qcow2 raw disk; cat disk`;
-const restic = resticWith(["X"]).replace('printf %s "X"', printDisk);
+const restic = buildFakeRestic(["X"]).replace('printf %s "X"', printDisk);
 
 describe("exported VM", function () {
   this.timeout(120_000);
   skipWithout("virt-qemu-run", "qemu-system-x86_64", "qemu-img");
-  const vmBackup = new VmBackupRole();
+  const vmBackup = new VmBackupHarness();
   const directories: string[] = [];
   after(() => {
     for (const directory of directories) rmSync(directory, { recursive: true, force: true });
@@ -31,19 +31,21 @@ describe("exported VM", function () {
 
   it("boots under plain libvirt", async () => {
     vmBackup.cloud.addBackupDatastore();
-    vmBackup.cloud.run("42", "web");
+    vmBackup.cloud.addVm("42", "web");
     vmBackup.cloud.addBackup("42", 1_700_000_000);
     // Unix socket paths must be short.
     const directory = mkdtempSync(join(tmpdir(), "vm-"));
     directories.push(directory);
     const disk = join(directory, "disk-0.qcow2");
-    const exported = await vmBackup.task(`export web --folder FOLDER`, undefined, { restic });
+    const exported = await vmBackup.runTask(`export web --folder FOLDER`, undefined, { restic });
     expect(exported.stderr).to.equal("");
     const { definition } = JSON.parse(exported.stdout) as { definition: string };
     // Use emulation, because the test host may lack KVM.
     const emulated = definition.replace("FOLDER", directory).replace('type="kvm"', 'type="qemu"');
     writeFileSync(join(directory, "web.xml"), emulated);
-    const diskExport = await vmBackup.task(`export web --disk 0 | base64`, undefined, { restic });
+    const diskExport = await vmBackup.runTask(`export web --disk 0 | base64`, undefined, {
+      restic,
+    });
     writeFileSync(disk, Buffer.from(diskExport.stdout, "base64"));
     const stop = startDomain(directory);
     const readCopy = (): Promise<Buffer> => readSector(disk, 1, directory);
@@ -77,6 +79,6 @@ function startDomain(directory: string): () => Promise<void> {
 
 async function readSector(disk: string, index: number, directory: string): Promise<Buffer> {
   const raw = join(directory, "raw");
-  await outputOf("qemu-img", ["convert", "-U", "-f", "qcow2", "-O", "raw", disk, raw]);
+  await runForOutput("qemu-img", ["convert", "-U", "-f", "qcow2", "-O", "raw", disk, raw]);
   return readFileSync(raw).subarray(512 * index, 512 * (index + 1));
 }

@@ -3,21 +3,21 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { expect } from "chai";
 import { eventually } from "../../support/docker";
-import { Library } from "../../support/library";
-import { freeAddress } from "../../support/listen";
-import { RedfishController } from "../../support/redfishController";
-import { rubyOutput } from "../../support/ruby";
-import { scratchForEach } from "../../support/scratch";
-import { executableOnPath } from "../../support/searchPath";
+import { ScriptSandbox } from "../../support/library";
+import { findFreeLoopbackAddress } from "../../support/listen";
+import { FakeRedfishBmc } from "../../support/redfishController";
+import { runRuby } from "../../support/ruby";
+import { useTempDir } from "../../support/scratch";
+import { findExecutableOnPath } from "../../support/searchPath";
 import { skipWithout } from "../../support/skip";
 
 const uuid = "4c4c4544-0042-3510-8052-b7c04f305731";
 const credentials = { user: "fence", password: "canary" };
 
 describe("fencing with third-party simulators", () => {
-  const scripts = Library.forChapter("ruby");
-  const scratch = scratchForEach();
-  const ipmitool = executableOnPath("ipmitool", process.env) ?? "ipmitool";
+  const scripts = ScriptSandbox.forSuite("ruby");
+  const scratch = useTempDir();
+  const ipmitool = findExecutableOnPath("ipmitool", process.env) ?? "ipmitool";
   const started: ChildProcess[] = [];
 
   /** Starts a simulator on the loopback interface. Returns a function that returns its output so far. */
@@ -44,7 +44,7 @@ describe("fencing with third-party simulators", () => {
       require "json"
       power = Recovery::Power.of(JSON.parse(${JSON.stringify(JSON.stringify(settings))}))
       ${calls.map((call) => `begin; p(${call}); rescue Problem => e; puts e.message; end`).join("\n")}`;
-    return (await rubyOutput(scripts, ["recovery/power"], code)).split("\n");
+    return (await runRuby(scripts, ["recovery/power"], code)).split("\n");
   }
 
   describe("SNMP PDU", () => {
@@ -65,7 +65,7 @@ describe("fencing with third-party simulators", () => {
       const { port } = socket.address();
       socket.close();
       const flags = ["--process-user=root", "--process-group=root", "--logging-method=stdout"];
-      const directories = [`--data-dir=${scratch.at("snmp")}`, `--cache-dir=${scratch.path}`];
+      const directories = [`--data-dir=${scratch.resolve("snmp")}`, `--cache-dir=${scratch.path}`];
       const endpoint = `--agent-udpv4-endpoint=127.0.0.1:${port}`;
       const output = startSimulator("snmpsim-command-responder", [
         ...flags,
@@ -130,7 +130,7 @@ describe("fencing with third-party simulators", () => {
       files.push("-f", scratch.write("commands", commands.replace(/^ +/gm, "")));
       // The simulator doesn't list its cipher suites, so ipmitool would spend seconds on that query in every call.
       scratch.write("bin/ipmitool", `#!/bin/bash\nexec ${ipmitool} -C 3 "$@"\n`, 0o700);
-      process.env["PATH"] = `${scratch.at("bin")}:${process.env["PATH"]}`;
+      process.env["PATH"] = `${scratch.resolve("bin")}:${process.env["PATH"]}`;
       startSimulator("ipmi_sim", ["-n", ...files, "-s", scratch.path]);
       return address;
     }
@@ -155,7 +155,7 @@ describe("fencing with third-party simulators", () => {
 
     /** Starts sushy-emulator with one system, and returns its address. */
     async function startEmulator(): Promise<string> {
-      const address = await freeAddress();
+      const address = await findFreeLoopbackAddress();
       const [host = "", port = ""] = address.split(":");
       const system = `{'uuid': '${uuid}', 'name': 'kvm1', 'power_state': 'On', 'nics': []}`;
       const lines = [
@@ -175,7 +175,7 @@ describe("fencing with third-party simulators", () => {
     }
 
     it("gives the same results as the fake RedfishController", async () => {
-      const controller = new RedfishController();
+      const controller = new FakeRedfishBmc();
       await controller.start();
       const calls = [`power.fault("${uuid}")`, `power.switch_off("${uuid}")`, "power.off?"];
       const evaluateAt = (address: string): Promise<string[]> =>

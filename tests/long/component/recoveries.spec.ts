@@ -1,22 +1,22 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { outputOf } from "../../support/command";
-import { Library } from "../../support/library";
-import { projectFolder } from "../../support/projectFiles";
+import { runForOutput } from "../../support/command";
+import { ScriptSandbox } from "../../support/library";
+import { projectRoot } from "../../support/projectFiles";
 
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 1);
 const seconds = 3600 * rounds;
 
 describe("VM failover in hundreds of random clouds", function () {
   this.timeout(seconds * 1000);
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   for (const [scenario, clouds] of [
     ["dying", 150],
     ["leased", 60],
   ] as const) {
     it(`never runs a VM twice with ${scenario} hosts`, async () => {
-      const fixture = join(projectFolder, `tests/fixtures/${scenario}-hosts.rb`);
+      const fixture = join(projectRoot, `tests/fixtures/${scenario}-hosts.rb`);
       const script = `LIBRARY=/usr/local/lib/opennebula-kubernetes ruby "$FIXTURE" 8 ${8 + clouds * rounds}`;
       const { stdout, stderr } = await scripts.script(script, "", { FIXTURE: fixture }, seconds);
       expect(stderr).to.equal("");
@@ -31,8 +31,10 @@ describe("VM failover in hundreds of random clouds", function () {
   ] as const) {
     it(`keeps the invariants of tests/caretaker/${file}_test.rb`, async () => {
       const env = { ...process.env, SEEDS: String(clouds * rounds), STEP: "1" };
-      const test = join(projectFolder, `tests/caretaker/${file}_test.rb`);
-      expect(await outputOf("ruby", [test], { env, seconds })).to.contain(" 0 failures, 0 errors");
+      const test = join(projectRoot, `tests/caretaker/${file}_test.rb`);
+      expect(await runForOutput("ruby", [test], { env, seconds })).to.contain(
+        " 0 failures, 0 errors",
+      );
     });
   }
 });

@@ -3,15 +3,15 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { findExecutable } from "../../../cli/lib/util/pulumiBinaries";
 import { type CommandResult, runCommand } from "../../support/command";
-import type { Gap } from "../../support/needs";
-import { projectFolder } from "../../support/projectFiles";
-import { RehearsalProject, rehearseProgram } from "../../support/rehearsalProject";
-import { executableOnPath } from "../../support/searchPath";
+import type { SkipReason } from "../../support/needs";
+import { projectRoot } from "../../support/projectFiles";
+import { UserProject, renderProgram } from "../../support/rehearsalProject";
+import { findExecutableOnPath } from "../../support/searchPath";
 import { skipBecause } from "../../support/skip";
 
 interface Language {
   /** Directory in examples/. */
-  readonly folder: string;
+  readonly directory: string;
   readonly program: string;
   /** Commands that install the dependencies and build the project. */
   readonly prepare: readonly (readonly string[])[];
@@ -21,9 +21,9 @@ const sdk = "github.com/opennebula-kubernetes/opennebula-kubernetes/sdk/go";
 const pip = ["-m", "pip", "install", "--quiet", "--requirement", "requirements.txt"];
 
 const languages: Readonly<Record<string, Language>> = {
-  YAML: { folder: "yaml", program: "Pulumi.yaml", prepare: [] },
+  YAML: { directory: "yaml", program: "Pulumi.yaml", prepare: [] },
   Go: {
-    folder: "go",
+    directory: "go",
     program: "main.go",
     prepare: [
       [
@@ -38,12 +38,12 @@ const languages: Readonly<Record<string, Language>> = {
     ],
   },
   Java: {
-    folder: "java",
+    directory: "java",
     program: "src/main/java/one/App.java",
     prepare: [["mvn", "--quiet", "--no-transfer-progress", "compile"]],
   },
   Python: {
-    folder: "python",
+    directory: "python",
     program: "__main__.py",
     prepare: [
       ["python3", "-m", "venv", "venv"],
@@ -54,9 +54,9 @@ const languages: Readonly<Record<string, Language>> = {
 
 async function prepareProject(
   project: ExampleProject,
-  { folder, prepare }: Language,
-): Promise<Gap> {
-  if (folder === "yaml") {
+  { directory, prepare }: Language,
+): Promise<SkipReason> {
+  if (directory === "yaml") {
     // The examples in other languages don't enable tproxy.
     project.change("Pulumi.yaml", "      tproxy:\n        enabled: true\n", "");
     const host = "pulumi-language-yaml";
@@ -66,11 +66,11 @@ async function prepareProject(
   }
   for (const [tool = "", ...args] of prepare) {
     const isInProject = tool.startsWith("venv");
-    if (!isInProject && executableOnPath(tool, process.env) === undefined) {
+    if (!isInProject && findExecutableOnPath(tool, process.env) === undefined) {
       return `no ${tool} on PATH`;
     }
     const { code, stdout, stderr } = await project.run(
-      isInProject ? join(project.folder, tool) : tool,
+      isInProject ? join(project.directory, tool) : tool,
       ...args,
     );
     if (code !== 0) return `${tool} ${args.join(" ")} failed: ${(stderr + stdout).trim()}`;
@@ -81,7 +81,7 @@ async function prepareProject(
 const reference = "registry.example.net/cloud/opennebula";
 
 // The Node.js equivalent of the examples.
-const nodeProgram = `const { OpenNebula } = require(${JSON.stringify(projectFolder)});
+const nodeProgram = `const { OpenNebula } = require(${JSON.stringify(projectRoot)});
 const frontEnd = new OpenNebula("one", {
   version: "7.4.0",
   image: { reference: "registry.example.net/cloud/opennebula:7.4.0" },
@@ -90,12 +90,12 @@ const frontEnd = new OpenNebula("one", {
 exports.endpoints = frontEnd.endpoints;`;
 
 /** A copy of an example in another language, set up as a user's project. */
-class ExampleProject extends RehearsalProject {
+class ExampleProject extends UserProject {
   constructor(language: string) {
     super({});
-    const sdk = join(projectFolder, "tests", "fixtures", "sdks", language);
-    if (existsSync(sdk)) cpSync(sdk, this.folder, { recursive: true });
-    cpSync(join(projectFolder, "examples", language), this.folder, { recursive: true });
+    const sdk = join(projectRoot, "tests", "fixtures", "sdks", language);
+    if (existsSync(sdk)) cpSync(sdk, this.directory, { recursive: true });
+    cpSync(join(projectRoot, "examples", language), this.directory, { recursive: true });
     this.write(".gitignore", "venv\nnode_modules\n__pycache__\nrehearsal\ntarget\n");
   }
 
@@ -108,7 +108,7 @@ class ExampleProject extends RehearsalProject {
 
   /** Runs a command in the project. */
   run(command: string, ...args: string[]): Promise<CommandResult> {
-    return runCommand(command, args, { cwd: this.folder, seconds: 580 });
+    return runCommand(command, args, { cwd: this.directory, seconds: 580 });
   }
 }
 
@@ -118,16 +118,16 @@ for (const [name, language] of Object.entries(languages)) {
     let project: ExampleProject;
 
     before(async function () {
-      project = new ExampleProject(language.folder);
+      project = new ExampleProject(language.directory);
       const skipReason = await prepareProject(project, language);
       if (skipReason !== undefined) skipBecause(this, skipReason);
     });
 
     it("renders the same manifests as the equivalent Node.js program", async () => {
-      const { code, stdout, stderr } = await project.rehearse();
+      const { code, stdout, stderr } = await project.render();
       expect(code, stderr + stdout).to.equal(0);
-      const { manifests } = await rehearseProgram({ "index.js": nodeProgram });
-      expect(project.manifests()).to.deep.equal(manifests);
+      const { manifests } = await renderProgram({ "index.js": nodeProgram });
+      expect(project.readManifests()).to.deep.equal(manifests);
       expect(stdout).to.contain("  └─ OpenNebula one\n     ├─ ");
       expect(stdout).to.contain("xmlrpc: http://one.load-balancer.invalid:2633/RPC2");
       expect(stdout).to.contain("oneadminPassword: [secret]");
@@ -136,7 +136,7 @@ for (const [name, language] of Object.entries(languages)) {
     it("prints a plan against another commit", async () => {
       project.commit();
       project.change(language.program, `${reference}:7.4.0`, `${reference}:next`);
-      const { code, stdout, stderr } = await project.cli("opennebulaDiff", ["--base", "HEAD"]);
+      const { code, stdout, stderr } = await project.runCli("opennebulaDiff", ["--base", "HEAD"]);
       expect(code, stderr).to.equal(3);
       expect(stdout).to.contain("Stack dev, front-end one:");
       expect(stdout).to.contain(`${reference}:next`);
@@ -144,7 +144,7 @@ for (const [name, language] of Object.entries(languages)) {
 
     it("reports the component's validation error without a stack trace", async () => {
       project.change(language.program, `${reference}:next`, "what an image");
-      const { code, stdout, stderr } = await project.rehearse();
+      const { code, stdout, stderr } = await project.render();
       expect(code, stdout).to.equal(1);
       expect(stderr).to.match(/^OpenNebula "one" has 1 invalid input:\n {2}- image/);
       expect(stderr).not.to.contain("Traceback");
@@ -157,18 +157,18 @@ for (const [name, language] of Object.entries(languages)) {
       const program = "__main__.py";
       const secret = `credentials={"oneadminPassword": pulumi.Output.secret("canary-in-python")},`;
       project.change(program, `    version=`, `    ${secret}\n    version=`);
-      const { code, stdout, stderr } = await project.rehearse("--json");
+      const { code, stdout, stderr } = await project.render("--json");
       expect(code, stderr).to.equal(0);
-      const text = stdout + stderr + JSON.stringify(project.manifests());
+      const text = stdout + stderr + JSON.stringify(project.readManifests());
       expect(text).not.to.contain("canary-in-python");
       expect(text).not.to.contain(Buffer.from("canary-in-python").toString("base64"));
       project.write("Pulumi.dev.yaml", "config: { one-in-python:password: canary-in-config }\n");
       project.write("names.py", `import pulumi\nname = pulumi.Config().require("password")\n`);
       const throwing = `import names\nraise ValueError("bad: " + names.name)\n`;
       project.change(program, "import pulumi\n", `import pulumi\n${throwing}`);
-      const failed = await project.rehearse();
+      const failed = await project.render();
       expect(failed.stderr).to.equal("bad: [secret]\n");
-      expect((await project.rehearse("--debug")).stderr).to.contain("Traceback");
+      expect((await project.render("--debug")).stderr).to.contain("Traceback");
     });
   });
 }

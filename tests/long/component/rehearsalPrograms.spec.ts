@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { rehearseProgram } from "../../support/rehearsalProject";
+import { renderProgram } from "../../support/rehearsalProject";
 import { skipBecause } from "../../support/skip";
 
 const esModule = {
@@ -15,9 +15,9 @@ describe("offline evaluation of a TypeScript ES module", () => {
   const withLoader = buildProject("{ name: nodejs, options: { nodeargs: '--import=tsx' } }");
 
   it("uses the project's loader, as `pulumi up` does", async () => {
-    const { stdout, stderr } = await rehearseProgram(withLoader);
+    const { stdout, stderr } = await renderProgram(withLoader);
     expect(stdout, stderr).to.contain("  a: b\n");
-    const explicit = await rehearseProgram(withLoader, "--program", "index.ts");
+    const explicit = await renderProgram(withLoader, "--program", "index.ts");
     expect([explicit.stderr, explicit.manifests]).to.deep.equal(["", {}]);
   });
 
@@ -25,7 +25,7 @@ describe("offline evaluation of a TypeScript ES module", () => {
     if (process.features.typescript) {
       skipBecause(this, "this Node.js version strips types natively");
     }
-    const { code, stderr } = await rehearseProgram(buildProject("nodejs"));
+    const { code, stderr } = await renderProgram(buildProject("nodejs"));
     expect(stderr).to.contain("runtime.options.nodeargs: --import=tsx");
     expect(code).to.equal(1);
   });
@@ -49,7 +49,7 @@ describe("offline evaluation of a broken program", () => {
   };
   for (const [title, [files, expected]] of Object.entries(cases)) {
     it(`reports, without a stack trace, that the program ${title}`, async () => {
-      const { code, stderr } = await rehearseProgram(files);
+      const { code, stderr } = await renderProgram(files);
       expect(stderr)
         .to.contain(expected)
         .and.not.to.match(/^ +at /m);

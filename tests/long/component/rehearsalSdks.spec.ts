@@ -2,9 +2,9 @@ import { readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { runCommand } from "../../support/command";
-import { projectFolder } from "../../support/projectFiles";
-import { RehearsalProject } from "../../support/rehearsalProject";
-import { temporaryFolder } from "../../support/scratch";
+import { projectRoot } from "../../support/projectFiles";
+import { UserProject } from "../../support/rehearsalProject";
+import { createTempDir } from "../../support/scratch";
 import { skipBecause } from "../../support/skip";
 
 interface PackageFile {
@@ -12,7 +12,7 @@ interface PackageFile {
 }
 
 const { peerDependencies } = JSON.parse(
-  readFileSync(join(projectFolder, "package.json"), "utf8"),
+  readFileSync(join(projectRoot, "package.json"), "utf8"),
 ) as PackageFile;
 const range = peerDependencies["@pulumi/pulumi"] ?? "";
 
@@ -62,11 +62,11 @@ const forms = {
 for (const version of [range.replace("^", ""), "latest"]) {
   describe(`offline evaluation with @pulumi/pulumi@${version}`, function () {
     this.timeout(300_000);
-    let modules = join(projectFolder, "node_modules");
+    let modules = join(projectRoot, "node_modules");
 
     before(async function () {
       if (version === "latest") return;
-      const cwd = temporaryFolder();
+      const cwd = createTempDir();
       const packages = [`@pulumi/pulumi@${version}`, "typescript@5"];
       const install = ["install", "--no-audit", "--no-fund", ...packages];
       const { code, stderr } = await runCommand("npm", install, { cwd, seconds: 240 });
@@ -76,14 +76,14 @@ for (const version of [range.replace("^", ""), "latest"]) {
 
     for (const [form, files] of Object.entries(forms)) {
       it(`renders ${form} without revealing secrets`, async () => {
-        const project = new RehearsalProject(files);
-        rmSync(project.at("node_modules"));
-        symlinkSync(modules, project.at("node_modules"));
-        const { code, stdout, stderr } = await project.rehearse();
+        const project = new UserProject(files);
+        rmSync(project.resolve("node_modules"));
+        symlinkSync(modules, project.resolve("node_modules"));
+        const { code, stdout, stderr } = await project.render();
         expect(code, stderr).to.equal(0);
         expect(stdout).to.contain("greeting: yes").and.not.to.contain("ConfigMap found");
         expect(stdout + stderr).to.contain("mind the gap");
-        const text = JSON.stringify(project.manifests());
+        const text = JSON.stringify(project.readManifests());
         expect(text).to.contain("seen").and.to.contain("placeholder-for-settings-hidden");
         expect(text + stdout).not.to.contain("canary");
       });

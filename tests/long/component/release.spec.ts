@@ -2,15 +2,15 @@ import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { expect } from "chai";
 import { type CommandResult, runCommand } from "../../support/command";
-import { projectFolder } from "../../support/projectFiles";
-import { temporaryFolder } from "../../support/scratch";
+import { projectRoot } from "../../support/projectFiles";
+import { createTempDir } from "../../support/scratch";
 
 const name = "opennebula-kubernetes";
 
 /** Returns the directory of Node.js 22 or later, which Changesets requires. Installs it with npm if necessary. */
 async function findNodeDirectory(): Promise<string> {
   if (Number.parseInt(process.versions.node) >= 22) return dirname(process.execPath);
-  const { stdout } = await run(projectFolder, "npm", [
+  const { stdout } = await run(projectRoot, "npm", [
     "exec",
     "--yes",
     "--package=node@22",
@@ -30,7 +30,7 @@ async function run(cwd: string, command: string, args: readonly string[], env = 
 
 describe("release with Changesets", function () {
   this.timeout(600_000);
-  const directory = temporaryFolder();
+  const directory = createTempDir();
   let env: NodeJS.ProcessEnv;
 
   const npm = (...args: string[]): Promise<CommandResult> => run(directory, "npm", args, env);
@@ -41,8 +41,8 @@ describe("release with Changesets", function () {
     (JSON.parse(read(file)) as { version: unknown }).version;
 
   before(async () => {
-    await git("clone", "--quiet", projectFolder, ".");
-    symlinkSync(join(projectFolder, "node_modules"), join(directory, "node_modules"));
+    await git("clone", "--quiet", projectRoot, ".");
+    symlinkSync(join(projectRoot, "node_modules"), join(directory, "node_modules"));
     await git("config", "user.name", "Release");
     await git("config", "user.email", "release@example.net");
     env = {

@@ -3,12 +3,12 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { outputOf } from "../../support/command";
+import { runForOutput } from "../../support/command";
 import { FakePullRequestApi } from "../../support/fakePullRequestApi";
-import { pluginSchema } from "../../support/pluginSchema";
-import { projectFolder } from "../../support/projectFiles";
-import { installation, releasedRepository, tag } from "../../support/releaseTag";
-import { Scratch, temporaryFolder } from "../../support/scratch";
+import { fetchPluginSchema } from "../../support/pluginSchema";
+import { projectRoot } from "../../support/projectFiles";
+import { findInstallCommand, createReleasedRepository, releaseTag } from "../../support/releaseTag";
+import { TempDir, createTempDir } from "../../support/scratch";
 
 interface Action {
   readonly inputs: Readonly<Record<string, { readonly default: string }>>;
@@ -32,50 +32,52 @@ const env = {
 
 describe("the tag of a release", function () {
   this.timeout(600_000);
-  const program = new Scratch(temporaryFolder());
-  const clone = new Scratch(temporaryFolder());
+  const program = new TempDir(createTempDir());
+  const clone = new TempDir(createTempDir());
 
   /** Installs the package from the given repository, with the command from the installation page. */
   async function installForProgram(repository: string): Promise<void> {
-    cpSync(join(projectFolder, "examples", "minimal"), program.path, { recursive: true });
+    cpSync(join(projectRoot, "examples", "minimal"), program.path, { recursive: true });
     program.write("package.json", '{ "private": true }');
     program.write("Pulumi.dev.yaml", "config: {}\n");
     program.write(".gitignore", "node_modules\nrehearsal\n");
-    const command = installation("npm install --allow-git");
+    const command = findInstallCommand("npm install --allow-git");
     expect(command).to.contain(gitSource);
     const local = command.replace(gitSource, `git+file://${repository}#`);
-    await outputOf("bash", ["-c", local], { cwd: program.path, env, seconds });
+    await runForOutput("bash", ["-c", local], { cwd: program.path, env, seconds });
   }
 
   /** Installs the plugin as `pulumi package add` does, with the flags of its Node.js language host. */
   async function installAsPlugin(repository: string): Promise<void> {
-    const from = ["--quiet", "--depth=1", "--branch", tag, `file://${repository}`];
-    await outputOf("git", ["clone", "-c", "advice.detachedHead=false", ...from, clone.path]);
-    const { runtime } = load(readFileSync(clone.at("PulumiPlugin.yaml"), "utf8")) as PluginProject;
+    const from = ["--quiet", "--depth=1", "--branch", releaseTag, `file://${repository}`];
+    await runForOutput("git", ["clone", "-c", "advice.detachedHead=false", ...from, clone.path]);
+    const { runtime } = load(
+      readFileSync(clone.resolve("PulumiPlugin.yaml"), "utf8"),
+    ) as PluginProject;
     expect(runtime).to.deep.equal({ name: "nodejs", options: { production: true } });
     const flags = ["install", "--loglevel=error", "--production"];
-    await outputOf("npm", flags, { cwd: clone.path, env, seconds });
+    await runForOutput("npm", flags, { cwd: clone.path, env, seconds });
   }
 
   before(async () => {
-    const repository = await releasedRepository();
+    const repository = await createReleasedRepository();
     await Promise.all([installForProgram(repository), installAsPlugin(repository)]);
   });
 
   it("provides the component, its types and the CLI to a TypeScript program", async () => {
-    await outputOf("npx", ["--no-install", "tsc", "--noEmit"], { cwd: program.path });
-    const output = await outputOf("npx", ["--no-install", "opennebula-rehearse"], {
+    await runForOutput("npx", ["--no-install", "tsc", "--noEmit"], { cwd: program.path });
+    const output = await runForOutput("npx", ["--no-install", "opennebula-rehearse"], {
       cwd: program.path,
     });
     expect(output).to.contain("StatefulSet one");
   });
 
   it("works as a plugin with this version's schema, without dev dependencies", async () => {
-    const runner = clone.at("node_modules", "@pulumi", "pulumi", "cmd", "run-plugin");
+    const runner = clone.resolve("node_modules", "@pulumi", "pulumi", "cmd", "run-plugin");
     const args = [runner, clone.path, "127.0.0.1:1"];
-    const schema = await pluginSchema(process.execPath, args, temporaryFolder());
-    expect(schema).to.equal(readFileSync(clone.at("schema.json"), "utf8"));
-    const installed = await outputOf("ls", [clone.at("node_modules")]);
+    const schema = await fetchPluginSchema(process.execPath, args, createTempDir());
+    expect(schema).to.equal(readFileSync(clone.resolve("schema.json"), "utf8"));
+    const installed = await runForOutput("ls", [clone.resolve("node_modules")]);
     expect(installed.split("\n")).to.include("croner").and.not.to.include("mocha");
   });
 
@@ -107,7 +109,7 @@ describe("the tag of a release", function () {
       const resolveCommit = (ref: string): string =>
         execFileSync("git", ["rev-parse", ref], { cwd, encoding: "utf8" }).trim();
       const { inputs, runs } = load(
-        readFileSync(clone.at("preview", "action.yml"), "utf8"),
+        readFileSync(clone.resolve("preview", "action.yml"), "utf8"),
       ) as Action;
       const contexts: Record<string, string> = {
         "github.event.pull_request.base.sha": resolveCommit("HEAD~1"),
@@ -122,8 +124,8 @@ describe("the tag of a release", function () {
         const variables = Object.entries(step.env).map(
           ([name, text]) => [name, expand(text)] as const,
         );
-        const actionPath = { GITHUB_ACTION_PATH: clone.at("preview") };
-        await outputOf("bash", ["--noprofile", "--norc", "-eo", "pipefail", "-c", step.run], {
+        const actionPath = { GITHUB_ACTION_PATH: clone.resolve("preview") };
+        await runForOutput("bash", ["--noprofile", "--norc", "-eo", "pipefail", "-c", step.run], {
           cwd,
           env: { ...env, ...api.github, ...actionPath, ...Object.fromEntries(variables) },
         });
@@ -132,21 +134,24 @@ describe("the tag of a release", function () {
     }
 
     it("uses the package that the program has installed", async () => {
-      const text = readFileSync(program.at("index.ts"), "utf8");
+      const text = readFileSync(program.resolve("index.ts"), "utf8");
       const withHostname = text.replace("image:", 'hostname: "one.example.net",\n  image:');
       commitChange(program.path, "index.ts", withHostname);
       expect(await runAction(program.path)).to.contain("hostname: added one.example.net");
     });
 
     it("provides the package to a program without it", async () => {
-      const other = new Scratch(temporaryFolder());
+      const other = new TempDir(createTempDir());
       other.write("Pulumi.yaml", "name: other\nruntime: nodejs\n");
       other.write("Pulumi.dev.yaml", "config: {}\n");
       other.write("package.json", "{}\n");
       other.write("index.js", "");
       other.write(".gitignore", "node_modules\n");
       other.write("node_modules/.keep");
-      symlinkSync(program.at("node_modules", "@pulumi"), other.at("node_modules", "@pulumi"));
+      symlinkSync(
+        program.resolve("node_modules", "@pulumi"),
+        other.resolve("node_modules", "@pulumi"),
+      );
       commitChange(other.path, "index.js", "exports.one = 1;\n");
       expect(await runAction(other.path)).to.contain("no changes");
     });

@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
 import { runCommand } from "../../support/command";
-import { rehearseHere } from "../../support/inProcess";
-import { isOfKubernetes, type Manifest, shippedStacks } from "../../support/rehearsed";
-import { temporaryFolder } from "../../support/scratch";
-import { executableOnPath } from "../../support/searchPath";
+import { evaluateInProcess } from "../../support/inProcess";
+import { isBuiltInKind, type Manifest, listShippedStacks } from "../../support/rehearsed";
+import { createTempDir } from "../../support/scratch";
+import { findExecutableOnPath } from "../../support/searchPath";
 import { skipBecause } from "../../support/skip";
 
 const validator = "kubernetes-validate";
@@ -16,17 +16,17 @@ const newestWithoutSidecars = "1.27";
 
 describe("Kubernetes schema validation of all shipped stacks", function () {
   this.timeout(300_000);
-  const directory = temporaryFolder();
+  const directory = createTempDir();
   const files: string[] = [];
 
   before(async function () {
-    if (executableOnPath(validator, process.env) === undefined) {
+    if (findExecutableOnPath(validator, process.env) === undefined) {
       skipBecause(this, `${validator} isn't on PATH (pip install ${validator})`);
     }
-    for (const [index, { folder: cwd, stack, program }] of shippedStacks().entries()) {
-      const evaluation = await rehearseHere({ cwd, stack, program });
+    for (const [index, { directory: cwd, stack, program }] of listShippedStacks().entries()) {
+      const evaluation = await evaluateInProcess({ cwd, stack, program });
       for (const { file, text } of evaluation.files) {
-        if (!isOfKubernetes(load(text) as Manifest)) continue;
+        if (!isBuiltInKind(load(text) as Manifest)) continue;
         files.push(join(directory, `${index}-${stack}-${file}`));
         writeFileSync(files.at(-1) ?? "", text);
       }

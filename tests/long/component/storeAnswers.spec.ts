@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Authority } from "../../support/authority";
-import { Library } from "../../support/library";
-import { type LockedStore, lockedStore } from "../../support/lockedStore";
-import { fixture } from "../../support/projectFiles";
+import { TestCa } from "../../support/authority";
+import { ScriptSandbox } from "../../support/library";
+import { type ObjectLockStore, useObjectLockStore } from "../../support/lockedStore";
+import { readFixture } from "../../support/projectFiles";
 
 const unknownKey = "the object store doesn't recognize the access key. Correct `accessKeyId`";
 const wrongSecret = "the secret key does not match the access key. Correct `secretAccessKey`";
@@ -28,13 +28,13 @@ const common: readonly Row[] = [
 
 describe("errors of real object stores", function () {
   this.timeout(300_000);
-  const scripts = Library.forChapter("ruby", "restic");
+  const scripts = ScriptSandbox.forSuite("ruby", "restic");
 
-  const expectHints = async (store: LockedStore, access: object, rows: readonly Row[]) => {
+  const expectHints = async (store: ObjectLockStore, access: object, rows: readonly Row[]) => {
     const { stdout, stderr } = await scripts.script('ruby -e "$TEXT"', "", {
       // Limits the retries of newer restic versions.
       OPENNEBULA_REACH_SECONDS: "10",
-      TEXT: fixture("store-answers.rb"),
+      TEXT: readFixture("store-answers.rb"),
       STORE: JSON.stringify({ ...store.bucket("copies"), ...access }),
       MISTAKES: JSON.stringify(rows.map(([mistake]) => mistake)),
     });
@@ -49,7 +49,7 @@ describe("errors of real object stores", function () {
   };
 
   describe("SeaweedFS", () => {
-    const store = lockedStore(["weed"]);
+    const store = useObjectLockStore(["weed"]);
 
     it("gets a hint for each misconfiguration, and never shortens a lock", async () => {
       const endpoint = store().endpoint.replace("http:", "https:");
@@ -60,8 +60,8 @@ describe("errors of real object stores", function () {
   });
 
   describe("MinIO with a private CA", () => {
-    const ca = new Authority();
-    const store = lockedStore(["minio"], ca);
+    const ca = new TestCa();
+    const store = useObjectLockStore(["minio"], ca);
 
     it("gets a hint for each misconfiguration, and never shortens a lock", async () => {
       const unknownCa =

@@ -1,16 +1,16 @@
 import { expect } from "chai";
-import { TenantRounds } from "../../support/tenantRounds";
+import { TenantIsolationCheck } from "../../support/tenantRounds";
 
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 3);
 const firstSeed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? Date.now() % 1_000_000);
 
 describe("hundreds of tenants that use the component's reserved names and attributes", function () {
   this.timeout(600_000);
-  const cloud = new TenantRounds();
+  const cloud = new TenantIsolationCheck();
 
   for (let seed = firstSeed; seed < firstSeed + rounds; seed++) {
     it(`never get each other's data, whichever VMs are restored (seed ${seed})`, async () => {
-      expect(await cloud.wrongs(seed, 300, 30)).to.deep.equal([]);
+      expect(await cloud.findViolations(seed, 300, 30)).to.deep.equal([]);
     });
   }
 });

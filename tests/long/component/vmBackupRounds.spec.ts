@@ -2,16 +2,16 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { runCommand } from "../../support/command";
-import { Library } from "../../support/library";
-import { PlayedCloud } from "../../support/playedCloud";
-import { projectFolder } from "../../support/projectFiles";
-import { scratchForEach, temporaryFolder } from "../../support/scratch";
+import { ScriptSandbox } from "../../support/library";
+import { FakeCloud } from "../../support/playedCloud";
+import { projectRoot } from "../../support/projectFiles";
+import { useTempDir, createTempDir } from "../../support/scratch";
 import { emptyHost } from "../../support/vmBackupRole";
 
 const password = "a-password-of-12";
 const settings = { password, keepLast: 2, machines: "all", server: "one", timeoutSeconds: 300 };
 const library = "/usr/local/lib/opennebula-kubernetes";
-const fixtures = join(projectFolder, "tests/fixtures");
+const fixtures = join(projectRoot, "tests/fixtures");
 
 /**
  * The round in which each fault occurs. The last two rounds have none. No backup job starts while the repository is
@@ -28,11 +28,11 @@ const schedule = {
 };
 
 /** The fake cloud that tests/fixtures/restic-cloud.rb reads. */
-class ResticCloud extends PlayedCloud {
+class ResticCloud extends FakeCloud {
   constructor(private readonly repositories: string) {
     super();
     this.hosts.set("1", { fields: { NAME: "kvm2", STATE: "2" }, template: {} });
-    for (const id of ["1", "2", "3", "4", "5"]) this.run(id, `vm${id}`, { host: Number(id) % 2 });
+    for (const id of ["1", "2", "3", "4", "5"]) this.addVm(id, `vm${id}`, { host: Number(id) % 2 });
   }
 
   override toJSON(): object {
@@ -41,15 +41,15 @@ class ResticCloud extends PlayedCloud {
       event,
       round > schedule.away ? round - 1 : round,
     ]);
-    const extra = { repositories, password, disks: temporaryFolder(), rounds: 0 };
+    const extra = { repositories, password, disks: createTempDir(), rounds: 0 };
     return { ...super.toJSON(), ...extra, history: Object.fromEntries(rounds) };
   }
 }
 
 describe("repeated VM backups with injected faults", function () {
   this.timeout(1_200_000);
-  const scripts = Library.forChapter("ruby", "restic");
-  const scratch = scratchForEach();
+  const scripts = ScriptSandbox.forSuite("ruby", "restic");
+  const scratch = useTempDir();
   const repository = (): string => scripts.path("/var/lib/one/vm-backup/repositories/job_100");
 
   /**
@@ -79,7 +79,7 @@ describe("repeated VM backups with injected faults", function () {
       JSON.stringify(settings),
       {
         HOST: JSON.stringify(emptyHost),
-        CLOUD: scratch.at("cloud"),
+        CLOUD: scratch.resolve("cloud"),
         FIXTURE: join(fixtures, "played.rb"),
         PLAY: join(fixtures, "restic-cloud.rb"),
       },
@@ -101,7 +101,7 @@ describe("repeated VM backups with injected faults", function () {
     const cloud = new ResticCloud(scripts.path("/var/lib/one/vm-backup/repositories"));
     scratch.write("cloud", JSON.stringify(cloud));
     const { stdout } = await runRounds();
-    cloud.read(readFileSync(scratch.at("cloud"), "utf8"));
+    cloud.read(readFileSync(scratch.resolve("cloud"), "utf8"));
     const [, ...rounds] = stdout.split(/== round \d+\n/);
     expect(rounds[schedule.hangs - 1]).to.contain(
       "failed: vm4 (4): its backup was canceled after 300 s",
@@ -120,7 +120,7 @@ describe("repeated VM backups with injected faults", function () {
       images.map(({ SOURCE }) => SOURCE).sort(),
     );
 
-    const copy = temporaryFolder();
+    const copy = createTempDir();
     await restic(copy, "init", "--from-repo", repository(), "--copy-chunker-params");
     await restic(copy, "copy", "--from-repo", repository());
     expect((await readDiskUsage(repository())) / (await readDiskUsage(copy))).to.be.below(1.3);

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { BackupScripts, succeeded } from "../../support/backupScripts";
-import { lockedStore } from "../../support/lockedStore";
-import { description } from "../../support/savedDisks";
-import { VmBackupRole } from "../../support/vmBackupRole";
+import { BackupScripts, expectSuccess } from "../../support/backupScripts";
+import { useObjectLockStore } from "../../support/lockedStore";
+import { sampleVmXml } from "../../support/savedDisks";
+import { VmBackupHarness } from "../../support/vmBackupRole";
 
 const password = "a-password-of-the-repository";
 /** Timeout of a command, allowing for a busy test host. */
@@ -11,9 +11,9 @@ const backupTime = 1_700_000_000;
 
 describe("VM backup replication", function () {
   this.timeout(600_000);
-  const store = lockedStore(["weed", "minio"]);
+  const store = useObjectLockStore(["weed", "minio"]);
   const scripts = new BackupScripts();
-  const vmBackup = new VmBackupRole();
+  const vmBackup = new VmBackupHarness();
   const restic = { restic: 'exec /usr/bin/restic "$@"' };
 
   const buildSettings = () => ({
@@ -47,21 +47,21 @@ describe("VM backup replication", function () {
       export AWS_ACCESS_KEY_ID=${accessKeyId} AWS_SECRET_ACCESS_KEY=${secretAccessKey}
       restic --quiet cat config >/dev/null 2>&1 || restic --quiet init
       restic --json backup --tag one-${vmId} "$folder"/disk.* "$folder"/vm.xml | tail -n 1 | jq -r .snapshot_id`,
-      { DESCRIPTION: description.replace("<ID>42", `<ID>${vmId}`) },
+      { DESCRIPTION: sampleVmXml.replace("<ID>42", `<ID>${vmId}`) },
     );
-    return succeeded(saved).trim().slice(0, 8);
+    return expectSuccess(saved).trim().slice(0, 8);
   };
 
   it("restores every VM after the primary repository and the backup images were deleted", async () => {
-    await vmBackup.task("settings");
+    await vmBackup.runTask("settings");
     const disks = { "42": "disk of web", "43": "disk of db" };
     for (const [vmId, disk] of Object.entries(disks)) {
-      vmBackup.cloud.run(vmId, disk.slice(8), { state: "6" });
+      vmBackup.cloud.addVm(vmId, disk.slice(8), { state: "6" });
       vmBackup.cloud.addBackup(vmId, backupTime);
       const image = [...vmBackup.cloud.images.values()].at(-1);
       if (image) image.fields["SOURCE"] = await backUp(vmId, disk);
     }
-    succeeded(await replicate(succeeded(await vmBackup.task("saved"))));
+    expectSuccess(await replicate(expectSuccess(await vmBackup.runTask("saved"))));
 
     const emptied = await scripts.run(
       `ruby -r "$LIBRARY/restic/bucket.rb" -r json -e '
@@ -70,16 +70,20 @@ describe("VM backup replication", function () {
         puts bucket.versions.size'`,
       { PLACE: JSON.stringify(buildSettings().first.s3) },
     );
-    expect(succeeded(emptied)).to.equal("0\n");
+    expect(expectSuccess(emptied)).to.equal("0\n");
     vmBackup.cloud.images.clear();
-    const withoutBackups = await replicate(succeeded(await vmBackup.task("saved")));
+    const withoutBackups = await replicate(expectSuccess(await vmBackup.runTask("saved")));
     expect(withoutBackups.stderr).to.contain(
       "OpenNebula no longer lists any backup, but the secondary repository has 2",
     );
 
     for (const [vmId, disk] of Object.entries(disks)) {
-      const restored = await vmBackup.task(`restore ${vmId} --from-copy`, buildSettings(), restic);
-      expect(succeeded(restored)).to.contain("the VM is running");
+      const restored = await vmBackup.runTask(
+        `restore ${vmId} --from-copy`,
+        buildSettings(),
+        restic,
+      );
+      expect(expectSuccess(restored)).to.contain("the VM is running");
       expect(vmBackup.cloud.fetched[`${disk.slice(8)}-disk-0`]).to.equal(disk);
     }
   });

@@ -1,20 +1,20 @@
 import { expect } from "chai";
-import { changesOf } from "../../support/changes";
+import { recordResourceChanges } from "../../support/changes";
 import { eventually } from "../../support/docker";
-import { find, kubectl } from "../../support/kubectl";
-import { engineForChapter } from "../../support/project";
-import { declaredOutput, oneadmin } from "../../support/reachability";
+import { findKubeObject, kubectl } from "../../support/kubectl";
+import { useEngineProject } from "../../support/project";
+import { getStringOutput, execAsOneadmin } from "../../support/reachability";
 
 const name = "engine-named";
 
 describe("load balancer with a hostname instead of an IP address", () => {
   // No controller implements this class, so the test sets the Service's status.
-  const engine = engineForChapter(name, {
+  const engine = useEngineProject(name, {
     "expose.loadBalancerClass": "opennebula-kubernetes.test/named",
   });
 
   async function assignHostname(hostname: string): Promise<void> {
-    const exists = async () => (await find(["service", "-n", name, name])) !== undefined;
+    const exists = async () => (await findKubeObject(["service", "-n", name, name])) !== undefined;
     await eventually("the Service exists", exists, 300);
     const status = { loadBalancer: { ingress: [{ hostname }] } };
     const patch = ["--subresource=status", "--type=merge", "-p", JSON.stringify({ status })];
@@ -22,12 +22,12 @@ describe("load balancer with a hostname instead of an IP address", () => {
   }
 
   const readAddresses = (): Promise<string> =>
-    oneadmin(name, "grep -hE '^HOSTNAME|MONITOR_ADDRESS *=' /etc/one/{oned,monitord}.conf");
+    execAsOneadmin(name, "grep -hE '^HOSTNAME|MONITOR_ADDRESS *=' /etc/one/{oned,monitord}.conf");
 
   it("writes the hostname to OpenNebula's configuration in the first `up`", async () => {
     await Promise.all([engine.project.stack.up(), assignHostname("first.example.net")]);
     const outputs = await engine.project.stack.outputs();
-    expect(declaredOutput(outputs, "monitorAddress")).to.equal("first.example.net");
+    expect(getStringOutput(outputs, "monitorAddress")).to.equal("first.example.net");
     const text = await readAddresses();
     expect(text).to.match(/HOSTNAME *= *"first\.example\.net"/);
     expect(text).to.match(/MONITOR_ADDRESS *= *"first\.example\.net"/);
@@ -36,14 +36,18 @@ describe("load balancer with a hostname instead of an IP address", () => {
 
   it("previews exactly the changes that a new hostname causes", async () => {
     await assignHostname("second.example.net");
-    const previewed = await changesOf((options) => engine.project.stack.preview(options));
+    const previewed = await recordResourceChanges((options) =>
+      engine.project.stack.preview(options),
+    );
     expect(previewed).to.deep.equal([
       `replace ConfigMap ${name}-hypervisors`,
       `replace Job ${name}-hypervisors`,
       `replace Job ${name}-start`,
       `update StatefulSet ${name}`,
     ]);
-    expect(await changesOf((options) => engine.project.stack.up(options))).to.deep.equal(previewed);
+    expect(
+      await recordResourceChanges((options) => engine.project.stack.up(options)),
+    ).to.deep.equal(previewed);
     expect(await readAddresses()).to.match(/MONITOR_ADDRESS *= *"second\.example\.net"/);
   });
 });

@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { outputOf } from "../../support/command";
+import { runForOutput } from "../../support/command";
 import { ControlPlane, controlPlaneCommands } from "../../support/controlPlane";
-import { follow, kubectl, read, removeNamespace } from "../../support/kubectl";
-import { projectFolder } from "../../support/projectFiles";
+import { watchUntil, kubectl, readJsonPath, removeNamespace } from "../../support/kubectl";
+import { projectRoot } from "../../support/projectFiles";
 import { type Program, type Route, RoutedStack } from "../../support/routes";
-import { executableOnPath } from "../../support/searchPath";
+import { findExecutableOnPath } from "../../support/searchPath";
 import { skipBecause, skipWithout } from "../../support/skip";
-import { testImage } from "../../support/testImage";
+import { getTestImage } from "../../support/testImage";
 
 const name = "data-loss-test";
 const claim = `data-${name}-0`;
@@ -58,7 +58,7 @@ const rejections: Readonly<Record<string, Rejection>> = {
 // All tests share one deployment, and each leaves it running with its data.
 describe("destructive scenarios with the wrapper and with plain Pulumi", function () {
   this.timeout(3_600_000);
-  const hasPython = executableOnPath("pulumi-language-python", process.env) !== undefined;
+  const hasPython = findExecutableOnPath("pulumi-language-python", process.env) !== undefined;
   let stack: RoutedStack;
   let base: Program;
   let data: string;
@@ -66,12 +66,13 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
 
   /** Reads what identifies the cloud: its encryption key, and a file that only its volume has. */
   const readData = () => inPod("sha256sum", "/var/lib/one/.one/one_key", "/var/lib/one/canary");
-  const readPasswords = () => read("{.data}", "-n", name, "secret", `${name}-backup-passwords`);
+  const readPasswords = () =>
+    readJsonPath("{.data}", "-n", name, "secret", `${name}-backup-passwords`);
   const listObjects = () =>
-    read("{.items[*].metadata.uid}", "-n", name, "statefulset,pvc,secret,service,cronjob");
+    readJsonPath("{.items[*].metadata.uid}", "-n", name, "statefulset,pvc,secret,service,cronjob");
 
   before(async () => {
-    const { reference, version } = await testImage();
+    const { reference, version } = await getTestImage();
     stack = await RoutedStack.create();
     const off = { enabled: false };
     const args = {
@@ -92,10 +93,10 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
     };
     base = { name, args, declaredNamespace: name, protect: true };
     stack.declare(base);
-    stack.installPackage(previousRelease ?? projectFolder);
+    stack.installPackage(previousRelease ?? projectRoot);
     const deployed = stack.succeed("typescript", [...up, "--skip-preview"]);
     await Promise.all([deployed, hasPython && stack.installPython()]);
-    stack.installPackage(projectFolder);
+    stack.installPackage(projectRoot);
     firstObjects = await listObjects();
     await inPod("sh", "-c", "head -c 32 /dev/urandom >/var/lib/one/canary");
     data = await readData();
@@ -134,7 +135,7 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
   async function backUp(job: string): Promise<string> {
     await inNamespace("create", "job", job, `--from=cronjob/${name}-backup`);
     const hasEnded = (line: string) => /Complete|Failed/.test(line);
-    await follow(
+    await watchUntil(
       "the backup ends",
       hasEnded,
       900,
@@ -144,7 +145,7 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
       `job/${job}`,
     );
     const log = await inNamespace("logs", `job/${job}`);
-    expect(await read("{.status.succeeded}", "-n", name, `job/${job}`), log).to.equal("1");
+    expect(await readJsonPath("{.status.succeeded}", "-n", name, `job/${job}`), log).to.equal("1");
     await inNamespace("delete", "job", job);
     return log;
   }
@@ -153,14 +154,18 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
   async function followAdvice(output: string): Promise<void> {
     const commands = new Set(output.match(/kubectl (patch pv|-n \S+ (scale|delete|wait)) .*/g));
     expect(commands.size, output).to.be.greaterThan(0);
-    for (const command of commands) await outputOf("sh", ["-c", command], { seconds: 600 });
+    for (const command of commands) await runForOutput("sh", ["-c", command], { seconds: 600 });
   }
 
   it("replace nothing in the first update, and retain the volumes before the first backup", async () => {
     await stack.succeed("typescript", [...up, "--skip-preview"]);
     expect((await listObjects()).split(" ")).to.include.members(firstObjects.split(" "));
-    const volumes = await read("{.items[*].spec.volumeName}", "-n", name, "pvc");
-    const policies = await read("{..persistentVolumeReclaimPolicy}", "pv", ...volumes.split(" "));
+    const volumes = await readJsonPath("{.items[*].spec.volumeName}", "-n", name, "pvc");
+    const policies = await readJsonPath(
+      "{..persistentVolumeReclaimPolicy}",
+      "pv",
+      ...volumes.split(" "),
+    );
     expect(policies).to.equal("Retain Retain");
     await stack.succeed("typescript", ["preview", "--expect-no-changes"]);
     await backUp("first");
@@ -181,7 +186,7 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
     base = { ...base, args: { ...base.args, hostname } };
     stack.declare(base);
     await stack.succeed(route, [...up, "--skip-preview"]);
-    expect(await read("{.spec}", "-n", name, "pod", `${name}-0`)).to.contain(hostname);
+    expect(await readJsonPath("{.spec}", "-n", name, "pod", `${name}-0`)).to.contain(hostname);
     expect(await readData()).to.equal(data);
   });
 
@@ -241,7 +246,7 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
       await inNamespace("delete", "pod", `${name}-0`);
       const refuses = (line: string) => line.includes("the data volume is empty");
       const messages = "{.status.containerStatuses[*]..terminated.message}";
-      await follow("oned refuses to start", refuses, 900, messages, "-n", name, "pods");
+      await watchUntil("oned refuses to start", refuses, 900, messages, "-n", name, "pods");
     });
 
     forEachRoute("reject an update on the new volume", async (route) => {
@@ -280,7 +285,13 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
         await stack.succeed(route, [...up, "--skip-preview"]);
         await backUp("before");
         const passwords = await readPasswords();
-        const backups = await read("{.spec.volumeName}", "-n", name, "pvc", `${name}-backup`);
+        const backups = await readJsonPath(
+          "{.spec.volumeName}",
+          "-n",
+          name,
+          "pvc",
+          `${name}-backup`,
+        );
         await stack.succeed(route, destroy);
         expect(await kubectl(["get", "namespace", name, "--ignore-not-found"])).to.equal("");
 
@@ -290,9 +301,9 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
         // The new stack has another password, and opens the repository with the one from the data volume.
         expect(await readPasswords()).not.to.equal(passwords);
         expect(await backUp("after")).to.contain("adding the new password to the repository");
-        expect(await read("{.spec.volumeName}", "-n", name, "pvc", `${name}-backup`)).to.equal(
-          backups,
-        );
+        expect(
+          await readJsonPath("{.spec.volumeName}", "-n", name, "pvc", `${name}-backup`),
+        ).to.equal(backups);
       },
     );
 
@@ -302,8 +313,8 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
       stack.declare({ ...base, protect: false });
       await stack.succeed("wrapper", [...up, "--refresh", "--new-cloud"]);
       expect(await inPod("ls", "/var/lib/one")).not.to.contain("canary");
-      const volume = await read("{.spec.volumeName}", "-n", name, "pvc", claim);
-      const readPolicy = () => read("{.spec.persistentVolumeReclaimPolicy}", "pv", volume);
+      const volume = await readJsonPath("{.spec.volumeName}", "-n", name, "pvc", claim);
+      const readPolicy = () => readJsonPath("{.spec.persistentVolumeReclaimPolicy}", "pv", volume);
       expect(await readPolicy()).to.equal("Retain");
       stack.declare({ ...base, protect: false, args: { ...base.args, storage } });
       await stack.succeed("typescript", [...up, "--skip-preview"]);

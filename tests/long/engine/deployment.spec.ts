@@ -1,25 +1,25 @@
 import { expect } from "chai";
-import { changesOf } from "../../support/changes";
-import { read } from "../../support/kubectl";
-import { testRegistry } from "../../support/needs";
+import { recordResourceChanges } from "../../support/changes";
+import { readJsonPath } from "../../support/kubectl";
+import { getTestRegistry } from "../../support/needs";
 import {
   type EngineProject,
-  engineForChapter,
-  failureOf,
-  rolesOfTestImage,
+  useEngineProject,
+  captureFailure,
+  testImageServicesConfig,
 } from "../../support/project";
-import { oneadmin } from "../../support/reachability";
+import { execAsOneadmin } from "../../support/reachability";
 
 const namespace = "engine-again";
 const firstPassword = "First-canary-of-the-engine-test";
 const secondPassword = "Second-canary-of-the-engine-test";
 
 const readUid = (kind: string, name: string): Promise<string> =>
-  read("{.metadata.uid}", kind, name, "-n", namespace);
+  readJsonPath("{.metadata.uid}", kind, name, "-n", namespace);
 const readPvcUid = (): Promise<string> => readUid("pvc", `data-${namespace}-0`);
 
 describe("repeated and rejected updates under the Pulumi engine", () => {
-  const engine = engineForChapter(namespace, rolesOfTestImage);
+  const engine = useEngineProject(namespace, testImageServicesConfig);
   let project: EngineProject;
 
   before(async () => {
@@ -29,7 +29,7 @@ describe("repeated and rejected updates under the Pulumi engine", () => {
 
   it("reports all invalid inputs at once in the preview", async () => {
     await project.configure({ hostname: "one_1", monitorAddress: "http://one" });
-    const failure = await failureOf(() => project.stack.preview());
+    const failure = await captureFailure(() => project.stack.preview());
     await project.configure({ hostname: "", monitorAddress: "" });
     expect(failure).to.contain('hostname: "one_1" is not a DNS name');
     expect(failure).to.contain(
@@ -46,43 +46,45 @@ describe("repeated and rejected updates under the Pulumi engine", () => {
   });
 
   it("changes nothing in a second `up --refresh`", async () => {
-    const changes = await changesOf((options) => project.stack.up({ ...options, refresh: true }));
+    const changes = await recordResourceChanges((options) =>
+      project.stack.up({ ...options, refresh: true }),
+    );
     expect(changes).to.deep.equal([]);
   });
 
   it("keeps the pod running if the image can't be pulled, and reports the cause on every attempt", async () => {
     const pod = await readUid("pod", `${namespace}-0`);
-    const { declared } = project;
-    const reference = `${testRegistry() ?? ""}/nothing:7.4.0`;
+    const { configText } = project;
+    const reference = `${getTestRegistry() ?? ""}/nothing:7.4.0`;
     await project.stack.removeConfig("image");
     await project.configure({ "image.reference": reference });
     for (const attempt of [1, 2]) {
-      const failure = await failureOf(() => project.stack.up());
+      const failure = await captureFailure(() => project.stack.up());
       expect(failure, String(attempt)).to.contain(`"${reference}" can't run in this cluster`);
       expect(failure).to.contain("not found");
       expect(await readUid("pod", `${namespace}-0`)).to.equal(pod);
     }
-    project.declared = declared;
+    project.configText = configText;
     await project.stack.up();
   });
 
   it("rejects a smaller volume in the preview", async () => {
     await project.configure({ "storage.size": "1Gi" });
-    const failure = await failureOf(() => project.stack.preview());
+    const failure = await captureFailure(() => project.stack.preview());
     await project.configure({ "storage.size": "2Gi" });
     expect(failure).to.contain('storage.size: "1Gi" is smaller than the existing PVC (2Gi)');
   });
 
   it("retains the data volume on `destroy`, and reuses it with a new password", async () => {
     const before = await readPvcUid();
-    await oneadmin(namespace, "oneuser create kept Kept-1");
+    await execAsOneadmin(namespace, "oneuser create kept Kept-1");
     await project.stack.destroy();
     expect(await readPvcUid()).to.equal(before);
 
     await project.configureSecret("credentials.oneadminPassword", secondPassword);
     await project.stack.up();
     expect(await readPvcUid()).to.equal(before);
-    expect(await oneadmin(namespace, "cat ~/.one/one_auth")).to.contain(secondPassword);
-    expect(await oneadmin(namespace, "oneuser show kept")).to.contain("kept");
+    expect(await execAsOneadmin(namespace, "cat ~/.one/one_auth")).to.contain(secondPassword);
+    expect(await execAsOneadmin(namespace, "oneuser show kept")).to.contain("kept");
   });
 });

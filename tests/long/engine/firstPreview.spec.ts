@@ -1,14 +1,14 @@
 import { expect } from "chai";
-import { changesOf } from "../../support/changes";
-import { engineForChapter, rolesOfTestImage } from "../../support/project";
+import { recordResourceChanges } from "../../support/changes";
+import { useEngineProject, testImageServicesConfig } from "../../support/project";
 
 const namespace = "first-preview-test";
 
 // pulumi-kubernetes 4.29 and later use one field manager to create an object and another to preview its first update.
 describe("first preview after a front-end was created", function () {
   this.timeout(900_000);
-  const engine = engineForChapter(namespace, {
-    ...rolesOfTestImage,
+  const engine = useEngineProject(namespace, {
+    ...testImageServicesConfig,
     hostname: "one.example.net",
     "tproxy.onegateRemoteAddr": "192.0.2.10",
     "expose.loadBalancerSourceRanges[0]": "0.0.0.0/0",
@@ -20,9 +20,8 @@ describe("first preview after a front-end was created", function () {
     const { project } = engine;
     await project.stack.removeConfig("expose.loadBalancerSourceRanges", true);
     await project.configure({ "expose.type": "ClusterIP", "expose.hostNetwork": "true" });
-    expect(await changesOf((options) => project.stack.preview(options))).to.include.members([
-      `update Service ${namespace}`,
-      `update StatefulSet ${namespace}`,
-    ]);
+    expect(
+      await recordResourceChanges((options) => project.stack.preview(options)),
+    ).to.include.members([`update Service ${namespace}`, `update StatefulSet ${namespace}`]);
   });
 });

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import type { HypervisorState } from "../../../index";
 import { kubectl, runJob } from "../../support/kubectl";
-import { type OutsideHost, outsideGap } from "../../support/outsideHost";
-import { type EngineProject, engineForChapter, failureOf } from "../../support/project";
-import { declaredOutput, oneadmin } from "../../support/reachability";
-import { Remains } from "../../support/remains";
+import { type ExternalHost, getExternalHostSkipReason } from "../../support/outsideHost";
+import { type EngineProject, useEngineProject, captureFailure } from "../../support/project";
+import { getStringOutput, execAsOneadmin } from "../../support/reachability";
+import { Cleanup } from "../../support/remains";
 import { skipBecause } from "../../support/skip";
 
 const name = "engine-front-end";
@@ -12,27 +12,27 @@ const identityOutputs = ["sshPublicKey", "sshHostKey", "oneadminPassword"] as co
 
 // The tests share one deployment and run in order.
 describe("front-end lifecycle under the Pulumi engine", () => {
-  const remains = new Remains();
+  const remains = new Cleanup();
   // The schedule is yearly, so that only the test starts backups.
-  const engine = engineForChapter(name, {
+  const engine = useEngineProject(name, {
     "backup.schedule": "0 0 1 1 *",
     "backup.repository.volume.size": "1Gi",
   });
   let project: EngineProject;
-  let host: OutsideHost;
+  let host: ExternalHost;
 
   before(async function () {
-    const skipReason = outsideGap();
+    const skipReason = getExternalHostSkipReason();
     if (skipReason !== undefined) skipBecause(this, skipReason);
     ({ project } = engine);
-    host = await remains.outsideHost();
+    host = await remains.addExternalHost();
     await host.startSshd();
   });
 
-  after(() => remains.remove());
+  after(() => remains.run());
 
   const readOutput = async (key: string): Promise<string> =>
-    declaredOutput(await project.stack.outputs(), key);
+    getStringOutput(await project.stack.outputs(), key);
 
   /** Sets the given properties of `keyRotation` and runs `up`. */
   async function rotate(generations: Record<string, string>): Promise<void> {
@@ -45,7 +45,7 @@ describe("front-end lifecycle under the Pulumi engine", () => {
   it("reports an invalid external database before creating the pod", async () => {
     const database = { "database.host": "db.example.net", "database.existingSecret": "db-login" };
     await project.configure(database);
-    const failure = await failureOf(() => project.stack.up());
+    const failure = await captureFailure(() => project.stack.up());
     await project.stack.removeConfig("database");
     expect(failure).to.contain("database.existingSecret: Secret db-login doesn't exist in this");
     expect(await kubectl(["get", "statefulset", "-n", name, "-o", "name"])).to.equal("");
@@ -57,7 +57,7 @@ describe("front-end lifecycle under the Pulumi engine", () => {
     await project.configure({
       "hypervisors[0].name": "kvm0",
       "hypervisors[0].address": host.address,
-      "hypervisors[0].sshHostKey": host.hostKey(),
+      "hypervisors[0].sshHostKey": host.readHostKey(),
     });
     const { outputs } = await project.stack.up();
     const states = outputs["hypervisorStates"]?.value as HypervisorState[];
@@ -74,10 +74,10 @@ describe("front-end lifecycle under the Pulumi engine", () => {
     const next = await readOutput("sshPublicKey");
     expect(next).not.to.equal(previous);
     const agent = "SSH_AUTH_SOCK=/run/one/ssh-agent.sock ssh-add -L";
-    expect(await oneadmin(name, agent)).to.contain(next.trim().split(" ")[1]);
+    expect(await execAsOneadmin(name, agent)).to.contain(next.trim().split(" ")[1]);
     expect((await host.run("cat .ssh/authorized_keys")).stdout).not.to.contain(previous);
     expect(await readOutput("oneadminPassword")).not.to.equal(password);
-    expect(await oneadmin(name, "oneuser show 0")).to.contain("oneadmin");
+    expect(await execAsOneadmin(name, "oneuser show 0")).to.contain("oneadmin");
   });
 
   it("fails fast on a rejected setting, and starts once the setting is removed", async () => {
@@ -87,7 +87,7 @@ describe("front-end lifecycle under the Pulumi engine", () => {
       "settings[0].value": "nothing",
     });
     const start = performance.now();
-    const failure = await failureOf(() => project.stack.up());
+    const failure = await captureFailure(() => project.stack.up());
     // Pulumi's default timeout is ten minutes.
     expect(performance.now() - start).to.be.lessThan(300_000);
     expect(failure).to.contain(`${name}-0 failed to start: prepare: settings, line 1`);
@@ -96,21 +96,21 @@ describe("front-end lifecycle under the Pulumi engine", () => {
   });
 
   it("restores the same front-end from its backup after the stack and the data are lost", async () => {
-    await oneadmin(name, "oneuser create kept Kept-1");
+    await execAsOneadmin(name, "oneuser create kept Kept-1");
     const namespaceFlags = ["-n", name];
     await runJob(name, `${name}-backup`);
     const { outputs } = await project.stack.up();
     expect(outputs["lastBackup"]?.value).to.have.property("snapshot");
-    const identity = identityOutputs.map((key) => declaredOutput(outputs, key));
-    const password = declaredOutput(outputs, "backupPassword");
+    const identity = identityOutputs.map((key) => getStringOutput(outputs, key));
+    const password = getStringOutput(outputs, "backupPassword");
 
     await project.stack.destroy();
     await kubectl(["delete", "pvc", ...namespaceFlags, `data-${name}-0`]);
     await project.configure({ "restore.repository.volume.existingClaim": `${name}-backup` });
     await project.configureSecret("restore.password", password);
     const restored = (await project.stack.up()).outputs;
-    expect(identityOutputs.map((key) => declaredOutput(restored, key))).to.deep.equal(identity);
-    expect(await oneadmin(name, "oneuser show kept")).to.contain("kept");
+    expect(identityOutputs.map((key) => getStringOutput(restored, key))).to.deep.equal(identity);
+    expect(await execAsOneadmin(name, "oneuser show kept")).to.contain("kept");
     expect((await project.stack.preview()).stdout).to.contain("Its pod restores the data once");
     await project.stack.up({ expectNoChanges: true });
   });

@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { copyFileSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { changesOf } from "../../support/changes";
+import { recordResourceChanges } from "../../support/changes";
 import { runCommand } from "../../support/command";
 import { eventually } from "../../support/docker";
-import { engineEnvironment, engineForChapter, type EngineProject } from "../../support/project";
+import { buildEngineEnv, useEngineProject, type EngineProject } from "../../support/project";
 
 const namespace = "interruption-test";
 
@@ -18,28 +18,28 @@ class Update {
   private output = "";
   private readonly state: string;
   private readonly child: ChildProcess;
-  private readonly ending: Promise<number | null>;
+  private readonly exitCode: Promise<number | null>;
 
   constructor(project: EngineProject) {
     this.state = project.stateFile;
     const args = ["up", "--yes", "--skip-preview", "--non-interactive", "--color", "never"];
     this.child = spawn("pulumi", [...args, "--stack", project.stack.name], {
-      cwd: project.folder,
+      cwd: project.directory,
       detached: true,
       env: {
         ...process.env,
-        ...engineEnvironment(project.folder),
+        ...buildEngineEnv(project.directory),
       },
       stdio: ["ignore", "pipe", "pipe"],
     });
     for (const stream of [this.child.stdout, this.child.stderr]) {
       stream?.on("data", (data: Buffer) => (this.output += data.toString()));
     }
-    this.ending = new Promise((resolve) => this.child.on("close", resolve));
+    this.exitCode = new Promise((resolve) => this.child.on("close", resolve));
   }
 
   /** Lists the pending operations in the state, such as "Service one". */
-  private making(): string[] {
+  private listPending(): string[] {
     const state = readCheckpoint(this.state);
     return (state?.latest?.pending_operations ?? []).map(({ resource }) => {
       const [type = "", name = ""] = resource.urn.split("::").slice(-2);
@@ -51,24 +51,24 @@ class Update {
    * Kills the update during the first operation that isn't in `known`. Returns that resource, or undefined if the
    * update finished.
    */
-  async killedAtFirstBut(known: ReadonlySet<string>): Promise<string | undefined> {
+  async killAtNextResource(known: ReadonlySet<string>): Promise<string | undefined> {
     let found: string | undefined;
     const isCreatingOrDone = (): Promise<boolean> => {
-      found = this.making().find((resource) => !known.has(resource));
+      found = this.listPending().find((resource) => !known.has(resource));
       return Promise.resolve(found !== undefined || this.child.exitCode !== null);
     };
     await eventually("the update creates a resource or exits", isCreatingOrDone, 600, 5);
     if (found !== undefined && this.child.pid !== undefined) {
       process.kill(-this.child.pid, "SIGKILL");
     }
-    await this.ending;
+    await this.exitCode;
     // The local backend doesn't write atomically. If the state file is truncated, use the backend's backup of it.
     if (readCheckpoint(this.state) === undefined) copyFileSync(`${this.state}.bak`, this.state);
     return found;
   }
 
-  async ended(): Promise<UpdateResult> {
-    return { code: await this.ending, output: this.output };
+  async waitForExit(): Promise<UpdateResult> {
+    return { code: await this.exitCode, output: this.output };
   }
 }
 
@@ -86,7 +86,7 @@ function readCheckpoint(file: string): Checkpoint | undefined {
 }
 
 describe("`pulumi up` that is killed at each resource it creates", () => {
-  const engine = engineForChapter(namespace, {
+  const engine = useEngineProject(namespace, {
     "hypervisors[0].name": "kvm1",
     "enrolment.onFailure": "warn",
     "enrolment.timeoutSeconds": "10",
@@ -101,11 +101,11 @@ describe("`pulumi up` that is killed at each resource it creates", () => {
     const [, urn = ""] = /resource "(urn:[^"]+)" was not successfully created/.exec(output) ?? [];
     if (urn === "" || adopted.includes(urn)) return false;
     expect(output).to.contain("npx opennebula-kubernetes up");
-    const { folder, stack } = engine.project;
+    const { directory, stack } = engine.project;
     const args = ["bin/cli/main.js", "up", "--yes", "--stack", stack.name, "--target", urn];
-    const env = { ...process.env, ...engineEnvironment(folder) };
+    const env = { ...process.env, ...buildEngineEnv(directory) };
     const { code, stdout, stderr } = await runCommand("node", args, {
-      cwd: folder,
+      cwd: directory,
       env,
       seconds: 600,
     });
@@ -118,13 +118,13 @@ describe("`pulumi up` that is killed at each resource it creates", () => {
     this.timeout(1_800_000);
     for (;;) {
       const current = new Update(engine.project);
-      const found = await current.killedAtFirstBut(killedAt);
+      const found = await current.killAtNextResource(killedAt);
       if (found !== undefined) {
         killedAt.add(found);
         await engine.project.stack.cancel();
         continue;
       }
-      const { code, output } = await current.ended();
+      const { code, output } = await current.waitForExit();
       if (code === 0) break;
       expect(await adopt(output), output).to.equal(true);
     }
@@ -138,6 +138,8 @@ describe("`pulumi up` that is killed at each resource it creates", () => {
   });
 
   it("ends with a front-end that the next `up` doesn't change", async () => {
-    expect(await changesOf((options) => engine.project.stack.up(options))).to.deep.equal([]);
+    expect(
+      await recordResourceChanges((options) => engine.project.stack.up(options)),
+    ).to.deep.equal([]);
   });
 });

@@ -1,12 +1,12 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { outputOf, runCommand, type CommandResult } from "../../support/command";
-import { kubectl, makeClasses, read, runJob } from "../../support/kubectl";
-import { commandsOf } from "../../support/manual";
-import { EngineProject, engineEnvironment } from "../../support/project";
-import { oneadmin } from "../../support/reachability";
-import { testImage } from "../../support/testImage";
+import { runForOutput, runCommand, type CommandResult } from "../../support/command";
+import { kubectl, createStorageClasses, readJsonPath, runJob } from "../../support/kubectl";
+import { readManualCommands } from "../../support/manual";
+import { EngineProject, buildEngineEnv } from "../../support/project";
+import { execAsOneadmin } from "../../support/reachability";
+import { getTestImage } from "../../support/testImage";
 
 // These are the names in the manual, so that its commands run verbatim.
 const [stack, name] = ["hypervisors", "one"];
@@ -20,9 +20,9 @@ describe("disaster recovery with the commands from the manual", function () {
   const passphraseEnv: NodeJS.ProcessEnv = {};
 
   before(async () => {
-    await makeClasses([retainingClass], { reclaimPolicy: "Retain" });
+    await createStorageClasses([retainingClass], { reclaimPolicy: "Retain" });
     project = await EngineProject.create(stack);
-    const { reference, version, standin } = await testImage();
+    const { reference, version, isStub } = await getTestImage();
     await project.configure({
       name,
       version,
@@ -31,24 +31,26 @@ describe("disaster recovery with the commands from the manual", function () {
       "storage.storageClass": retainingClass,
       "backup.schedule": "0 0 1 1 *",
       "backup.repository.volume.size": "1Gi",
-      ...(standin ? {} : { "vmBackup.schedule": "0 0 1 1 *" }),
+      ...(isStub ? {} : { "vmBackup.schedule": "0 0 1 1 *" }),
       "hypervisors[0].name": "kvm1",
       "enrolment.onFailure": "warn",
       "enrolment.timeoutSeconds": "10",
     });
     await project.configureSecret("credentials.oneadminPassword", password);
     await project.stack.up();
-    await oneadmin(name, "oneuser create kept Kept-1");
+    await execAsOneadmin(name, "oneuser create kept Kept-1");
   });
 
   after(async () => {
     project.stack.workspace.envVars = {
-      ...engineEnvironment(project.folder),
+      ...buildEngineEnv(project.directory),
       ...getPassphraseEnv(),
     };
-    await project.end(name);
+    await project.remove(name);
     const jsonPath = `{.items[?(@.spec.storageClassName=="${retainingClass}")].metadata.name}`;
-    const volumes = (await read(jsonPath, "pv")).split(" ").filter((volume) => volume !== "");
+    const volumes = (await readJsonPath(jsonPath, "pv"))
+      .split(" ")
+      .filter((volume) => volume !== "");
     if (volumes.length > 0) await kubectl(["delete", "pv", ...volumes]);
     await kubectl(["delete", "storageclass", retainingClass]);
   });
@@ -60,10 +62,10 @@ describe("disaster recovery with the commands from the manual", function () {
   }
 
   function run(line: string, input = ""): Promise<CommandResult> {
-    const env = { ...process.env, ...engineEnvironment(project.folder), ...passphraseEnv };
+    const env = { ...process.env, ...buildEngineEnv(project.directory), ...passphraseEnv };
     // npx can't install this copy of the project.
     const npx = 'npx() { shift; node bin/cli/main.js "$@"; }';
-    const options = { cwd: project.folder, env, seconds: 900, input };
+    const options = { cwd: project.directory, env, seconds: 900, input };
     return runCommand("bash", ["-ec", `${npx}\n${line}`], options);
   }
 
@@ -81,8 +83,8 @@ describe("disaster recovery with the commands from the manual", function () {
     const selector = ["-n", name, "-l", `app.kubernetes.io/instance=${name}`];
     const kinds = "job,cronjob,cm,secret,svc,sa,role,rolebinding,pvc";
     return Promise.all([
-      read("{.metadata.uid}", "pod", `${name}-0`, "-n", name),
-      read("{.items[*].data}", "secret", ...selector),
+      readJsonPath("{.metadata.uid}", "pod", `${name}-0`, "-n", name),
+      readJsonPath("{.items[*].data}", "secret", ...selector),
       kubectl(["get", kinds, ...selector, "-o", "name"]),
     ]);
   }
@@ -96,10 +98,10 @@ describe("disaster recovery with the commands from the manual", function () {
     await createBackup();
     const before = await readIdentity();
     for (const command of [
-      commandsOf("operations/pulumi-state.md", "Recover a lost Pulumi state"),
-      commandsOf("operations/runbook.md", "The Pulumi state is lost"),
+      readManualCommands("operations/pulumi-state.md", "Recover a lost Pulumi state"),
+      readManualCommands("operations/runbook.md", "The Pulumi state is lost"),
     ]) {
-      rmSync(join(project.folder, ".pulumi"), { recursive: true });
+      rmSync(join(project.directory, ".pulumi"), { recursive: true });
       const output = await runAsUser(command);
       expect(output).to.contain("this front-end is running: one in namespace one");
       // Updates are allowed: the component's state entry lacks the encrypted inputs, which only an update can read.
@@ -117,14 +119,14 @@ describe("disaster recovery with the commands from the manual", function () {
     writeFileSync(project.stateFile, staleState);
     await project.configureSecret("credentials.oneadminPassword", password);
     expect(await runAsUser(up)).to.contain("is older than its front-end");
-    expect(await oneadmin(name, "oneuser show kept")).to.contain("kept");
+    expect(await execAsOneadmin(name, "oneuser show kept")).to.contain("kept");
   });
 
   it("adopts the front-end after the passphrase is lost, and prompts for the secrets", async () => {
     const before = await readIdentity();
     for (const command of [
-      commandsOf("operations/pulumi-state.md", "Recover a lost Pulumi state, 2"),
-      commandsOf("operations/runbook.md", "The Pulumi passphrase is lost"),
+      readManualCommands("operations/pulumi-state.md", "Recover a lost Pulumi state, 2"),
+      readManualCommands("operations/runbook.md", "The Pulumi passphrase is lost"),
     ]) {
       passphraseEnv["PULUMI_CONFIG_PASSPHRASE"] =
         `${passphraseEnv["PULUMI_CONFIG_PASSPHRASE"] ?? ""}another one`;
@@ -134,33 +136,41 @@ describe("disaster recovery with the commands from the manual", function () {
       );
       expect(await readIdentity()).to.deep.equal(before);
     }
-    const showPassword = commandsOf("operations/runbook.md", "The oneadmin password is unknown");
+    const showPassword = readManualCommands(
+      "operations/runbook.md",
+      "The oneadmin password is unknown",
+    );
     expect(await runAsUser(showPassword)).to.contain(password);
   });
 
   it("keeps `status`, `one`, `backup` and the password available after a failed `up`", async () => {
-    const { declared } = project;
-    const missing = declared.replace(/(reference: \S+@sha256:)\w{4}/, "$10000");
-    expect(missing).not.to.equal(declared);
-    project.declared = missing;
+    const { configText } = project;
+    const missing = configText.replace(/(reference: \S+@sha256:)\w{4}/, "$10000");
+    expect(missing).not.to.equal(configText);
+    project.configText = missing;
     expect((await run(`npx opennebula-kubernetes up --stack ${stack} --yes`)).code).not.to.equal(0);
-    project.declared = declared;
-    const showPassword = commandsOf("operations/runbook.md", "The oneadmin password is unknown");
-    expect(await runAsUser(showPassword)).to.contain(password);
-    expect(await runAsUser(commandsOf("operations/runbook.md", "Incident runbook"))).to.contain(
-      "one-0 ready",
+    project.configText = configText;
+    const showPassword = readManualCommands(
+      "operations/runbook.md",
+      "The oneadmin password is unknown",
     );
+    expect(await runAsUser(showPassword)).to.contain(password);
+    expect(
+      await runAsUser(readManualCommands("operations/runbook.md", "Incident runbook")),
+    ).to.contain("one-0 ready");
     expect(await runAsUser("npx opennebula-kubernetes one oneuser show kept")).to.contain("kept");
     expect(await runAsUser("npx opennebula-kubernetes backup")).to.match(/one: backup \w{8} from/);
   });
 
   it("recovers with its volume after the namespace was deleted", async () => {
-    await outputOf("kubectl", ["delete", "namespace", name], { seconds: 300 });
+    await runForOutput("kubectl", ["delete", "namespace", name], { seconds: 300 });
     const rejected = await run(`npx opennebula-kubernetes up --stack ${stack} --yes`);
     expect(rejected.stderr).to.match(
       /Namespace one is gone.* Its volume still exists\. .* kubectl patch pv pvc-/,
     );
-    await runAsUser(commandsOf("backup/disaster-recovery.md", "Recover from a deleted namespace"));
-    expect(await oneadmin(name, "oneuser show kept")).to.contain("kept");
+    await runAsUser(
+      readManualCommands("backup/disaster-recovery.md", "Recover from a deleted namespace"),
+    );
+    expect(await execAsOneadmin(name, "oneuser show kept")).to.contain("kept");
   });
 });

@@ -1,50 +1,50 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { addressAnnotation, freeAddress } from "../../support/balancer";
+import { loadBalancerIpAnnotation, findFreeLoadBalancerIp } from "../../support/balancer";
 import { eventually } from "../../support/docker";
-import { kubectl, outputIn } from "../../support/kubectl";
-import { made } from "../../support/made";
-import type { OutsideHost } from "../../support/outsideHost";
+import { kubectl, execInPod } from "../../support/kubectl";
+import { requireInitialized } from "../../support/made";
+import type { ExternalHost } from "../../support/outsideHost";
 import { EngineProject } from "../../support/project";
-import { oneadmin } from "../../support/reachability";
-import { Remains } from "../../support/remains";
+import { execAsOneadmin } from "../../support/reachability";
+import { Cleanup } from "../../support/remains";
 import { sampleKeys } from "../../support/sampleKeys";
-import { addServer, datastores, needRealHosts } from "../cluster/faults/realCloud";
+import { addServer, createDatastoreDirectory, requireRealHosts } from "../cluster/faults/realCloud";
 
 const name = "main-job";
 const hostname = "one.example.net";
 
 // The tests share one deployment and run in order.
 describe("plain `pulumi up` with a KVM host outside the cluster", () => {
-  const remains = new Remains();
-  let host: OutsideHost;
+  const remains = new Cleanup();
+  let host: ExternalHost;
   let address: string;
   let hostDatastores: string;
 
   before(async function () {
-    await needRealHosts(this);
-    hostDatastores = datastores();
+    await requireRealHosts(this);
+    hostDatastores = createDatastoreDirectory();
     ({ host } = await addServer(remains, 0, hostDatastores));
-    address = made(await freeAddress());
-    host.knows(hostname, address);
+    address = requireInitialized(await findFreeLoadBalancerIp());
+    host.addHostsEntry(hostname, address);
     const project = await EngineProject.withFrontEnd(name);
-    remains.add(() => project.end(name));
+    remains.add(() => project.remove(name));
     await project.configure({
       "tproxy.enabled": "true",
       hostname,
       monitorAddress: address,
-      [`expose.annotations["${addressAnnotation}"]`]: address,
+      [`expose.annotations["${loadBalancerIpAnnotation}"]`]: address,
       "hypervisors[0].name": host.name,
       "hypervisors[0].address": host.address,
     });
     await project.configureSecret("credentials.sshPrivateKey", sampleKeys.pkcs1.privateKey);
     await project.stack.up();
   });
-  after(() => remains.remove());
+  after(() => remains.run());
 
   const readField = (command: string, path: string): Promise<string> =>
-    oneadmin(
+    execAsOneadmin(
       name,
       `${command} -j | ruby -rjson -e 'puts JSON.parse(STDIN.read).dig(*ARGV)' ${path}`,
     );
@@ -81,14 +81,14 @@ describe("plain `pulumi up` with a KVM host outside the cluster", () => {
   it("configures the host's transparent proxy for OneGate", async () => {
     const { stdout } = await host.run("cat /var/tmp/one/etc/vnm/OpenNebulaNetwork.conf");
     expect(stdout).to.match(new RegExp(`:tproxy:[^]*:remote_addr: "?${address}`));
-    expect(await host.unreachable(address, [5030])).to.deep.equal([]);
+    expect(await host.listUnreachablePorts(address, [5030])).to.deep.equal([]);
   });
 
   it("boots a VM from an image that the host copies over SSH", async () => {
     const guest = readFileSync(join(host.root, "usr/share/guest")).toString("base64");
     const oned = { namespace: name, pod: `${name}-0`, container: "oned" };
-    await outputIn(oned, "base64 -d >/var/tmp/guest && truncate -s 1M /var/tmp/guest", guest);
-    await oneadmin(name, "oneimage create -d default --name guest --path /var/tmp/guest");
+    await execInPod(oned, "base64 -d >/var/tmp/guest && truncate -s 1M /var/tmp/guest", guest);
+    await execAsOneadmin(name, "oneimage create -d default --name guest --path /var/tmp/guest");
     const isReady = async () => (await readField("oneimage show 0", "IMAGE STATE")) === "1";
     await eventually("the image is ready", isReady, 120, 2000);
     const countLogins = async () =>
@@ -96,7 +96,7 @@ describe("plain `pulumi up` with a KVM host outside the cluster", () => {
         .length;
     const logins = await countLogins();
 
-    await oneadmin(name, "onevm create --name guest --cpu 0.1 --memory 64 --disk 0");
+    await execAsOneadmin(name, "onevm create --name guest --cpu 0.1 --memory 64 --disk 0");
     const isRunning = async () => (await readField("onevm show 0", "VM LCM_STATE")) === "3";
     await eventually("the VM is RUNNING", isRunning, 300, 3000);
     expect(await countLogins(), "SSH logins at the front-end").to.be.above(logins);

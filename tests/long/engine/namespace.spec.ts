@@ -1,14 +1,14 @@
 import { expect } from "chai";
-import { ForeignTeam } from "../../support/foreignTeam";
-import { find, read } from "../../support/kubectl";
-import { engineForChapter, EngineProject, failureOf } from "../../support/project";
-import { executableOnPath } from "../../support/searchPath";
+import { ForeignNamespace } from "../../support/foreignTeam";
+import { findKubeObject, readJsonPath } from "../../support/kubectl";
+import { useEngineProject, EngineProject, captureFailure } from "../../support/project";
+import { findExecutableOnPath } from "../../support/searchPath";
 import { skipBecause } from "../../support/skip";
 
 const name = "namespace-test";
 
 describe("stack in a namespace that another team created", () => {
-  const team = new ForeignTeam();
+  const team = new ForeignNamespace();
   let project: EngineProject;
 
   before(async () => {
@@ -16,11 +16,11 @@ describe("stack in a namespace that another team created", () => {
     await project.configure({ namespace: team.name });
   });
 
-  after(() => project.end(team.name));
+  after(() => project.remove(team.name));
 
   async function expectUnchanged(): Promise<void> {
     const labels = { ...team.labels, "kubernetes.io/metadata.name": team.name };
-    expect((await team.namespace())?.metadata.labels).to.deep.equal(labels);
+    expect((await team.findNamespace())?.metadata.labels).to.deep.equal(labels);
     await team.restartPod();
   }
 
@@ -36,11 +36,11 @@ describe("stack in a namespace that another team created", () => {
   it("is rejected, with a hint, if `destroy` would delete the namespace", async function () {
     // Pulumi prefers a provider on PATH regardless of its version, and versions before 4.34 don't reject an existing
     // object.
-    if (executableOnPath("pulumi-resource-kubernetes", process.env)) {
+    if (findExecutableOnPath("pulumi-resource-kubernetes", process.env)) {
       skipBecause(this, "the provider on PATH may be too old");
     }
     await project.configure({ "storage.retain": "false" });
-    const failure = await failureOf(() => project.stack.up());
+    const failure = await captureFailure(() => project.stack.up());
     expect(failure).to.contain(
       "namespace: the namespace exists but isn't in the state of this stack",
     );
@@ -56,25 +56,25 @@ describe("stack in a namespace that another team created", () => {
     });
     await project.stack.up();
     await project.stack.destroy();
-    expect(await find(["pvc", "-n", team.name, `data-${name}-2-0`])).to.equal(undefined);
+    expect(await findKubeObject(["pvc", "-n", team.name, `data-${name}-2-0`])).to.equal(undefined);
     await expectUnchanged();
   });
 });
 
 describe("stack whose `storage.retain` changes to false", () => {
   const name = "retain-test";
-  const engine = engineForChapter(name, {});
+  const engine = useEngineProject(name, {});
 
   it("doesn't restart the pod, and lets `destroy` delete the volume and the namespace", async () => {
     const { stack } = engine.project;
     await stack.up();
     const readUids = (): Promise<string> =>
-      read("{..metadata.uid}", "-n", name, `pvc/data-${name}-0`, `pod/${name}-0`);
+      readJsonPath("{..metadata.uid}", "-n", name, `pvc/data-${name}-0`, `pod/${name}-0`);
     const before = await readUids();
     await engine.project.configure({ "storage.retain": "false" });
     await stack.up();
     expect(await readUids()).to.equal(before);
     await stack.destroy();
-    expect(await find(["namespace", name])).to.equal(undefined);
+    expect(await findKubeObject(["namespace", name])).to.equal(undefined);
   });
 });

@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { type CommandResult, outputOf, runCommand } from "../../support/command";
-import { follow, kubectl, read } from "../../support/kubectl";
-import { made } from "../../support/made";
-import { commandsOf } from "../../support/manual";
-import { all as pods, leaderOf } from "../../support/members";
-import { builtImage, EngineProject, engineEnvironment } from "../../support/project";
+import { type CommandResult, runForOutput, runCommand } from "../../support/command";
+import { watchUntil, kubectl, readJsonPath } from "../../support/kubectl";
+import { requireInitialized } from "../../support/made";
+import { readManualCommands } from "../../support/manual";
+import { replicaPodNames as pods, waitForLeaderPod } from "../../support/members";
+import { getTestImageConfig, EngineProject, buildEngineEnv } from "../../support/project";
 import { skipBecause } from "../../support/skip";
-import { testImage } from "../../support/testImage";
+import { getTestImage } from "../../support/testImage";
 import { findNodeOf, WorkerNodes, workerNodesGap } from "../../support/workerNodes";
 
 const zoneLabel = "topology.kubernetes.io/zone";
@@ -21,7 +21,7 @@ class Deployment {
   ) {}
 
   static async prepare(namespace: string, storageClass: string): Promise<Deployment> {
-    const project = await EngineProject.withFrontEnd("one", await builtImage());
+    const project = await EngineProject.withFrontEnd("one", await getTestImageConfig());
     const nodes = await WorkerNodes.add("nodes", 3);
     const deployment = new Deployment(namespace, nodes, project);
     const [[label, group] = ["", ""]] = Object.entries(nodes.scheduling.nodeSelector);
@@ -42,13 +42,13 @@ class Deployment {
   }
 
   async remove(): Promise<void> {
-    await this.project.end(this.namespace);
+    await this.project.remove(this.namespace);
     await this.nodes.remove();
   }
 
   private get options() {
-    const { folder } = this.project;
-    return { cwd: folder, env: { ...process.env, ...engineEnvironment(folder) }, seconds: 900 };
+    const { directory } = this.project;
+    return { cwd: directory, env: { ...process.env, ...buildEngineEnv(directory) }, seconds: 900 };
   }
 
   /** Runs plain `pulumi`, and returns its exit code with all that it printed. */
@@ -75,18 +75,18 @@ class Deployment {
       .replaceAll("one-1", pod)
       .replaceAll("-n one ", `-n ${this.namespace} `);
     const npx = 'npx() { shift; node bin/cli/main.js "$@"; }';
-    await outputOf("bash", ["-ec", `${npx}\n${script}`], this.options);
+    await runForOutput("bash", ["-ec", `${npx}\n${script}`], this.options);
   }
 
   /** Reads a field of each replica's pod. */
   async readPods(field: string, names = pods): Promise<string[]> {
-    const values = names.map((pod) => read(`{${field}}`, "pod", "-n", this.namespace, pod));
+    const values = names.map((pod) => readJsonPath(`{${field}}`, "pod", "-n", this.namespace, pod));
     return Promise.all(values);
   }
 
   waitForPod(pod: string, field: string, test: (value: string) => boolean): Promise<void> {
     const selector = `--field-selector=metadata.name=${pod}`;
-    return follow(
+    return watchUntil(
       `${field} of ${pod} changes`,
       test,
       300,
@@ -101,7 +101,7 @@ class Deployment {
   waitForRollout(): Promise<void> {
     const isComplete = (line: string): boolean => line === "3 3";
     const fields = "{.status.readyReplicas} {.status.updatedReplicas}";
-    return follow(
+    return watchUntil(
       "the rollout is complete",
       isComplete,
       600,
@@ -122,7 +122,7 @@ class Deployment {
 
   async expectUserInReplica(pod: string, user: string): Promise<void> {
     // The stand-in of oned replicates nothing.
-    if ((await testImage()).standin) return;
+    if ((await getTestImage()).isStub) return;
     const query = [
       "sqlite3",
       "-cmd",
@@ -166,7 +166,7 @@ function deployForSuite(
     await deployment.up();
   });
   after(() => deployment?.remove());
-  return () => made(deployment);
+  return () => requireInitialized(deployment);
 }
 
 describe("Three replicas with local volumes on three nodes", function () {
@@ -202,13 +202,13 @@ describe("Three replicas with local volumes on three nodes", function () {
 
   it("reject a restart while the node is down, with plain pulumi and with the wrapper", async () => {
     const deployment = get();
-    const { declared } = deployment.project;
+    const { configText } = deployment.project;
     await deployment.project.configure({ timeZone: "Europe/Berlin" });
     const reason = `node ${node} is NotReady`;
     expectFailure(await deployment.cli("up", "--yes"), reason);
     expectFailure(await deployment.pulumi("up", "--yes", "--skip-preview"), reason);
     expect(await deployment.readPods(uid, ["one-1", "one-2"])).to.deep.equal(healthy);
-    deployment.project.declared = declared;
+    deployment.project.configText = configText;
   });
 
   it("serve each command through the leader, and name the node", async () => {
@@ -250,10 +250,10 @@ describe("Three replicas with local volumes on three nodes", function () {
     const deployment = get();
     await deployment.nodes.addNode();
     const steps = [
-      commandsOf("configuration/node-failures.md", "Replace a failed node"),
-      commandsOf("configuration/node-failures.md", "Replace a failed node, 2"),
-      commandsOf("configuration/node-failures.md", "Replace a failed node, 3"),
-      commandsOf("configuration/node-failures.md", "Replace a failed node, 4"),
+      readManualCommands("configuration/node-failures.md", "Replace a failed node"),
+      readManualCommands("configuration/node-failures.md", "Replace a failed node, 2"),
+      readManualCommands("configuration/node-failures.md", "Replace a failed node, 3"),
+      readManualCommands("configuration/node-failures.md", "Replace a failed node, 4"),
     ];
     for (const step of steps) await deployment.follow(step, node, "one-0");
     await deployment.expectUserInReplica("one-0", "node-down");
@@ -272,7 +272,7 @@ describe("Three replicas with local volumes on three nodes", function () {
       ".status.conditions[0].reason",
       (reason) => reason === "Unschedulable",
     );
-    await leaderOf(deployment, "one-0");
+    await waitForLeaderPod(deployment, "one-0");
     await project.configure({ timeZone: "Europe/Paris" });
     expectFailure(await deployment.pulumi("preview"), "Replica one-0 is unavailable");
 
@@ -287,7 +287,7 @@ describe("Three replicas with local volumes on three nodes", function () {
     );
     expect([repaired < next, ready < next]).to.deep.equal([true, true]);
     expect(
-      await read("{.spec.updateStrategy.type}", "statefulset", "-n", namespace, "one"),
+      await readJsonPath("{.spec.updateStrategy.type}", "statefulset", "-n", namespace, "one"),
     ).to.equal("RollingUpdate");
     await kubectl(["taint", "node", node, "dedicated-"]);
   });
@@ -324,26 +324,26 @@ describe("Three replicas with network volumes in three zones", function () {
     const { namespace, nodes } = deployment;
     const [node = "", other = ""] = await deployment.readPods(".spec.nodeName", ["one-1", "one-2"]);
     const readZone = (name: string): Promise<string> =>
-      read(`{.metadata.labels.${zoneLabel.replaceAll(".", "\\.")}}`, "node", name);
+      readJsonPath(`{.metadata.labels.${zoneLabel.replaceAll(".", "\\.")}}`, "node", name);
     const zone = await readZone(node);
     await deployment.write("before-failure");
-    const { declared } = deployment.project;
+    const { configText } = deployment.project;
     await deployment.project.configure({ timeZone: "Europe/Berlin" });
     await nodes.powerOff(node);
     // The leader notices the failure long before Kubernetes does.
     const unreachable = ".metadata.annotations.opennebula-kubernetes/unreachable-replicas";
     await deployment.waitForPod(
-      await leaderOf(deployment, "one-1"),
+      await waitForLeaderPod(deployment, "one-1"),
       unreachable,
       (value) => value === "one-1",
     );
     expectFailure(await deployment.pulumi("preview"), `node ${node}`, "Replace a failed node");
-    deployment.project.declared = declared;
+    deployment.project.configText = configText;
     const spare = await nodes.addNode();
     await kubectl(["label", "node", spare, `${zoneLabel}=${await readZone(other)}`]);
     await nodes.waitForReady(node, false);
     await deployment.follow(
-      commandsOf("configuration/node-failures.md", "Replace a failed node"),
+      readManualCommands("configuration/node-failures.md", "Replace a failed node"),
       node,
       "one-1",
     );
@@ -355,7 +355,7 @@ describe("Three replicas with network volumes in three zones", function () {
 
     await kubectl(["label", "--overwrite", "node", spare, `${zoneLabel}=${zone}`]);
     await deployment.follow(
-      commandsOf("configuration/node-failures.md", "Replace a failed node, 4"),
+      readManualCommands("configuration/node-failures.md", "Replace a failed node, 4"),
       node,
       "one-1",
     );
@@ -370,7 +370,7 @@ describe("Three replicas with network volumes in three zones", function () {
     const { text } = await deployment.cli("status");
     const [, release = ""] = /run (kubectl .* label pods .*)\.$/m.exec(text) ?? [];
     expect(release, text).to.contain(namespace);
-    await outputOf("bash", ["-c", release]);
+    await runForOutput("bash", ["-c", release]);
     await deployment.waitForRollout();
     const warning = /The failure of node \S+ would stop the API/;
     expect((await deployment.pulumi("preview")).text).to.match(warning);

@@ -7,12 +7,16 @@ import {
   listAnnouncedEffects,
 } from "../../support/outcome";
 import {
-  claimClass,
+  expandableStorageClass,
   deployableChanges,
-  otherClass,
-  PlannedStack,
+  otherStorageClass,
+  TypicalChangeStack,
 } from "../../support/plannedStack";
-import { namedRepository, type Repository, serveStandins } from "../../support/repository";
+import {
+  getConfiguredRepository,
+  type PackageRepository,
+  serveStubPackages,
+} from "../../support/repository";
 import { skipBecause } from "../../support/skip";
 
 const name = "outcome-test";
@@ -26,27 +30,27 @@ const changes = deployableChanges.filter(({ title }) => !deferred.includes(title
 
 describe("actual effects of an update", function () {
   this.timeout(600_000);
-  let stack: PlannedStack;
+  let stack: TypicalChangeStack;
   let address: string;
   // Tracks the PVC's size, which later updates must not reduce.
   let size = "2Gi";
 
   before(async () => {
-    stack = await PlannedStack.deploy(name);
+    stack = await TypicalChangeStack.deploy(name);
     address = await readLoadBalancerIp(name);
   });
 
-  after(() => stack.end());
+  after(() => stack.remove());
 
-  function buildStorageArgs(storageClass = claimClass): object {
+  function buildStorageArgs(storageClass = expandableStorageClass): object {
     return { storage: { size, storageClass } };
   }
 
   /** Applies a change, expects exactly the effects that the plan announced, and returns them. */
   async function expectPlanToMatch(change: () => void, newName = name, keepsAddress = true) {
-    const base = await stack.side();
+    const base = await stack.takeSnapshot();
     change();
-    const plan = computePlan(base, await stack.side());
+    const plan = computePlan(base, await stack.takeSnapshot());
     const before = await readIdentities(name);
     const client = new ApiPoller(address);
     const failure = await stack.project.stack.up().then(() => undefined, String);
@@ -75,10 +79,10 @@ describe("actual effects of an update", function () {
   });
 
   it("match the plan for a version upgrade", async function () {
-    if (namedRepository() !== undefined) {
+    if (getConfiguredRepository() !== undefined) {
       skipBecause(this, "the package repository has only one version");
     }
-    const newer: Repository = await serveStandins("7.5.0");
+    const newer: PackageRepository = await serveStubPackages("7.5.0");
     try {
       const { url: packageRepository, keyUrl: packageKey, version } = newer;
       const args = { version, image: { build: { packageRepository, packageKey } } };
@@ -94,7 +98,9 @@ describe("actual effects of an update", function () {
   });
 
   it(`match the plan for ${storageClassChange}, which Kubernetes rejects`, async () => {
-    expect(await expectPlanToMatch(withArgs(buildStorageArgs(otherClass)))).to.include("fails");
+    expect(await expectPlanToMatch(withArgs(buildStorageArgs(otherStorageClass)))).to.include(
+      "fails",
+    );
     // Revert, so that the next plan starts from the deployed configuration.
     stack.configure(buildStorageArgs());
   });

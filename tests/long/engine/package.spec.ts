@@ -4,11 +4,11 @@ import { expect } from "chai";
 import { load } from "js-yaml";
 import { findExecutable } from "../../../cli/lib/util/pulumiBinaries";
 import { packageName } from "../../../components/util";
-import { outputOf } from "../../support/command";
+import { runForOutput } from "../../support/command";
 import { GitServer } from "../../support/gitServer";
-import { engineEnvironment, useInstalledEngine } from "../../support/project";
-import { installation, releasedRepository, tag } from "../../support/releaseTag";
-import { Scratch, temporaryFolder } from "../../support/scratch";
+import { buildEngineEnv, useInstalledEngine } from "../../support/project";
+import { findInstallCommand, createReleasedRepository, releaseTag } from "../../support/releaseTag";
+import { TempDir, createTempDir } from "../../support/scratch";
 import { skipBecause } from "../../support/skip";
 
 const repositoryPath = "opennebula-kubernetes/opennebula-kubernetes";
@@ -20,7 +20,7 @@ interface Lock {
 /**
  * Installs stubs of the provider plugins, which Pulumi would otherwise download. These tests never start the plugins.
  */
-function addProviders(home: Scratch, repository: string): void {
+function addProviders(home: TempDir, repository: string): void {
   const lock = readFileSync(join(repository, "package-lock.json"), "utf8");
   const { packages } = JSON.parse(lock) as Lock;
   for (const [path, { version }] of Object.entries(packages)) {
@@ -33,16 +33,16 @@ function addProviders(home: Scratch, repository: string): void {
 
 describe("release tag as a Pulumi package", function () {
   this.timeout(600_000);
-  const repositories = new Scratch(temporaryFolder());
-  const home = new Scratch(temporaryFolder());
+  const repositories = new TempDir(createTempDir());
+  const home = new TempDir(createTempDir());
   const server = new GitServer(repositories.path, "github.com");
   let gitEnvironment: Record<string, string>;
 
   before(async () => {
     useInstalledEngine();
-    const repository = await releasedRepository();
-    const bare = repositories.at(`${repositoryPath}.git`);
-    await outputOf("git", ["clone", "--quiet", "--bare", repository, bare]);
+    const repository = await createReleasedRepository();
+    const bare = repositories.resolve(`${repositoryPath}.git`);
+    await runForOutput("git", ["clone", "--quiet", "--bare", repository, bare]);
     addProviders(home, repository);
     gitEnvironment = await server.start();
   });
@@ -53,26 +53,26 @@ describe("release tag as a Pulumi package", function () {
 
   /** Runs the command from the installation page that starts with `prefix`. */
   function run(cwd: string, prefix: string, flags = ""): Promise<string> {
-    const pulumiEnvironment = { ...engineEnvironment(cwd), PULUMI_HOME: home.path };
+    const pulumiEnvironment = { ...buildEngineEnv(cwd), PULUMI_HOME: home.path };
     const env = { ...process.env, ...pulumiEnvironment, ...gitEnvironment };
-    const command = `${installation(prefix)} ${flags}`;
-    return outputOf("bash", ["-c", command], { cwd, env, seconds: 500 });
+    const command = `${findInstallCommand(prefix)} ${flags}`;
+    return runForOutput("bash", ["-c", command], { cwd, env, seconds: 500 });
   }
 
   it("can be added with `pulumi package add`", async function () {
     if (findExecutable("pulumi-language-yaml") === undefined) {
       skipBecause(this, "there is no pulumi-language-yaml on PATH or beside pulumi");
     }
-    const project = new Scratch(temporaryFolder());
+    const project = new TempDir(createTempDir());
     project.write("Pulumi.yaml", "name: one\nruntime: yaml\n");
     await run(project.path, "pulumi package add https");
-    const text = readFileSync(project.at("Pulumi.yaml"), "utf8");
+    const text = readFileSync(project.resolve("Pulumi.yaml"), "utf8");
     const { packages } = load(text) as { packages: object };
-    expect(packages).to.deep.equal({ [packageName]: `github.com/${repositoryPath}@${tag}` });
+    expect(packages).to.deep.equal({ [packageName]: `github.com/${repositoryPath}@${releaseTag}` });
   });
 
   it("provides a template for `pulumi new`", async () => {
-    const directory = temporaryFolder();
+    const directory = createTempDir();
     await run(directory, "pulumi new", "--generate-only --yes --name cloud --description mine");
     expect(readFileSync(join(directory, "Pulumi.yaml"), "utf8")).to.contain("name: cloud");
   });

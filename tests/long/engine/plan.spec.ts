@@ -2,9 +2,9 @@ import { expect } from "chai";
 import { getResourceClass } from "../../../cli/lib/evaluate/resources/resource";
 import type { StackSnapshot } from "../../../cli/lib/plan/compare/snapshot";
 import { computePlan } from "../../../cli/lib/plan/plan";
-import { changesOf } from "../../support/changes";
-import { deployableChanges, PlannedStack } from "../../support/plannedStack";
-import { builtImage } from "../../support/project";
+import { recordResourceChanges } from "../../support/changes";
+import { deployableChanges, TypicalChangeStack } from "../../support/plannedStack";
+import { getTestImageConfig } from "../../support/project";
 
 // Covers each kind of resource change once, in batches because previews are slow. updateEffects.spec.ts applies every
 // typical change separately.
@@ -27,15 +27,15 @@ const batches = [
 ];
 
 describe("plan compared with `pulumi preview`", () => {
-  let stack: PlannedStack;
+  let stack: TypicalChangeStack;
   let deployed: StackSnapshot;
 
   before(async () => {
-    stack = await PlannedStack.deploy("plan-test", await builtImage());
-    deployed = await stack.side();
+    stack = await TypicalChangeStack.deploy("plan-test", await getTestImageConfig());
+    deployed = await stack.takeSnapshot();
   });
 
-  after(() => stack.end());
+  after(() => stack.remove());
 
   for (const titles of batches) {
     it(`lists the resources that the engine changes for ${titles.join(", ")}`, async () => {
@@ -43,12 +43,12 @@ describe("plan compared with `pulumi preview`", () => {
       expect(changes).to.have.length(titles.length);
       const args = Object.assign({}, ...changes.map((change) => change.args)) as object;
       stack.configure(args);
-      const { steps } = computePlan(deployed, await stack.side());
-      const previewed = await changesOf((options) => stack.project.stack.preview(options)).finally(
-        () => {
-          stack.reset(args);
-        },
-      );
+      const { steps } = computePlan(deployed, await stack.takeSnapshot());
+      const previewed = await recordResourceChanges((options) =>
+        stack.project.stack.preview(options),
+      ).finally(() => {
+        stack.reset(args);
+      });
       const planned = steps.map(
         ({ operation, type, name }) => `${operation} ${getResourceClass(type)} ${name}`,
       );

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { packageRoot } from "../../../components/util";
-import { outputOf } from "../../support/command";
+import { runForOutput } from "../../support/command";
 import { DiffProject } from "../../support/diffProject";
-import { engineEnvironment, useInstalledEngine } from "../../support/project";
+import { buildEngineEnv, useInstalledEngine } from "../../support/project";
 import { minimal } from "../../support/scenarios";
-import { testImage } from "../../support/testImage";
+import { getTestImage } from "../../support/testImage";
 
 const namespace = "engine-view-test";
 const canaries = ["canary-of-what-is-deployed", "canary-of-the-head"] as const;
@@ -36,24 +36,24 @@ describe("diff --engine", function () {
   });
 
   const pulumi = (...args: string[]): Promise<string> =>
-    outputOf("pulumi", [...args, "--stack", "dev", "--non-interactive"], {
-      cwd: project.folder,
+    runForOutput("pulumi", [...args, "--stack", "dev", "--non-interactive"], {
+      cwd: project.directory,
       env: { ...process.env, ...env },
       seconds: 300,
     });
 
-  const runDiff = (...flags: string[]): ReturnType<DiffProject["diffWith"]> =>
-    project.diffWith(env, "--base", "deployed", "--head", "HEAD", "--engine", ...flags);
+  const runDiff = (...flags: string[]): ReturnType<DiffProject["runDiff"]> =>
+    project.runDiff(env, "--base", "deployed", "--head", "HEAD", "--engine", ...flags);
 
   before(async () => {
     useInstalledEngine();
     // Use a working image, because the preview would report a failed preflight pod.
-    image = { reference: (await testImage()).reference };
+    image = { reference: (await getTestImage()).reference };
     project = new DiffProject();
-    env = engineEnvironment(project.folder);
+    env = buildEngineEnv(project.directory);
     project.write("index.js", program);
     project.write(".gitignore", "node_modules\n.pulumi\n");
-    project.stack(withPassword(canaries[0]));
+    project.writeStackConfig(withPassword(canaries[0]));
     await pulumi("stack", "init");
     project.commit();
     project.git("tag", "deployed");
@@ -69,7 +69,7 @@ describe("diff --engine", function () {
   });
 
   function commitArgs(args: object): void {
-    project.stack(args);
+    project.writeStackConfig(args);
     project.commit();
   }
 
@@ -93,8 +93,8 @@ describe("diff --engine", function () {
   it("reports configuration drift", async () => {
     const patch = JSON.stringify({ spec: { sessionAffinity: "ClientIP" } });
     const service = ["-n", namespace, "service", "one"];
-    await outputOf("kubectl", ["patch", ...service, "--type=merge", "-p", patch]);
-    await outputOf("kubectl", [
+    await runForOutput("kubectl", ["patch", ...service, "--type=merge", "-p", patch]);
+    await runForOutput("kubectl", [
       "label",
       ...service,
       "app.kubernetes.io/version=0.0.0",
@@ -107,7 +107,7 @@ describe("diff --engine", function () {
   });
 
   it("explains why there is no preview for a stack that the backend doesn't have", async () => {
-    project.stack(withPassword(canaries[0]), "other");
+    project.writeStackConfig(withPassword(canaries[0]), "other");
     project.commit();
     const { stdout } = await runDiff("--stack", "other");
     expect(stdout).to.contain(

@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { eventually } from "../../support/docker";
 import { frontEndImage, QuickstartHost } from "../../support/quickstartHost";
-import { namedRepository } from "../../support/repository";
+import { getConfiguredRepository } from "../../support/repository";
 import { skipBecause } from "../../support/skip";
-import { testImage } from "../../support/testImage";
+import { getTestImage } from "../../support/testImage";
 
 const quickstart = `cli quickstart --yes --image ${frontEndImage}`;
 
@@ -20,11 +20,14 @@ describe("quickstart on a new server", function () {
     );
 
   before(async function () {
-    const [repository, kubernetes] = [namedRepository(), process.env["OPENNEBULA_TEST_KUBERNETES"]];
+    const [repository, kubernetes] = [
+      getConfiguredRepository(),
+      process.env["OPENNEBULA_TEST_KUBERNETES"],
+    ];
     if (repository === undefined || kubernetes === undefined) {
       skipBecause(this, "it needs OPENNEBULA_TEST_REPOSITORY and OPENNEBULA_TEST_KUBERNETES");
     }
-    await host.start((await testImage()).reference, repository.url, kubernetes);
+    await host.start((await getTestImage()).reference, repository.url, kubernetes);
   });
   after(() => host.remove());
 

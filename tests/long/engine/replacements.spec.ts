@@ -2,15 +2,15 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import * as automation from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import { changesOf } from "../../support/changes";
+import { recordResourceChanges } from "../../support/changes";
 import { DiffProject } from "../../support/diffProject";
 import { kubectl } from "../../support/kubectl";
-import { engineEnvironment, useInstalledEngine } from "../../support/project";
+import { buildEngineEnv, useInstalledEngine } from "../../support/project";
 import {
   cascadeNamespace,
   cascadingProgram,
   lifecycleProgram,
-  replacements,
+  expectedReplacements,
 } from "../../support/replacements";
 
 describe("engine replacements match the plan", () => {
@@ -27,7 +27,7 @@ describe("engine replacements match the plan", () => {
       cascadingProgram,
       "bc",
       "files",
-      replacements.cascading,
+      expectedReplacements.cascading,
       {},
     ],
     [
@@ -35,7 +35,7 @@ describe("engine replacements match the plan", () => {
       lifecycleProgram,
       "b",
       "files",
-      replacements.lifecycle,
+      expectedReplacements.lifecycle,
       noKubeconfig,
     ],
     [
@@ -43,26 +43,26 @@ describe("engine replacements match the plan", () => {
       lifecycleProgram,
       "a",
       "others",
-      replacements.moved,
+      expectedReplacements.moved,
       noKubeconfig,
     ],
   ] as const) {
     it(title, async () => {
       const project = new DiffProject();
       const configure = (value: string, name: string): void => {
-        const folder = join(project.folder, name);
+        const folder = join(project.directory, name);
         mkdirSync(folder, { recursive: true });
-        project.stack({ text: value, folder });
+        project.writeStackConfig({ text: value, folder });
       };
       project.write("index.js", program);
       const stack = await automation.LocalWorkspace.createOrSelectStack(
-        { stackName: "dev", workDir: project.folder },
-        { envVars: { ...engineEnvironment(project.folder), ...env } },
+        { stackName: "dev", workDir: project.directory },
+        { envVars: { ...buildEngineEnv(project.directory), ...env } },
       );
       configure("a", "files");
       await stack.up();
       configure(text, directoryName);
-      expect(await changesOf((options) => stack.preview(options))).to.have.members(
+      expect(await recordResourceChanges((options) => stack.preview(options))).to.have.members(
         steps.map((step) => step.replace(" Provider ", " kubernetes ")),
       );
     });

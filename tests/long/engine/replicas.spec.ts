@@ -5,10 +5,15 @@ import { median, quantile } from "simple-statistics";
 import { eventually } from "../../support/docker";
 import { readLoadBalancerIp } from "../../support/outcome";
 import { EngineProject } from "../../support/project";
-import { namedRepository } from "../../support/repository";
+import { getConfiguredRepository } from "../../support/repository";
 import { skipBecause } from "../../support/skip";
 import { Writers } from "../../support/writers";
-import { type Loss, losses, type Recovery, Zone } from "../../support/zone";
+import {
+  type LeaderFault,
+  listLeaderFaults,
+  type FailoverTimes,
+  RaftCluster,
+} from "../../support/zone";
 
 const name = "zone-test";
 const password = "A-password-of-the-zone-test";
@@ -20,7 +25,7 @@ const previousVersion = process.env["OPENNEBULA_TEST_FORMER_VERSION"];
 
 describe("lifecycle of a front-end with several replicas", function () {
   this.timeout(600_000 + rounds * 60_000);
-  const zone = new Zone({ namespace: name, name });
+  const zone = new RaftCluster({ namespace: name, name });
   // The writers of all steps. Every acknowledged write must still exist at the end.
   const allWriters: Writers[] = [];
   let project: EngineProject;
@@ -28,7 +33,7 @@ describe("lifecycle of a front-end with several replicas", function () {
   let address: string;
 
   before(async function () {
-    const repository = namedRepository();
+    const repository = getConfiguredRepository();
     if (repository === undefined) skipBecause(this, "the oned stand-in doesn't replicate its log");
     newest = repository.version;
     project = await EngineProject.withFrontEnd(name);
@@ -43,7 +48,7 @@ describe("lifecycle of a front-end with several replicas", function () {
     address = await readLoadBalancerIp(name);
   });
 
-  after(() => project.end(name));
+  after(() => project.remove(name));
 
   /** Runs `work` under write load, prints the write pauses, and expects no lost writes. */
   async function whileWriting(
@@ -70,7 +75,8 @@ describe("lifecycle of a front-end with several replicas", function () {
 
   /** Waits until all replicas have applied the log and list the same users. */
   async function waitForSameData(): Promise<void> {
-    const isSame = async (): Promise<boolean> => new Set(await zone.users(3)).size === 1;
+    const isSame = async (): Promise<boolean> =>
+      new Set(await zone.readUserChecksums(3)).size === 1;
     await eventually("the replicas have the same users", isSame);
   }
 
@@ -81,12 +87,12 @@ describe("lifecycle of a front-end with several replicas", function () {
   });
 
   it("elects a new leader after each kind of leader failure", async () => {
-    const kinds = await losses();
-    const recoveries: [Loss, Recovery][] = [];
+    const kinds = await listLeaderFaults();
+    const recoveries: [LeaderFault, FailoverTimes][] = [];
     await whileWriting("leader failures", async (writers) => {
       for (let round = 0; round < Math.max(rounds, kinds.length); round += 1) {
         const loss = kinds[round % kinds.length];
-        if (loss !== undefined) recoveries.push([loss, await zone.lose(loss, writers)]);
+        if (loss !== undefined) recoveries.push([loss, await zone.failLeader(loss, writers)]);
       }
     });
     for (const kind of ["all", ...kinds.map(({ name }) => name)]) {
@@ -102,7 +108,7 @@ describe("lifecycle of a front-end with several replicas", function () {
   });
 
   it("rolls out a new image", async () => {
-    appendFileSync(join(project.folder, "docker", "healthy"), "# another image\n");
+    appendFileSync(join(project.directory, "docker", "healthy"), "# another image\n");
     await update("new image");
     await waitForSameData();
   });
@@ -139,7 +145,7 @@ function report(text: string): void {
 }
 
 /** Formats the median, 95th percentile and maximum of each recovery time. */
-function formatSummary(kind: string, recoveries: readonly Recovery[]): string {
+function formatSummary(kind: string, recoveries: readonly FailoverTimes[]): string {
   const metrics = (["leader", "writes", "follower", "ready"] as const).map((metric) => {
     const values = recoveries.map((recovery) => recovery[metric]);
     const statistics = [median(values), quantile(values, 0.95), Math.max(...values)];

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { resolveSettings } from "../../../components/resolve";
 import type { OpenNebulaArgs } from "../../../index";
-import { chances, someOf } from "../../support/chances";
+import { createRandom, sampleRandom } from "../../support/chances";
 import { runCommand } from "../../support/command";
 import { removeNamespace } from "../../support/kubectl";
-import { builtImage, engineEnvironment, EngineProject } from "../../support/project";
-import { testImage } from "../../support/testImage";
+import { getTestImageConfig, buildEngineEnv, EngineProject } from "../../support/project";
+import { getTestImage } from "../../support/testImage";
 import { furtherChanges, typicalBase, typicalChanges } from "../../support/typicalChanges";
 
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 8);
@@ -56,7 +56,7 @@ interface ChangeSet {
 /** Picks `count` random changes that pass validation together. */
 function pickChanges(count: number, chance: () => number): ChangeSet {
   for (;;) {
-    const picked = someOf(changes, count, chance);
+    const picked = sampleRandom(changes, count, chance);
     const args = Object.assign(
       {},
       ...picked.map((change) => change.args),
@@ -73,16 +73,16 @@ function pickChanges(count: number, chance: () => number): ChangeSet {
 // When this test finds a wrong plan item, add its change to tests/fixtures/typical-changes.yaml.
 describe(`plan for random changes (seed ${seed})`, function () {
   this.timeout(600_000);
-  const chance = chances(seed);
+  const chance = createRandom(seed);
   let project: EngineProject;
   let baseArgs: Partial<OpenNebulaArgs>;
   const tally = { matched: 0, planned: 0 };
   const deadline = performance.now() + 1000 * seconds;
 
   before(async () => {
-    const { reference, version } = await testImage();
-    project = await EngineProject.withFrontEnd("sentences-test", await builtImage());
-    writeFileSync(join(project.folder, "stack", "start.js"), program);
+    const { reference, version } = await getTestImage();
+    project = await EngineProject.withFrontEnd("sentences-test", await getTestImageConfig());
+    writeFileSync(join(project.directory, "stack", "start.js"), program);
     baseArgs = {
       version,
       image: { reference },
@@ -105,7 +105,7 @@ describe(`plan for random changes (seed ${seed})`, function () {
 
   /** Runs `up` with the base inputs plus the given changes for each front-end, and returns its output. */
   async function up(changed: readonly Partial<OpenNebulaArgs>[]): Promise<string> {
-    const { folder } = project;
+    const { directory } = project;
     const frontEnds = names.map((name, index) => {
       const overrides = changed[index];
       return [
@@ -119,10 +119,10 @@ describe(`plan for random changes (seed ${seed})`, function () {
       ];
     });
     const text = JSON.stringify(Object.fromEntries(frontEnds));
-    writeFileSync(join(folder, "stack", "front-ends.json"), text);
+    writeFileSync(join(directory, "stack", "front-ends.json"), text);
     const command = ["bin/cli/main.js", "up", "--stack", "test", "--yes"];
-    const env = { ...process.env, ...engineEnvironment(folder) };
-    const options = { cwd: folder, env, seconds: 500 };
+    const env = { ...process.env, ...buildEngineEnv(directory) };
+    const options = { cwd: directory, env, seconds: 500 };
     const { code, stdout, stderr } = await runCommand(process.execPath, command, options);
     expect(code, stderr).to.equal(0);
     return stdout;

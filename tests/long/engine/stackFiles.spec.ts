@@ -1,20 +1,20 @@
 import { writeFileSync } from "node:fs";
 import { expect } from "chai";
 import { runCommand } from "../../support/command";
-import { engineEnvironment, useInstalledEngine } from "../../support/project";
-import { Scratch, temporaryFolder } from "../../support/scratch";
+import { buildEngineEnv, useInstalledEngine } from "../../support/project";
+import { TempDir, createTempDir } from "../../support/scratch";
 import {
-  type FileReading,
-  readingOf,
-  recordFile,
-  recordedReadings,
+  type ParsedConfig,
+  toParsedConfig,
+  recordedConfigsFile,
+  readRecordedConfigs,
 } from "../../support/stackFiles";
-import { writtenFiles } from "../../support/writtenFiles";
+import { configSamples } from "../../support/writtenFiles";
 
 // The unit tests of the stack configuration parser compare it with the same recording.
 describe("Pulumi's parsing of stack configuration files", () => {
-  const scratch = new Scratch();
-  const readings: Record<string, FileReading> = {};
+  const scratch = new TempDir();
+  const readings: Record<string, ParsedConfig> = {};
   let env: NodeJS.ProcessEnv;
 
   const pulumi = (...args: string[]) =>
@@ -25,26 +25,26 @@ describe("Pulumi's parsing of stack configuration files", () => {
 
   before(async () => {
     useInstalledEngine();
-    scratch.path = temporaryFolder();
-    env = { ...process.env, ...engineEnvironment(scratch.path) };
+    scratch.path = createTempDir();
+    env = { ...process.env, ...buildEngineEnv(scratch.path) };
     scratch.write("Pulumi.yaml", "name: a\nruntime: nodejs\n");
     await pulumi("stack", "init");
   });
 
   after(() => {
     if (process.env["UPDATE_SNAPSHOTS"] !== "1") return;
-    writeFileSync(recordFile, `${JSON.stringify(readings, null, 2)}\n`);
+    writeFileSync(recordedConfigsFile, `${JSON.stringify(readings, null, 2)}\n`);
   });
 
-  for (const [title, text] of Object.entries(writtenFiles)) {
+  for (const [title, text] of Object.entries(configSamples)) {
     it(`matches the recording: ${title}`, async () => {
       scratch.write("Pulumi.dev.yaml", text);
       const { code, stdout } = await pulumi("config", "--json");
       const config = code === 0 ? (JSON.parse(stdout) as Record<string, { value: string }>) : {};
       const values = Object.entries(config).map(([key, { value }]) => [key, value] as const);
-      readings[title] = code === 0 ? readingOf(values) : null;
+      readings[title] = code === 0 ? toParsedConfig(values) : null;
       if (process.env["UPDATE_SNAPSHOTS"] === "1") return;
-      expect(readings[title]).to.deep.equal(recordedReadings()[title]);
+      expect(readings[title]).to.deep.equal(readRecordedConfigs()[title]);
     });
   }
 });

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
-import { type Access, answerOf, type RpcValue } from "../../image/xmlRpc";
+import { type OnedAccess, callAsOneadmin, type RpcValue } from "../../image/xmlRpc";
 import { eventually } from "../../support/docker";
 
 /** A VM as OpenNebula reports it. */
-export interface Machine {
+export interface Vm {
   readonly id: number;
   readonly name: string;
   /** STATE and LCM_STATE, such as "3/3" for a running VM. */
@@ -34,7 +34,7 @@ export const offline = 8;
 const shared = "NAME=shared\nTYPE=SYSTEM_DS\nTM_MAD=shared";
 
 /** How the fault scenarios access a front-end, usually one with simulated hosts. */
-export interface FrontEndAccess extends Access {
+export interface FrontEndAccess extends OnedAccess {
   /** Additional attributes for the VM template. */
   readonly template?: string;
   /** Runs a script in the state directory of docker/caretaker/simulation/machines.rb and returns its output. */
@@ -52,11 +52,11 @@ export class Cloud {
 
   /** Calls oned and returns the result. Throws if the call fails. */
   call(method: string, ...params: readonly RpcValue[]): Promise<string> {
-    return answerOf(this.access, method, ...params);
+    return callAsOneadmin(this.access, method, ...params);
   }
 
   /** Calls oned with retries, because a busy database or an election rejects calls for a while. */
-  private async ask(method: string, ...params: readonly RpcValue[]): Promise<string> {
+  private async callWithRetries(method: string, ...params: readonly RpcValue[]): Promise<string> {
     for (let attempt = 1; attempt < 60; attempt++) {
       try {
         return await this.call(method, ...params);
@@ -71,20 +71,20 @@ export class Cloud {
    * Creates whatever is missing: hosts, a shared datastore, and VMs named "vm0" and so on, placed round-robin. Waits
    * until all hosts are monitored.
    */
-  async furnish(names: readonly string[], machines: number): Promise<void> {
-    const stores = splitElements(await this.ask("datastorepool.info"), "DATASTORE");
+  async populate(names: readonly string[], machines: number): Promise<void> {
+    const stores = splitElements(await this.callWithRetries("datastorepool.info"), "DATASTORE");
     const store = stores.find((text) => textAt(text, "NAME") === "shared");
     this.datastore =
       store === undefined
         ? Number(await this.call("datastore.allocate", shared, -1))
         : Number(textAt(store, "ID"));
-    const known = (await this.hosts()).map(({ name }) => name);
+    const known = (await this.listHosts()).map(({ name }) => name);
     await this.enable(known);
     for (const name of names.filter((candidate) => !known.includes(candidate))) {
       await this.call("host.allocate", name, "kvm", "kvm", -1);
     }
-    await this.monitors(names);
-    const existing = new Set((await this.machines()).map(({ name }) => name));
+    await this.waitUntilMonitored(names);
+    const existing = new Set((await this.listVms()).map(({ name }) => name));
     for (let number = 0; number < machines; number++) {
       const name = `vm${number}`;
       if (!existing.has(name)) await this.start(name, names[number % names.length] ?? "");
@@ -93,19 +93,19 @@ export class Cloud {
 
   /** Enables those of the hosts that are offline, and waits until all are monitored. */
   async enable(names: readonly string[]): Promise<void> {
-    for (const { id, name, state } of await this.hosts()) {
+    for (const { id, name, state } of await this.listHosts()) {
       if (state !== offline || !names.includes(name)) continue;
       await this.call("host.update", id, 'MAINTENANCE=""\nPOWER_FAULT=""', 1);
       await this.call("host.status", id, 0);
     }
-    await this.monitors(names);
+    await this.waitUntilMonitored(names);
   }
 
-  private monitors(names: readonly string[]): Promise<void> {
+  private waitUntilMonitored(names: readonly string[]): Promise<void> {
     return eventually(
       `${names.join(", ")} are monitored`,
       async () => {
-        const hosts = await this.hosts();
+        const hosts = await this.listHosts();
         return names.every((name) =>
           hosts.some((host) => host.name === name && host.state === monitored),
         );
@@ -119,13 +119,13 @@ export class Cloud {
   async start(name: string, host: string): Promise<number> {
     const template = `NAME=${name}\nCPU=0.1\nMEMORY=64\n${this.access.template ?? ""}`;
     const id = Number(await this.call("vm.allocate", template, true));
-    const target = (await this.hosts()).find((candidate) => candidate.name === host);
+    const target = (await this.listHosts()).find((candidate) => candidate.name === host);
     await this.call("vm.deploy", id, target?.id ?? -1, false, this.datastore, "");
     return id;
   }
 
-  async hosts(): Promise<Host[]> {
-    const pool = await this.ask("hostpool.info");
+  async listHosts(): Promise<Host[]> {
+    const pool = await this.callWithRetries("hostpool.info");
     return splitElements(pool, "HOST").map((text) => ({
       id: Number(textAt(text, "ID")),
       name: textAt(text, "NAME"),
@@ -134,8 +134,8 @@ export class Cloud {
   }
 
   /** Lists the VMs that aren't terminated. */
-  async machines(): Promise<Machine[]> {
-    const pool = await this.ask("vmpool.info", -2, -1, -1, -1);
+  async listVms(): Promise<Vm[]> {
+    const pool = await this.callWithRetries("vmpool.info", -2, -1, -1, -1);
     return splitElements(pool, "VM").map((text) => ({
       id: Number(textAt(text, "ID")),
       name: textAt(text, "NAME"),
@@ -145,7 +145,7 @@ export class Cloud {
   }
 
   /** Returns the host on which each VM really runs, by VM ID. A VM that runs twice has two. */
-  async places(): Promise<Map<number, string>> {
+  async readPlacement(): Promise<Map<number, string>> {
     const script = `cd machines && grep -H '' -r . | sed 's|^\\./||' || true`;
     const lines = (await this.access.run(script)).split("\n").filter(Boolean);
     const places = new Map<number, string>();
@@ -159,17 +159,17 @@ export class Cloud {
   /**
    * Sets the simulated drivers' responses to the next actions of a kind. See docker/caretaker/simulation/machines.rb.
    */
-  async order(action: string, answers: string): Promise<void> {
+  async setDriverResponses(action: string, answers: string): Promise<void> {
     await this.access.run(`mkdir -p orders && printf '%b\\n' '${answers}' >orders/${action}`);
   }
 
   /** Makes a VM run on exactly these hosts without OpenNebula's knowledge. */
-  async put(id: number, ...hosts: readonly string[]): Promise<void> {
+  async placeVm(id: number, ...hosts: readonly string[]): Promise<void> {
     await this.access.run(`printf '${hosts.join("\\n")}' >machines/${id}`);
   }
 
   /** Runs `check` and returns its findings. */
-  async findings(): Promise<readonly Finding[]> {
+  async runCheck(): Promise<readonly Finding[]> {
     const { findings } = JSON.parse(await this.access.check()) as {
       readonly findings: readonly Finding[];
     };
@@ -177,25 +177,25 @@ export class Cloud {
   }
 
   /** Returns one line for each time that a VM has run twice. */
-  doubles(): Promise<string> {
+  readSplitBrains(): Promise<string> {
     return this.access.run("cat doubles 2>/dev/null || true");
   }
 
   /** Waits until monitoring has updated oned's view of the VMs, and asserts that `check` finds nothing. */
-  async agrees(): Promise<void> {
-    const isConsistent = async (): Promise<boolean> => (await this.contradictions()).length === 0;
+  async expectConsistent(): Promise<void> {
+    const isConsistent = async (): Promise<boolean> => (await this.listMismatches()).length === 0;
     // Simulated hosts report to a new leader only on request, which takes three minutes.
     await eventually("OpenNebula knows what runs where", isConsistent, 300, 2000).catch(
       () => undefined,
     );
-    expect((await this.contradictions()).join("\n"), "contradictions").to.equal("");
-    expect(await this.findings(), "findings of `check`").to.deep.equal([]);
+    expect((await this.listMismatches()).join("\n"), "contradictions").to.equal("");
+    expect(await this.runCheck(), "findings of `check`").to.deep.equal([]);
   }
 
   /** Lists the VMs whose state in OpenNebula differs from that on the hosts. */
-  async contradictions(): Promise<string[]> {
-    const machines = await this.machines();
-    const places = await this.places();
+  async listMismatches(): Promise<string[]> {
+    const machines = await this.listVms();
+    const places = await this.readPlacement();
     const known = new Map(machines.map((machine) => [machine.id, machine]));
     const mismatched = machines
       .filter(({ id, state, host }) => (places.get(id) ?? "") !== (state === running ? host : ""))

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { chances } from "../../support/chances";
+import { createRandom } from "../../support/chances";
 
 /** The seeds of failed scenarios by kind. Later runs replay them first. */
 const file = join(__dirname, "failed.json");
@@ -16,7 +16,7 @@ export interface Outcome {
 }
 
 /** Runs one scenario. The same random source produces the same faults. */
-export type Play = (chance: () => number) => Promise<Outcome>;
+export type RunScenario = (chance: () => number) => Promise<Outcome>;
 
 function readFailedSeeds(): FailedSeeds {
   return JSON.parse(readFileSync(file, "utf8")) as FailedSeeds;
@@ -32,7 +32,11 @@ function recordFailedSeed(kind: string, seed: number): void {
  * Runs at least `minCount` scenarios in sequence on one cloud, and prints the hourly rate. Stops at the first failure,
  * because the cloud's state is then unknown.
  */
-export async function playHistories(kind: string, minCount: number, play: Play): Promise<void> {
+export async function runScenarios(
+  kind: string,
+  minCount: number,
+  play: RunScenario,
+): Promise<void> {
   const count = Math.max(minCount, Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 0));
   const requestedSeed = process.env["OPENNEBULA_TEST_SEED"];
   const first =
@@ -52,7 +56,7 @@ export async function playHistories(kind: string, minCount: number, play: Play):
     if (Date.now() - start > seconds * 1000) break;
     const began = Date.now();
     try {
-      const { faults } = await play(chances(seed));
+      const { faults } = await play(createRandom(seed));
       passed.faults += faults;
       passed.histories += 1;
       const duration = ((Date.now() - began) / 1000).toFixed(0);

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { someOf } from "../../support/chances";
-import { type Cloud, type Machine, running } from "./cloud";
+import { sampleRandom } from "../../support/chances";
+import { type Cloud, type Vm, running } from "./cloud";
 
 /** For each finding of `check`, the hosts on which a VM must really run to cause it. */
 const misplacements: Readonly<Record<string, (host: string, other: string) => readonly string[]>> =
@@ -12,32 +12,35 @@ const misplacements: Readonly<Record<string, (host: string, other: string) => re
 const unknownVmId = 4_000_000;
 
 /** Misplaces some VMs, and asserts that `check` reports exactly those, and nothing once they are back. */
-export async function expectJudged(cloud: Cloud, chance: () => number): Promise<void> {
-  await cloud.agrees();
+export async function expectCheckFindsMisplacedVms(
+  cloud: Cloud,
+  chance: () => number,
+): Promise<void> {
+  await cloud.expectConsistent();
   for (let attempt = 1; !(await tryCheck(cloud, chance)); attempt += 1) {
     // OpenNebula's monitoring noticed the change first.
     expect(attempt, "attempts to run `check` before monitoring notices").to.be.lessThan(6);
-    await cloud.agrees();
+    await cloud.expectConsistent();
   }
-  await cloud.agrees();
+  await cloud.expectConsistent();
 }
 
 async function tryCheck(cloud: Cloud, chance: () => number): Promise<boolean> {
-  const names = (await cloud.hosts()).map(({ name }) => name);
+  const names = (await cloud.listHosts()).map(({ name }) => name);
   const kinds = Object.entries(misplacements);
-  const before = (await cloud.machines()).filter(({ state }) => state === running);
-  const victims = someOf(before, kinds.length, chance);
+  const before = (await cloud.listVms()).filter(({ state }) => state === running);
+  const victims = sampleRandom(before, kinds.length, chance);
   const expected = victims.map(({ id }, index) => `${kinds[index]?.[0] ?? ""}-${id}`);
   for (const [index, { id, host }] of victims.entries()) {
     const other = names.find((name) => name !== host) ?? "";
-    await cloud.put(id, ...(kinds[index]?.[1](host, other) ?? []));
+    await cloud.placeVm(id, ...(kinds[index]?.[1](host, other) ?? []));
   }
-  await cloud.put(unknownVmId, names[0] ?? "");
-  const findings = (await cloud.findings()).map(({ id }) => id);
-  const after = await cloud.machines();
-  for (const { id, host } of victims) await cloud.put(id, host);
-  await cloud.put(unknownVmId);
-  const isSame = ({ id, state }: Machine): boolean =>
+  await cloud.placeVm(unknownVmId, names[0] ?? "");
+  const findings = (await cloud.runCheck()).map(({ id }) => id);
+  const after = await cloud.listVms();
+  for (const { id, host } of victims) await cloud.placeVm(id, host);
+  await cloud.placeVm(unknownVmId);
+  const isSame = ({ id, state }: Vm): boolean =>
     after.some((machine) => machine.id === id && machine.state === state);
   if (!victims.every(isSame)) return false;
   expect(findings).to.have.members([...expected, `unknown-machine-${unknownVmId}`]);

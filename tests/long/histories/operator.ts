@@ -1,5 +1,5 @@
 import { eventually } from "../../support/docker";
-import { type Cloud, type Machine, running } from "./cloud";
+import { type Cloud, type Vm, running } from "./cloud";
 
 /** The operations of `onevm recover`. */
 const recovery = { failure: 0, success: 1, retry: 2, recreate: 4 } as const;
@@ -21,18 +21,19 @@ const driverTimeoutSeconds = 10;
 export class Operator {
   private readonly since = new Map<string, number>();
   /** The VMs for which an action has failed. */
-  readonly refused = new Set<number>();
+  readonly failedVms = new Set<number>();
 
   constructor(private readonly cloud: Cloud) {}
 
   /** Waits until every VM is in a stable state, and recovers those that are stuck. */
   async settle(): Promise<void> {
-    let unsettled: readonly Machine[] = [];
+    let unsettled: readonly Vm[] = [];
     const isSettled = async (): Promise<boolean> => {
-      unsettled = (await this.cloud.machines()).filter(({ state }) => !settled.includes(state));
+      unsettled = (await this.cloud.listVms()).filter(({ state }) => !settled.includes(state));
       if (unsettled.length === 0) return true;
-      const places = await this.cloud.places();
-      for (const machine of unsettled) await this.help(machine, places.get(machine.id) ?? "");
+      const places = await this.cloud.readPlacement();
+      for (const machine of unsettled)
+        await this.recoverIfStuck(machine, places.get(machine.id) ?? "");
       return false;
     };
     await eventually("all VMs are in a stable state", isSettled, 240, 1000).catch(
@@ -50,10 +51,10 @@ export class Operator {
     await this.settle();
     // A VM that ran on another host is off after the first pass, which is a new finding.
     for (const _ of ["where it ran", "where it should"]) {
-      for (const { id, kind } of await this.cloud.findings()) {
+      for (const { id, kind } of await this.cloud.runCheck()) {
         const machine = Number(/\d+$/.exec(id)?.[0]);
         if (kind === "not-running") await this.cloud.call("vm.action", "poweroff-hard", machine);
-        else await this.cloud.put(machine);
+        else await this.cloud.placeVm(machine);
       }
       await this.settle();
     }
@@ -61,19 +62,19 @@ export class Operator {
 
   /** Resumes all VMs that are powered off. */
   async resume(): Promise<void> {
-    for (const { id, state } of await this.cloud.machines()) {
+    for (const { id, state } of await this.cloud.listVms()) {
       if (state === poweredOff) await this.cloud.call("vm.action", "resume", id);
     }
     await this.settle();
   }
 
-  private async help({ id, state, host }: Machine, actualHost: string): Promise<void> {
+  private async recoverIfStuck({ id, state, host }: Vm, actualHost: string): Promise<void> {
     const step = Number(state.split("/")[1]);
     const key = `${id} ${state}`;
     const since = this.since.get(key) ?? Date.now();
     this.since.set(key, since);
     if (failed.includes(step)) {
-      this.refused.add(id);
+      this.failedVms.add(id);
       return this.recover(id, recovery.retry);
     }
     if (Date.now() - since < driverTimeoutSeconds * 1000) return;
@@ -83,12 +84,12 @@ export class Operator {
     const isDone = starting.includes(step)
       ? actualHost === host
       : ending.includes(step) && actualHost === "";
-    if (!isDone) this.refused.add(id);
+    if (!isDone) this.failedVms.add(id);
     return this.recover(id, isDone ? recovery.success : recovery.failure);
   }
 
   private recreate(id: number): Promise<void> {
-    this.refused.add(id);
+    this.failedVms.add(id);
     return this.recover(id, recovery.recreate);
   }
 

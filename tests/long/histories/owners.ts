@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { oneOf } from "../../support/chances";
+import { pickRandom } from "../../support/chances";
 import { eventually } from "../../support/docker";
-import { type Cloud, type Machine, running } from "./cloud";
+import { type Cloud, type Vm, running } from "./cloud";
 
 /** The state that OpenNebula has acknowledged for a VM. */
 type Promised = "runs" | "is off" | "has ended";
@@ -9,7 +9,7 @@ type Promised = "runs" | "is off" | "has ended";
 const terminateHard = "terminate-hard";
 
 /** Simulates users who continuously start, migrate and terminate VMs, and records what OpenNebula has acknowledged. */
-export class Owners {
+export class VmUsers {
   private readonly promised = new Map<number, Promised>();
   private working: Promise<void> | undefined;
   private isEnding = false;
@@ -34,8 +34,8 @@ export class Owners {
   }
 
   /** Lists the acknowledged changes that are missing. A VM with a failed driver action only has to exist. */
-  async lost(refused: ReadonlySet<number>): Promise<string[]> {
-    const machines = new Map((await this.cloud.machines()).map((machine) => [machine.id, machine]));
+  async findLost(refused: ReadonlySet<number>): Promise<string[]> {
+    const machines = new Map((await this.cloud.listVms()).map((machine) => [machine.id, machine]));
     return [...this.promised].flatMap(([id, promised]) => {
       const state = machines.get(id)?.state;
       const found = state === undefined ? "has ended" : state === running ? "runs" : "is off";
@@ -54,35 +54,35 @@ export class Owners {
   }
 
   private async change(): Promise<void> {
-    const machines = await this.cloud.machines();
+    const machines = await this.cloud.listVms();
     // A VM stays on hold if its deployment was rejected.
     const waiting = machines.find(({ state }) => state === "2/0");
     if (waiting !== undefined) return this.act(waiting, terminateHard, "has ended");
     const ready = machines.filter(({ state }) => state === running || state === "8/0");
     if (ready.length < this.hosts.length * 2) return this.begin();
-    const machine = oneOf(ready, this.chance);
+    const machine = pickRandom(ready, this.chance);
     return machine.state === running ? this.disturb(machine) : this.act(machine, "resume", "runs");
   }
 
   private async begin(): Promise<void> {
     this.number += 1;
-    const host = oneOf(this.hosts, this.chance);
+    const host = pickRandom(this.hosts, this.chance);
     const id = await this.cloud.start(`${this.prefix}-${this.number}`, host);
     this.promise(id, "runs");
   }
 
-  private async disturb(machine: Machine): Promise<void> {
+  private async disturb(machine: Vm): Promise<void> {
     const draw = this.chance();
     if (draw < 0.2) return this.act(machine, terminateHard, "has ended");
     if (draw < 0.5) return this.act(machine, "poweroff-hard", "is off");
-    const target = oneOf(await this.cloud.hosts(), this.chance);
+    const target = pickRandom(await this.cloud.listHosts(), this.chance);
     if (target.name === machine.host) return;
     await this.attempt(machine.id, "runs", () =>
       this.cloud.call("vm.migrate", machine.id, target.id, draw < 0.8, false, -1, 0),
     );
   }
 
-  private act({ id, state }: Machine, action: string, promised: Promised): Promise<void> {
+  private act({ id, state }: Vm, action: string, promised: Promised): Promise<void> {
     return this.attempt(id, promised, async () => {
       await this.cloud.call("vm.action", action, id);
       // OpenNebula responds before it stores the action, which is lost if the leader fails in between.
@@ -91,7 +91,7 @@ export class Owners {
   }
 
   private async hasLeft(id: number, state: string): Promise<boolean> {
-    return (await this.cloud.machines()).find((vm) => vm.id === id)?.state !== state;
+    return (await this.cloud.listVms()).find((vm) => vm.id === id)?.state !== state;
   }
 
   /** Runs a change. Without a response, its outcome is unknown. */

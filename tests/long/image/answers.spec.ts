@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { podForChapter } from "../../image/testPod";
-import { callOned, plain, type RpcValue } from "../../image/xmlRpc";
-import { outputOf } from "../../support/command";
+import { usePod } from "../../image/testPod";
+import { callOned, unescapeXml, type RpcValue } from "../../image/xmlRpc";
+import { runForOutput } from "../../support/command";
 import { eventually } from "../../support/docker";
-import { projectFolder } from "../../support/projectFiles";
+import { projectRoot } from "../../support/projectFiles";
 import { skipBecause, skipWithout } from "../../support/skip";
-import { testImage } from "../../support/testImage";
+import { getTestImage } from "../../support/testImage";
 
 type Call = readonly [string, ...RpcValue[]];
 type Response = readonly [good: boolean, value: string, code: number];
@@ -177,7 +177,7 @@ function listLeaves(xml: string): string[] {
     ([, isClosing, name = "", isEmpty, text = ""]) => {
       if (isClosing) path.pop();
       else path.push(name);
-      const leaf = `${path.join("/")}=${/^<!\[CDATA\[(.*)\]\]>/s.exec(text)?.[1] ?? plain(text)}`;
+      const leaf = `${path.join("/")}=${/^<!\[CDATA\[(.*)\]\]>/s.exec(text)?.[1] ?? unescapeXml(text)}`;
       if (isEmpty) path.pop();
       return isClosing || text === "" || volatile.test(leaf) ? [] : [leaf];
     },
@@ -186,25 +186,25 @@ function listLeaves(xml: string): string[] {
 
 describe("fake OpenNebula API", () => {
   skipWithout("ruby");
-  const pod = podForChapter();
+  const pod = usePod();
   const all = Object.values(suites).flat();
   const real: Response[] = [];
   let fake: readonly Response[] = [];
 
   before(async function () {
     this.timeout(600_000);
-    if ((await testImage()).standin) skipBecause(this, "it needs OPENNEBULA_TEST_REPOSITORY");
+    if ((await getTestImage()).isStub) skipBecause(this, "it needs OPENNEBULA_TEST_REPOSITORY");
     await pod.boot({ OPENNEBULA_SIMULATION: "yes" });
     const address = await pod.address();
     const send: Send = (method, values) =>
       callOned(address, `one.${method}`, [`oneadmin:${pod.password}`, ...values], 30).then(
-        ({ good, value, code }) => [good, plain(value), code],
+        ({ ok, value, code }) => [ok, unescapeXml(value), code],
         () => [false, "fault", 0],
       );
     for (const call of all) real.push(await execute(call, send));
     const input = JSON.stringify(all);
-    const fixture = join(projectFolder, "tests/fixtures/asked.rb");
-    fake = JSON.parse(await outputOf("ruby", [fixture], { input })) as Response[];
+    const fixture = join(projectRoot, "tests/fixtures/asked.rb");
+    fake = JSON.parse(await runForOutput("ruby", [fixture], { input })) as Response[];
   });
 
   for (const [title, calls] of Object.entries(suites)) {

@@ -1,18 +1,18 @@
 import { expect } from "chai";
-import { podForChapter } from "../../image/testPod";
-import { Authority } from "../../support/authority";
-import { Browser, browserGap } from "../../support/browser";
+import { usePod } from "../../image/testPod";
+import { TestCa } from "../../support/authority";
+import { Browser, getBrowserSkipReason } from "../../support/browser";
 import { eventually } from "../../support/docker";
 import { skipBecause } from "../../support/skip";
-import { testImage } from "../../support/testImage";
+import { getTestImage } from "../../support/testImage";
 
 describe("Sunstone in a browser over TLS", () => {
-  const pod = podForChapter();
-  const ca = new Authority();
+  const pod = usePod();
+  const ca = new TestCa();
   let browser: Browser | undefined;
 
   before(async function () {
-    const skipReason = browserGap();
+    const skipReason = getBrowserSkipReason();
     if (skipReason !== undefined) skipBecause(this, skipReason);
     const address = await pod.address();
     const files = Object.entries(await ca.issue([address]));
@@ -24,13 +24,13 @@ describe("Sunstone in a browser over TLS", () => {
     browser = await Browser.create(ca.certificate);
   });
 
-  after(() => browser?.remove());
+  after(() => browser?.close());
 
   it("loads, and lets oneadmin log in", async () => {
     const page = await browser?.open(`https://${await pod.address()}:12616/fireedge/sunstone`);
     expect(await page?.title()).to.match(/OpenNebula|Sunstone|FireEdge/i);
     // The FireEdge stand-in serves only the first page.
-    if ((await testImage()).standin) return;
+    if ((await getTestImage()).isStub) return;
     await page?.fill("input[autocomplete=username]", "oneadmin");
     await page?.fill("input[autocomplete=current-password]", pod.password);
     await page?.click("[data-cy=login-button]");

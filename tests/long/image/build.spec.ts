@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { imageForChapter } from "../../image/testPod";
+import { useTestImage } from "../../image/testPod";
 import { docker, tryDocker } from "../../support/docker";
-import { projectFolder } from "../../support/projectFiles";
+import { projectRoot } from "../../support/projectFiles";
 
-const context = join(projectFolder, "docker");
+const context = join(projectRoot, "docker");
 
 describe("image build", () => {
-  const image = imageForChapter();
+  const image = useTestImage();
 
   function runInImage(script: string): Promise<string> {
     const bash = [

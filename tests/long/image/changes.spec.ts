@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { imageForChapter } from "../../image/testPod";
+import { useTestImage } from "../../image/testPod";
 import { docker } from "../../support/docker";
 
 const library = "/usr/local/lib/opennebula-kubernetes/sqlite/changes.so";
@@ -17,7 +17,7 @@ const clientScript = `
   puts ENV['LD_PRELOAD'].inspect`;
 
 describe("changed-row count of SQLite in a replica's oned (changes.so)", () => {
-  const image = imageForChapter();
+  const image = useTestImage();
 
   /**
    * Returns the result code and changed-row count of each statement, followed by the LD_PRELOAD that child processes

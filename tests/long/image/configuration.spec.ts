@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { podForChapter } from "../../image/testPod";
+import { usePod } from "../../image/testPod";
 
 const checksumAllFiles = "cd /pod/etc && find . /pod/remotes -type f | sort | xargs sha256sum";
 
 describe("entrypoint command prepare (edge cases)", () => {
-  const pod = podForChapter();
+  const pod = usePod();
 
   afterEach(async () => {
     await pod.asRoot("rm -f /pod/settings/* /pod/secret-settings/*");
@@ -70,7 +70,7 @@ describe("entrypoint command prepare (edge cases)", () => {
       "settings/settings",
       "/etc/one/oned.conf set LOG/DEBUG_LEVEL 5\n/etc/one/nowhere.conf set A 1\n",
     );
-    const output = await pod.refusal("prepare");
+    const output = await pod.expectFailure("prepare");
     expect(output).to.contain("settings, line 2 (/etc/one/nowhere.conf set A): OpenNebula 7.");
     expect(output).to.contain(
       " has no file /etc/one/nowhere.conf. Correct the file name or remove",
@@ -80,7 +80,7 @@ describe("entrypoint command prepare (edge cases)", () => {
 
   it("never prints the value of a rejected secret setting", async () => {
     await pod.write("secret-settings/settings", "/etc/one/oned.conf set DB/PASSWD hush-hush\n");
-    const output = await pod.refusal("prepare");
+    const output = await pod.expectFailure("prepare");
     expect(output).to.contain("secret-settings, line 1 (/etc/one/oned.conf set DB/PASSWD)");
     expect(output).not.to.contain("hush");
   });

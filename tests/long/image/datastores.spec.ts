@@ -1,19 +1,19 @@
 import { expect } from "chai";
-import { contents, images } from "../../image/images";
-import { podForChapter } from "../../image/testPod";
-import { fixture } from "../../support/projectFiles";
+import { listDatastoreFiles, createDatastoreFiles } from "../../image/images";
+import { usePod } from "../../image/testPod";
+import { readFixture } from "../../support/projectFiles";
 
-const killedMoves = `contents() { ${contents}; }\n${fixture("killed-moves.sh")}`;
+const killedMoves = `contents() { ${listDatastoreFiles}; }\n${readFixture("killed-moves.sh")}`;
 
 describe("migration of the datastores to a dedicated volume", () => {
-  const pod = podForChapter();
+  const pod = usePod();
 
   it("completes at the next start, at whichever step it was killed", async () => {
     await pod.complete("prepare");
-    await pod.asRoot(images);
-    const before = await pod.asRoot(`cd /pod/data/home/datastores && ${contents}`);
-    await pod.giveDatastores();
-    const { code, stdout, stderr } = await pod.asRole("prepare", killedMoves);
+    await pod.asRoot(createDatastoreFiles);
+    const before = await pod.asRoot(`cd /pod/data/home/datastores && ${listDatastoreFiles}`);
+    await pod.attachDatastores();
+    const { code, stdout, stderr } = await pod.runWithMountsOf("prepare", killedMoves);
     expect(code, stderr).to.equal(0);
     const [killPoints = "0", ...outcomes] = stdout.trim().split("\n---\n");
     expect(Number(killPoints)).to.be.within(30, 200);

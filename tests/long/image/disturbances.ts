@@ -3,62 +3,62 @@ import type { BusyFrontEnd } from "../../image/busyFrontEnd";
 import { docker, eventually } from "../../support/docker";
 
 /** A fault that can be injected into a front-end, together with its recovery. */
-export interface Disturbance {
+export interface FrontEndFault {
   readonly name: string;
   /** Whether the fault applies to this front-end. Default: always. */
-  readonly fits?: (frontEnd: BusyFrontEnd) => boolean;
+  readonly appliesTo?: (frontEnd: BusyFrontEnd) => boolean;
   /** Injects the fault and recovers. `timing`, between 0 and 1, selects the moment. */
-  readonly happen: (frontEnd: BusyFrontEnd, timing: number) => Promise<void>;
+  readonly inject: (frontEnd: BusyFrontEnd, timing: number) => Promise<void>;
 }
 
 const ballast = "/pod/data/ballast";
 
 /** Faults that must not lose an acknowledged write. */
-export const disturbances: readonly Disturbance[] = [
+export const frontEndFaults: readonly FrontEndFault[] = [
   {
     name: "oned is killed",
-    happen: async (frontEnd) => {
+    inject: async (frontEnd) => {
       await frontEnd.down("killed");
       await frontEnd.up();
     },
   },
   {
     name: "the pod is replaced",
-    happen: async (frontEnd) => {
+    inject: async (frontEnd) => {
       await frontEnd.down("ends");
       await frontEnd.up();
     },
   },
   {
     name: "a start is killed",
-    happen: async (frontEnd, timing) => {
+    inject: async (frontEnd, timing) => {
       await frontEnd.down("killed");
-      await frontEnd.cut(timing < 0.5 ? "prepare" : "oned", timing * 3000);
+      await frontEnd.interrupt(timing < 0.5 ? "prepare" : "oned", timing * 3000);
       await frontEnd.up();
     },
   },
   {
     name: "a backup is killed, and the next backup is verified",
-    happen: async (frontEnd, timing) => {
-      await frontEnd.cut("backup", 500 + timing * 4000);
+    inject: async (frontEnd, timing) => {
+      await frontEnd.interrupt("backup", 500 + timing * 4000);
       await frontEnd.backUp();
       await frontEnd.verifyBackup();
     },
   },
   {
     name: "an upgrade is killed",
-    fits: ({ standin, server }) => standin && server === undefined,
-    happen: async (frontEnd, timing) => {
+    appliesTo: ({ standin, server }) => standin && server === undefined,
+    inject: async (frontEnd, timing) => {
       await frontEnd.down("ends");
-      await frontEnd.makeOlder();
-      await frontEnd.cut("database", timing * 2000);
+      await frontEnd.downgradeSchema();
+      await frontEnd.interrupt("database", timing * 2000);
       await frontEnd.up();
     },
   },
   {
     name: "the volume is temporarily full",
-    fits: ({ server }) => server === undefined,
-    happen: async (frontEnd, timing) => {
+    appliesTo: ({ server }) => server === undefined,
+    inject: async (frontEnd, timing) => {
       const freeBytes = Math.floor(timing * 20000);
       // Retry, because oned can allocate space between `df` and `fallocate`.
       await frontEnd.pod.asRoot(
@@ -71,30 +71,30 @@ export const disturbances: readonly Disturbance[] = [
   },
   {
     name: "the database is killed",
-    fits: ({ server }) => server !== undefined,
-    happen: (frontEnd) => interruptDatabase(frontEnd, ["kill"], 0),
+    appliesTo: ({ server }) => server !== undefined,
+    inject: (frontEnd) => interruptDatabase(frontEnd, ["kill"], 0),
   },
   {
     name: "the database is unavailable for a minute",
-    fits: ({ server }) => server !== undefined,
-    happen: (frontEnd) => interruptDatabase(frontEnd, ["stop", "-t", "30"], 60_000),
+    appliesTo: ({ server }) => server !== undefined,
+    inject: (frontEnd) => interruptDatabase(frontEnd, ["stop", "-t", "30"], 60_000),
   },
   {
     name: "the volume is lost, and the latest backup is restored",
-    fits: ({ server }) => server === undefined,
-    happen: async (frontEnd) => {
-      const { history } = frontEnd;
-      const backedUpWrites = history.acknowledged.length;
+    appliesTo: ({ server }) => server === undefined,
+    inject: async (frontEnd) => {
+      const { writers } = frontEnd;
+      const backedUpWrites = writers.acknowledged.length;
       await frontEnd.backUp();
-      await history.advance(3);
+      await writers.advance(3);
       await frontEnd.down("killed");
-      await history.stop();
+      await writers.stop();
       await frontEnd.loseVolume();
       const { code, stderr } = await frontEnd.restore();
       expect(code, stderr).to.equal(0);
-      history.forgetAfter(backedUpWrites);
+      writers.forgetAfter(backedUpWrites);
       await frontEnd.up();
-      await history.start();
+      await writers.start();
     },
   },
 ];

@@ -1,18 +1,18 @@
 import { expect } from "chai";
 import { BusyFrontEnd } from "../../image/busyFrontEnd";
-import { backupEnvironment, repositoryPlace } from "../../image/repositoryPlace";
-import { oneOf } from "../../support/chances";
-import { needDocker } from "../../support/docker";
-import { Remains } from "../../support/remains";
-import { namedRepository } from "../../support/repository";
+import { backupEnvironment, repositoryEnvironment } from "../../image/repositoryPlace";
+import { pickRandom } from "../../support/chances";
+import { requireDocker } from "../../support/docker";
+import { Cleanup } from "../../support/remains";
+import { getConfiguredRepository } from "../../support/repository";
 import { skipBecause } from "../../support/skip";
-import { imageWith } from "../../support/testImage";
+import { getImageForVersion } from "../../support/testImage";
 import { Cloud } from "../histories/cloud";
-import { type Outcome, playHistories } from "../histories/histories";
-import { expectJudged } from "../histories/judge";
+import { type Outcome, runScenarios } from "../histories/histories";
+import { expectCheckFindsMisplacedVms } from "../histories/judge";
 import { Operator } from "../histories/operator";
-import { Owners } from "../histories/owners";
-import { disturbances } from "./disturbances";
+import { VmUsers } from "../histories/owners";
+import { frontEndFaults } from "./disturbances";
 
 const previousVersion = process.env["OPENNEBULA_TEST_FORMER_VERSION"];
 const names = Array.from({ length: 6 }, (_, index) => `kvm${index}`);
@@ -30,61 +30,64 @@ interface Backup {
 /** An operation on the front-end, or a fault. */
 interface Step {
   readonly name: string;
-  readonly fits?: () => boolean;
-  readonly happen: (chance: () => number) => Promise<void>;
+  readonly isApplicable?: () => boolean;
+  readonly run: (chance: () => number) => Promise<void>;
 }
 
 describe("simulated cloud under random upgrades, restores and faults", function () {
   this.timeout(24 * 3_600_000);
   let frontEnd: BusyFrontEnd;
-  const remains = new Remains();
+  const remains = new Cleanup();
   let cloud: Cloud;
   let images: readonly string[] = [];
   const backups: Backup[] = [];
 
   before(async function () {
-    await needDocker(this);
-    const repository = namedRepository();
+    await requireDocker(this);
+    const repository = getConfiguredRepository();
     if (repository === undefined || previousVersion === undefined) {
       skipBecause(this, "it needs OpenNebula's packages, and OPENNEBULA_TEST_FORMER_VERSION");
     }
-    images = [await imageWith(previousVersion), await imageWith(repository.version)];
-    frontEnd = await BusyFrontEnd.begin({
+    images = [
+      await getImageForVersion(previousVersion),
+      await getImageForVersion(repository.version),
+    ];
+    frontEnd = await BusyFrontEnd.start({
       megabytes: 512,
       image: images[0],
       environment: simulation,
     });
-    remains.add(() => frontEnd.end());
+    remains.add(() => frontEnd.remove());
     const address = await frontEnd.pod.address();
     const asOneadmin = "setpriv --reuid=9869 --regid=9869 --clear-groups bash -euo pipefail -s";
     const run = async (script: string): Promise<string> =>
       (await frontEnd.pod.asRoot(`cd /pod/${hostState} && ${asOneadmin}`, script)).trim();
     const check = async (): Promise<string> => (await frontEnd.pod.run("check")).stdout;
     cloud = new Cloud({ address, password: frontEnd.pod.password, run, check });
-    await cloud.furnish(names, names.length);
+    await cloud.populate(names, names.length);
   });
 
-  after(() => remains.remove());
+  after(() => remains.run());
 
   const steps: readonly Step[] = [
-    ...disturbances
+    ...frontEndFaults
       .filter(({ name }) => !/volume is lost|upgrade|database/.test(name))
-      .map(({ name, happen }) => ({
+      .map(({ name, inject }) => ({
         name,
-        happen: (chance: () => number) => happen(frontEnd, chance()),
+        run: (chance: () => number) => inject(frontEnd, chance()),
       })),
-    { name: "a backup is created and verified", happen: backUp },
+    { name: "a backup is created and verified", run: backUp },
     {
       name: "OpenNebula is upgraded",
-      fits: () => frontEnd.pod.image === images[0],
-      happen: upgrade,
+      isApplicable: () => frontEnd.pod.image === images[0],
+      run: upgrade,
     },
-    { name: "a backup is restored", fits: () => backups.length > 0, happen: restore },
-    { name: "an `up` with an invalid setting fails", happen: failToStart },
+    { name: "a backup is restored", isApplicable: () => backups.length > 0, run: restore },
+    { name: "an `up` with an invalid setting fails", run: failToStart },
   ];
 
   async function backUp(): Promise<void> {
-    const users = frontEnd.history.acknowledged.length;
+    const users = frontEnd.writers.acknowledged.length;
     const retention = { OPENNEBULA_BACKUP_RETENTION: "--keep-last 20" };
     const { code, stdout, stderr } = await frontEnd.pod.run("backup", {
       ...backupEnvironment,
@@ -99,19 +102,19 @@ describe("simulated cloud under random upgrades, restores and faults", function 
   async function upgrade(chance: () => number): Promise<void> {
     await frontEnd.down("ends");
     frontEnd.pod.image = images[1] ?? "";
-    if (chance() < 0.5) await frontEnd.cut("database", chance() * 5000);
+    if (chance() < 0.5) await frontEnd.interrupt("database", chance() * 5000);
     await frontEnd.up();
   }
 
   async function restore(chance: () => number): Promise<void> {
-    const backup = oneOf(backups.slice(-5), chance);
-    await frontEnd.history.stop();
+    const backup = pickRandom(backups.slice(-5), chance);
+    await frontEnd.writers.stop();
     await frontEnd.down("killed");
     await frontEnd.pod.asRoot(`rm -rf /pod/truth && cp -a /pod/${hostState} /pod/truth`);
     await frontEnd.loseVolume();
     frontEnd.pod.image = backup.image;
     const { code, stderr } = await frontEnd.pod.run("restore", {
-      ...repositoryPlace,
+      ...repositoryEnvironment,
       OPENNEBULA_RESTORE_REQUEST: `${backup.snapshot} ${chance()}`,
       OPENNEBULA_RESTORE_SNAPSHOT: backup.snapshot,
     });
@@ -119,9 +122,9 @@ describe("simulated cloud under random upgrades, restores and faults", function 
     await frontEnd.pod.asRoot(
       `mkdir -p /pod/${hostState} && cp -a /pod/truth/. /pod/${hostState}/`,
     );
-    frontEnd.history.forgetAfter(backup.users);
+    frontEnd.writers.forgetAfter(backup.users);
     await frontEnd.up();
-    await frontEnd.history.start();
+    await frontEnd.writers.start();
     await new Operator(cloud).reconcile();
   }
 
@@ -138,8 +141,8 @@ describe("simulated cloud under random upgrades, restores and faults", function 
   async function play(chance: () => number): Promise<Outcome> {
     const faults = 3;
     for (let fault = 0; fault < faults; fault++) {
-      const applicable = steps.filter(({ fits }) => fits?.() ?? true);
-      const step = oneOf(applicable, chance);
+      const applicable = steps.filter(({ isApplicable }) => isApplicable?.() ?? true);
+      const step = pickRandom(applicable, chance);
       process.stdout.write(`${step.name}\n`);
       await runStep(step, chance);
     }
@@ -150,19 +153,19 @@ describe("simulated cloud under random upgrades, restores and faults", function 
    * Runs a step and checks the invariants. Users keep operating their VMs, except during a restore, which would discard
    * their changes.
    */
-  async function runStep({ happen, name }: Step, chance: () => number): Promise<void> {
-    const owners = new Owners(cloud, names, `h${Math.floor(chance() * 1e9)}`, chance);
+  async function runStep({ run, name }: Step, chance: () => number): Promise<void> {
+    const owners = new VmUsers(cloud, names, `h${Math.floor(chance() * 1e9)}`, chance);
     const operator = new Operator(cloud);
     if (!name.includes("restored")) owners.start();
-    await happen(chance);
-    await frontEnd.history.advance(5);
+    await run(chance);
+    await frontEnd.writers.advance(5);
     await owners.stop();
     await operator.settle();
-    expect(await frontEnd.history.findLost()).to.deep.equal([]);
-    expect(await owners.lost(operator.refused)).to.deep.equal([]);
-    expect(await cloud.doubles()).to.equal("");
-    await expectJudged(cloud, chance);
+    expect(await frontEnd.writers.findLost()).to.deep.equal([]);
+    expect(await owners.findLost(operator.failedVms)).to.deep.equal([]);
+    expect(await cloud.readSplitBrains()).to.equal("");
+    await expectCheckFindsMisplacedVms(cloud, chance);
   }
 
-  it("loses no acknowledged write and runs no VM twice", () => playHistories("changes", 10, play));
+  it("loses no acknowledged write and runs no VM twice", () => runScenarios("changes", 10, play));
 });

@@ -1,26 +1,26 @@
 import { expect } from "chai";
-import { administer, startServer } from "../../image/databaseServer";
+import { runSqlAsRoot, startMariaDb } from "../../image/databaseServer";
 import {
-  changedPassword,
-  killed,
-  movedFile,
-  moving,
-  startOldServer,
-  upgradedFile,
-  upgradedServer,
+  passwordRotationScript,
+  buildKillLoop,
+  migrationScript,
+  migrationEnvironment,
+  startMariaDbForUpgrade,
+  sqliteUpgradeScript,
+  mysqlUpgradeScript,
 } from "../../image/homes";
 import type { Environment, Pod } from "../../image/pod";
-import { podForChapter } from "../../image/testPod";
+import { usePod } from "../../image/testPod";
 
 const dump = "backups/before-upgrade-7.2.0-to-7.4.0";
 
 async function bootOnce(pod: Pod, environment: Environment): Promise<void> {
-  await (await pod.boot()).end();
+  await (await pod.boot()).stop();
   await pod.complete("prepare", environment);
 }
 
 async function startServerWithGrants(pod: Pod, grants: string): Promise<void> {
-  await administer(await startOldServer(pod), grants);
+  await runSqlAsRoot(await startMariaDbForUpgrade(pod), grants);
 }
 
 const serverState = "$(state), $(left), $(databases | grep -c opennebula_)";
@@ -35,17 +35,17 @@ const operations: readonly {
   {
     what: "a SQLite upgrade",
     begin: async (pod) => {
-      await (await pod.boot()).end();
+      await (await pod.boot()).stop();
       const old = "UPDATE local_db_versioning SET version = '7.2.0'";
       await pod.asRoot(`sqlite3 /pod/data/home/one.db "${old}"`);
     },
-    script: upgradedFile + killed(200, 1, "$(state), $(left)"),
+    script: sqliteUpgradeScript + buildKillLoop(200, 1, "$(state), $(left)"),
     end: `ok 2 7.4.0, ${dump}.db`,
   },
   {
     what: "a MariaDB upgrade in a staging database",
     begin: (pod) => startServerWithGrants(pod, "GRANT ALL ON *.* TO oneadmin"),
-    script: upgradedServer + killed(400, 5, serverState),
+    script: mysqlUpgradeScript + buildKillLoop(400, 5, serverState),
     end: `2 7.4.0, ${dump}.sql, 0`,
   },
   {
@@ -55,34 +55,34 @@ const operations: readonly {
         pod,
         "REVOKE ALL ON *.* FROM oneadmin; GRANT ALL ON opennebula.* TO oneadmin",
       ),
-    script: upgradedServer + killed(400, 5, serverState),
+    script: mysqlUpgradeScript + buildKillLoop(400, 5, serverState),
     end: `2 7.4.0, ${dump}.sql, 0`,
   },
   {
     what: "a migration from SQLite to MariaDB",
     begin: async (pod) => {
-      await (await pod.boot()).end();
-      await startServer(pod);
-      await pod.complete("prepare", moving);
+      await (await pod.boot()).stop();
+      await startMariaDb(pod);
+      await pod.complete("prepare", migrationEnvironment);
     },
-    script: movedFile + killed(900, 11, "$(number), $(left)"),
+    script: migrationScript + buildKillLoop(900, 11, "$(number), $(left)"),
     end: "4, backups/before-move-<time>.db",
   },
   {
     what: "a rotation of the serveradmin password",
     begin: (pod) => bootOnce(pod, { OPENNEBULA_SERVERADMIN_GENERATION: "2" }),
-    script: changedPassword + killed(200, 5, "$(state)"),
+    script: passwordRotationScript + buildKillLoop(200, 5, "$(state)"),
     end: "same 1 new 2",
   },
 ];
 
 describe("entrypoint command database, killed at each step,", () => {
-  const pod = podForChapter({ standin: true, each: true });
+  const pod = usePod({ standin: true, each: true });
 
   for (const { what, begin, script, end } of operations) {
     it(`completes ${what} at the next start`, async () => {
       await begin(pod);
-      const outcomes = await pod.lines(script);
+      const outcomes = await pod.readScriptLines(script);
       expect(outcomes.length).to.be.within(5, 150);
       expect([...new Set(outcomes)]).to.deep.equal([end]);
     });

@@ -1,30 +1,30 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "chai";
-import { outputOf } from "../../support/command";
-import { docker, needDocker } from "../../support/docker";
-import { temporaryFolder } from "../../support/scratch";
-import { testImage } from "../../support/testImage";
+import { runForOutput } from "../../support/command";
+import { docker, requireDocker } from "../../support/docker";
+import { createTempDir } from "../../support/scratch";
+import { getTestImage } from "../../support/testImage";
 
 // File names of private keys and passwords. Public keys and configuration files are allowed.
 const secretName =
   /(^|\/)(one_auth|\w+_auth|one_key|fireedge_key|id_(rsa|ed25519|ecdsa)|ssh_host_\w+_key|one\.db)$/;
 
 describe("image layers", () => {
-  const directory = temporaryFolder();
+  const directory = createTempDir();
   let layers: string[];
 
   before(async function () {
-    await needDocker(this);
-    const { reference } = await testImage();
+    await requireDocker(this);
+    const { reference } = await getTestImage();
     await docker(["save", "-o", join(directory, "image.tar"), reference]);
-    await outputOf("tar", ["-xf", join(directory, "image.tar"), "-C", directory]);
+    await runForOutput("tar", ["-xf", join(directory, "image.tar"), "-C", directory]);
     const manifest: unknown = JSON.parse(await readFile(join(directory, "manifest.json"), "utf8"));
     layers = (manifest as [{ Layers: string[] }])[0].Layers.map((layer) => join(directory, layer));
   });
 
   async function listFiles(layer: string): Promise<string[]> {
-    const names = (await outputOf("tar", ["-tf", layer])).split("\n");
+    const names = (await runForOutput("tar", ["-tf", layer])).split("\n");
     return names.filter((name) => name !== "" && !name.endsWith("/"));
   }
 
@@ -43,7 +43,7 @@ describe("image layers", () => {
       const names = (await listFiles(layer)).filter((name) => sensitiveDirectories.test(name));
       if (names.length === 0) continue;
       const list = { ...options, input: names.join("\n") };
-      const content = await outputOf("tar", ["-xOf", layer, "-T", "-"], list);
+      const content = await runForOutput("tar", ["-xOf", layer, "-T", "-"], list);
       expect(content.includes("PRIVATE KEY-----"), layer).to.equal(false);
     }
   });

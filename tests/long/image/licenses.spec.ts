@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { imageForChapter } from "../../image/testPod";
+import { useTestImage } from "../../image/testPod";
 import { runCommand } from "../../support/command";
 import { docker, tryDocker } from "../../support/docker";
-import { projectFolder } from "../../support/projectFiles";
+import { projectRoot } from "../../support/projectFiles";
 
 const name = `opennebula-licenses-${process.pid}`;
 const tag = `opennebula-test:${name}`;
@@ -20,7 +20,7 @@ const files = {
 };
 
 describe("scripts/release/check-licenses", () => {
-  const image = imageForChapter();
+  const image = useTestImage();
 
   after(async () => {
     await tryDocker(["rm", "--force", name]);
@@ -28,7 +28,7 @@ describe("scripts/release/check-licenses", () => {
   });
 
   const check = (image: string) =>
-    runCommand("scripts/release/check-licenses", [image], { cwd: projectFolder, seconds: 120 });
+    runCommand("scripts/release/check-licenses", [image], { cwd: projectRoot, seconds: 120 });
 
   it("counts the licenses in an image, and accepts free software", async () => {
     const { code, stdout, stderr } = await check(image.reference);

@@ -1,13 +1,18 @@
 import { expect } from "chai";
-import { administer, exported, serverEnvironment, startServer } from "../../image/databaseServer";
+import {
+  runSqlAsRoot,
+  formatExports,
+  mariaDbEnvironment,
+  startMariaDb,
+} from "../../image/databaseServer";
 import type { Environment } from "../../image/pod";
-import type { Running } from "../../image/running";
-import { memberOf, podForChapter } from "../../image/testPod";
-import { logColumns, storedSql } from "../../support/raftLog";
+import type { RunningContainer } from "../../image/running";
+import { buildReplicaEnvironment, usePod } from "../../image/testPod";
+import { raftLogColumns, encodeRaftSql } from "../../support/raftLog";
 
 const buildEnvironment = (ordinal: number): Environment => ({
-  ...serverEnvironment,
-  ...memberOf(ordinal),
+  ...mariaDbEnvironment,
+  ...buildReplicaEnvironment(ordinal),
 });
 
 /**
@@ -16,7 +21,7 @@ const buildEnvironment = (ordinal: number): Environment => ({
  */
 const joinPrelude = `
 export HOME=/var/lib/one LIBRARY=/usr/local/lib/opennebula-kubernetes ROLE=oned TMPDIR=/tmp/oned
-${exported(buildEnvironment(1))}
+${formatExports(buildEnvironment(1))}
 rm -rf $TMPDIR && mkdir -p $TMPDIR $HOME/.opennebula-kubernetes $HOME/.one $HOME/.ssh $HOME/backups && cd
 . $LIBRARY/load raft/members raft/member-database raft/copy-database raft/log raft/catch-up
 use() { echo "$1" >/run/one/database.cnf.name; }
@@ -25,18 +30,18 @@ cloud_of() { echo "$1" >$HOME/.one/one_key; }
 use opennebula_1
 `;
 
-const logdb = `CREATE OR REPLACE TABLE logdb ${logColumns};`;
+const logdb = `CREATE OR REPLACE TABLE logdb ${raftLogColumns};`;
 
 describe("per-replica databases on a MariaDB server", () => {
-  const pod = podForChapter();
-  let server: Running;
+  const pod = usePod();
+  let server: RunningContainer;
 
   before(async () => {
-    server = await startServer(pod);
+    server = await startMariaDb(pod);
     await pod.complete("prepare", buildEnvironment(0));
   });
 
-  const asRoot = (statements: string): Promise<string> => administer(server, statements);
+  const asRoot = (statements: string): Promise<string> => runSqlAsRoot(server, statements);
 
   async function runCheck(): Promise<string> {
     const { code, stderr } = await pod.run("database-check", buildEnvironment(0));
@@ -68,7 +73,8 @@ describe("per-replica databases on a MariaDB server", () => {
     }
   });
 
-  const runScript = (script: string): Promise<string[]> => pod.lines(joinPrelude + script);
+  const runScript = (script: string): Promise<string[]> =>
+    pod.readScriptLines(joinPrelude + script);
 
   it("support reading, truncating and applying the Raft log", async () => {
     expect(
@@ -80,7 +86,7 @@ describe("per-replica databases on a MariaDB server", () => {
       ! has_skipped_record
       cut_log 10
       records_from 9 4 | cut -d ' ' -f 1,2
-      sql='${storedSql("INSERT INTO users VALUES ('it\\'s')")}'
+      sql='${encodeRaftSql("INSERT INTO users VALUES ('it\\'s')")}'
       run_statements <<<"INSERT INTO logdb VALUES (10, 3, '$sql', 0, 0, 0), (11, 3, '$sql', 0, 0, 0)"
       apply_log 2>/dev/null
       ask_live "SELECT name FROM users"
@@ -99,7 +105,7 @@ describe("per-replica databases on a MariaDB server", () => {
           INSERT INTO logdb VALUES (7, 3, '', 1, 18446744073709551615, 1)"
       done
       use opennebula
-      run_statements <<<"INSERT INTO logdb VALUES (8, 4, '${storedSql("INSERT INTO users VALUES ('é')")}', 1, 18446744073709551615, 1),
+      run_statements <<<"INSERT INTO logdb VALUES (8, 4, '${encodeRaftSql("INSERT INTO users VALUES ('é')")}', 1, 18446744073709551615, 1),
         (9, 4, '', 0, 18446744073709551615, 0)"
       use opennebula_1
       fetch_records 0 7
@@ -147,7 +153,7 @@ describe("per-replica databases on a MariaDB server", () => {
 
   it("aren't overwritten if they belong to another front-end", async () => {
     await asRoot("DROP DATABASE opennebula_1; CREATE DATABASE opennebula_1 CHARACTER SET utf8mb4");
-    const { code, stderr } = await pod.script(`${joinPrelude}${createLeaderData}
+    const { code, stderr } = await pod.runScript(`${joinPrelude}${createLeaderData}
       copy_from 0 && use_copy 12ab`);
     expect(code).to.equal(1);
     expect(stderr).to.contain("opennebula_1, which this pod is to have, has another front-end's");

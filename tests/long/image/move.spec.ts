@@ -1,20 +1,21 @@
 import { expect } from "chai";
-import { startServer } from "../../image/databaseServer";
-import { movedFile, moving } from "../../image/homes";
-import { podForChapter } from "../../image/testPod";
+import { startMariaDb } from "../../image/databaseServer";
+import { migrationScript, migrationEnvironment } from "../../image/homes";
+import { usePod } from "../../image/testPod";
 
 const savedFile = "backups/before-move-<time>.db";
 
 describe("database migration from SQLite to MariaDB", () => {
-  const pod = podForChapter({ standin: true });
+  const pod = usePod({ standin: true });
 
   before(async () => {
-    await (await pod.boot()).end();
-    await startServer(pod);
-    await pod.complete("prepare", moving);
+    await (await pod.boot()).stop();
+    await startMariaDb(pod);
+    await pod.complete("prepare", migrationEnvironment);
   });
 
-  const runScript = (script: string): Promise<string[]> => pod.lines(movedFile + script);
+  const runScript = (script: string): Promise<string[]> =>
+    pod.readScriptLines(migrationScript + script);
 
   it("copies every row unchanged, and keeps the SQLite file", async () => {
     const [name, body, isNull, largest, monitored, json, files, comparison, log] = await runScript(`

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { expect } from "chai";
-import type { Running } from "../../image/running";
-import { podForChapter } from "../../image/testPod";
+import type { RunningContainer } from "../../image/running";
+import { usePod } from "../../image/testPod";
 
 const sql = (statement: string): string => `sqlite3 /pod/data/home/one.db "${statement}"`;
 
@@ -32,7 +32,7 @@ const fatalStates: readonly (readonly [condition: string, script: string, expect
 ];
 
 describe("front-end start after a failure", () => {
-  const pod = podForChapter({ each: true });
+  const pod = usePod({ each: true });
   const readUserBodies = (): Promise<string> => pod.asRoot(sql("SELECT body FROM user_pool"));
 
   it("completes a first boot that was interrupted before the database was created", async () => {
@@ -52,10 +52,10 @@ describe("front-end start after a failure", () => {
 
   describe("after a clean shutdown", () => {
     beforeEach(async () => {
-      await (await pod.boot()).end();
+      await (await pod.boot()).stop();
     });
 
-    const expectLogin = async (oned: Running): Promise<void> => {
+    const expectLogin = async (oned: RunningContainer): Promise<void> => {
       expect((await oned.run("oneuser", "show", "0")).code).to.equal(0);
     };
 

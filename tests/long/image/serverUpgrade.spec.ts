@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { administer } from "../../image/databaseServer";
-import { startOldServer, upgradedServer } from "../../image/homes";
-import type { Running } from "../../image/running";
-import { podForChapter } from "../../image/testPod";
+import { runSqlAsRoot } from "../../image/databaseServer";
+import { startMariaDbForUpgrade, mysqlUpgradeScript } from "../../image/homes";
+import type { RunningContainer } from "../../image/running";
+import { usePod } from "../../image/testPod";
 
 const dump = "before-upgrade-7.2.0-to-7.4.0.sql";
 
@@ -18,18 +18,19 @@ const methods = [
 ] as const;
 
 describe("MariaDB database upgrade", () => {
-  const pod = podForChapter({ standin: true });
-  let server: Running;
+  const pod = usePod({ standin: true });
+  let server: RunningContainer;
 
   before(async () => {
-    server = await startOldServer(pod);
+    server = await startMariaDbForUpgrade(pod);
   });
 
-  const runScript = (script: string): Promise<string[]> => pod.lines(upgradedServer + script);
+  const runScript = (script: string): Promise<string[]> =>
+    pod.readScriptLines(mysqlUpgradeScript + script);
 
   for (const [method, grants, expectedLog] of methods) {
     describe(method, () => {
-      before(() => administer(server, grants));
+      before(() => runSqlAsRoot(server, grants));
 
       it("leaves only the new schema and one dump of the previous database", async () => {
         const [state, files, databases, migrated, log] = await runScript(`
@@ -55,7 +56,7 @@ describe("MariaDB database upgrade", () => {
   }
 
   it("doesn't modify an existing database with the staging database's name", async () => {
-    await administer(
+    await runSqlAsRoot(
       server,
       "GRANT ALL ON *.* TO oneadmin; CREATE DATABASE opennebula_upgrade; CREATE TABLE opennebula_upgrade.theirs (a INT)",
     );

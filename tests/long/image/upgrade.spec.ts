@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { upgradedFile } from "../../image/homes";
-import { podForChapter } from "../../image/testPod";
+import { sqliteUpgradeScript } from "../../image/homes";
+import { usePod } from "../../image/testPod";
 
 const dump = "before-upgrade-7.2.0-to-7.4.0.db";
 const downgradeSchema = "UPDATE local_db_versioning SET version = '7.2.0'";
@@ -8,14 +8,15 @@ const buildUserInsert = (name: string): string =>
   `INSERT INTO user_pool VALUES (9, '${name}', '<USER/>')`;
 
 describe("SQLite database upgrade with faults", () => {
-  const pod = podForChapter({ standin: true });
+  const pod = usePod({ standin: true });
 
   before(async () => {
-    await (await pod.boot()).end();
+    await (await pod.boot()).stop();
     await pod.asRoot(`sqlite3 /pod/data/home/one.db "${downgradeSchema}"`);
   });
 
-  const runScript = (script: string): Promise<string[]> => pod.lines(upgradedFile + script, 16);
+  const runScript = (script: string): Promise<string[]> =>
+    pod.readScriptLines(sqliteUpgradeScript + script, 16);
 
   for (const [fault, cause] of [
     ["crash", "onedb upgrade: undefined method `text' for nil:NilClass"],

@@ -1,19 +1,19 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { imageForChapter } from "../../image/testPod";
+import { useTestImage } from "../../image/testPod";
 import type { CommandResult } from "../../support/command";
 import { tryDocker } from "../../support/docker";
-import { projectFolder } from "../../support/projectFiles";
+import { projectRoot } from "../../support/projectFiles";
 
 const remotes = "/usr/share/opennebula-kubernetes/remotes";
 const changeLvmDriver = `sed -i s/conv=sparse/oflag=direct/ ${remotes}/tm/lib/lvm.rb`;
 
 describe("image build verification", () => {
-  const image = imageForChapter();
+  const image = useTestImage();
 
   /** Runs a verification stage in the image, after the `damage` script has broken it. */
   function verifyAfter(stage: string, damage: string): Promise<CommandResult> {
-    const mount = ["-v", `${join(projectFolder, "docker", "verify")}:/source:ro`];
+    const mount = ["-v", `${join(projectRoot, "docker", "verify")}:/source:ro`];
     const script = `cp -r /source /verify && ${damage} && bash /verify/${stage}`;
     const bash = ["--user", "0", "--entrypoint", "/bin/bash", image.reference, "-c", script];
     return tryDocker(["run", "--rm", "--network", "none", ...mount, ...bash]);

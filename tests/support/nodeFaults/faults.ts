@@ -1,4 +1,4 @@
-import { chances, oneOf, someOf } from "../chances";
+import { createRandom, pickRandom, sampleRandom } from "../chances";
 
 /** A way to lose a node. */
 export type Outage = "power failure" | "partition" | "drain";
@@ -32,21 +32,21 @@ export function createFault(...strikes: Fault["strikes"]): Fault {
 
 /** Returns random faults, the same ones for the same seed. */
 export function generateFaults(seed: number, count: number): Fault[] {
-  const chance = chances(seed);
+  const chance = createRandom(seed);
   return Array.from({ length: count }, () => {
     // The leader's loss is the more interesting one.
-    const role = oneOf<Role>(["leader", ...roles], chance);
-    const first = { role, outage: oneOf<Outage>([...failures, ...failures, "drain"], chance) };
+    const role = pickRandom<Role>(["leader", ...roles], chance);
+    const first = { role, outage: pickRandom<Outage>([...failures, ...failures, "drain"], chance) };
     const others = roles.filter((other) => other !== role);
     // The PodDisruptionBudget blocks the drain of a second node.
-    const [second] = someOf(others, chance() < 0.4 ? 1 : 0, chance).map((other) => ({
+    const [second] = sampleRandom(others, chance() < 0.4 ? 1 : 0, chance).map((other) => ({
       role: other,
-      outage: oneOf(failures, chance),
+      outage: pickRandom(failures, chance),
     }));
     return {
       strikes: second === undefined ? [first] : [first, second],
-      staggerSeconds: oneOf([0, 0, 1, 6], chance),
-      downSeconds: oneOf([1, 3, 8], chance),
+      staggerSeconds: pickRandom([0, 0, 1, 6], chance),
+      downSeconds: pickRandom([1, 3, 8], chance),
       lastReturnsFirst: chance() < 0.5,
     };
   });

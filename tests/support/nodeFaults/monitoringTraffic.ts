@@ -1,8 +1,8 @@
 import { createSocket } from "node:dgram";
-import { messageText } from "../../outside-host/messages";
+import { encodeMonitorMessage } from "../../outside-host/messages";
 import { eventually } from "../docker";
-import { outputIn } from "../kubectl";
-import { firstSimulated } from "../simulation";
+import { execInPod } from "../kubectl";
+import { firstSequenceNumber } from "../simulation";
 
 const monitorPort = 4124;
 
@@ -13,11 +13,11 @@ const monitorPort = 4124;
 export class MonitoringTraffic {
   private readonly socket = createSocket("udp4");
   private readonly timer: NodeJS.Timeout;
-  private host = firstSimulated;
+  private host = firstSequenceNumber;
 
   constructor(address: string) {
     this.timer = setInterval(() => {
-      const beacon = messageText("BEACON_HOST", ++this.host, "");
+      const beacon = encodeMonitorMessage("BEACON_HOST", ++this.host, "");
       // A Service without endpoints rejects datagrams.
       this.socket.send(beacon, monitorPort, address, () => undefined);
     }, 500);
@@ -28,7 +28,7 @@ export class MonitoringTraffic {
     const sent = this.host;
     const place = { namespace, pod, container: "oned" };
     const hasArrived = async (): Promise<boolean> => {
-      const log = await outputIn(place, "tail -n 100 /var/log/one/monitor.log");
+      const log = await execInPod(place, "tail -n 100 /var/log/one/monitor.log");
       return [...log.matchAll(/unknown host (\d+)/g)].some(([, host]) => Number(host) > sent);
     };
     await eventually(`UDP monitoring reaches ${pod}`, hasArrived, seconds, 1000);

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { eventually } from "../docker";
-import { made } from "../made";
+import { requireInitialized } from "../made";
 
 /** What Kubernetes says about a replica's pod. */
 export interface Replica {
@@ -37,7 +37,7 @@ export class ReplicaWatch {
 
   /** Returns the current state of a replica. */
   get(name: string): Replica {
-    return made(this.replicas.get(name));
+    return requireInitialized(this.replicas.get(name));
   }
 
   /** Waits until exactly one pod, which is none of the excluded ones, has the leader label. */
@@ -50,7 +50,7 @@ export class ReplicaWatch {
       );
     };
     await eventually("exactly one available pod has the leader label", isLed, seconds, 50);
-    return made(findLeaders()[0]);
+    return requireInitialized(findLeaders()[0]);
   }
 
   stop(): void {

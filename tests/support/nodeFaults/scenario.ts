@@ -1,14 +1,14 @@
 import { loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { OpenNebulaArgs } from "../../../index";
-import { answerOf } from "../../image/xmlRpc";
+import { callAsOneadmin } from "../../image/xmlRpc";
 import { eventually } from "../docker";
-import { FrontEnd } from "../frontEnd";
-import { kubectl, makeClasses } from "../kubectl";
-import { made } from "../made";
-import { few, forMembers } from "../members";
-import type { Remains } from "../remains";
-import { testImage } from "../testImage";
+import { TestFrontEnd } from "../frontEnd";
+import { kubectl, createStorageClasses } from "../kubectl";
+import { requireInitialized } from "../made";
+import { coreServices, replicaTestArgs } from "../members";
+import type { Cleanup } from "../remains";
+import { getTestImage } from "../testImage";
 import { WorkerNodes } from "../workerNodes";
 import type { Fault, Outage, Strike } from "./faults";
 import { MonitoringTraffic } from "./monitoringTraffic";
@@ -61,34 +61,34 @@ export class Scenario {
   private readonly unrestored = new Set<Victim>();
 
   constructor(
-    readonly frontEnd: FrontEnd,
+    readonly frontEnd: TestFrontEnd,
     readonly nodes: WorkerNodes,
   ) {
-    const { standin } = frontEnd.image;
-    this.kinds = standin ? ["user"] : allKinds;
+    const { isStub } = frontEnd.image;
+    this.kinds = isStub ? ["user"] : allKinds;
     this.replicas = new ReplicaWatch(frontEnd.namespace);
-    this.monitoring = new MonitoringTraffic(made(frontEnd.address));
+    this.monitoring = new MonitoringTraffic(requireInitialized(frontEnd.address));
     this.writes = new WriteLoad(frontEnd);
-    this.writes.start(standin ? ["user"] : ["template", "user", "document"], 1000);
+    this.writes.start(isStub ? ["user"] : ["template", "user", "document"], 1000);
   }
 
   /** Starts nodes, a front-end and its traffic, and registers their removal. */
-  static async start(remains: Remains, options: ScenarioOptions = {}): Promise<Scenario> {
+  static async start(remains: Cleanup, options: ScenarioOptions = {}): Promise<Scenario> {
     const { declared, namespace } = options;
     const nodes = await WorkerNodes.add("faults", 3);
     remains.add(() => nodes.remove());
     // While a shared volume waits for its first consumer, the scheduler may put two replicas on that consumer's node.
-    const storageClass = `shared-${made(nodes.names[0])}`;
-    await makeClasses([storageClass], { volumeBindingMode: "Immediate" });
+    const storageClass = `shared-${requireInitialized(nodes.names[0])}`;
+    await createStorageClasses([storageClass], { volumeBindingMode: "Immediate" });
     remains.add(() => kubectl(["delete", "storageclass", storageClass]));
-    const datastores = { ...forMembers.storage.datastores, storageClass };
-    const storage = { ...forMembers.storage, datastores };
-    const services = { ...forMembers.services, ...few, onegate: { enabled: false } };
+    const datastores = { ...replicaTestArgs.storage.datastores, storageClass };
+    const storage = { ...replicaTestArgs.storage, datastores };
+    const services = { ...replicaTestArgs.services, ...coreServices, onegate: { enabled: false } };
     const lean = { storage, services, tproxy: { enabled: false } };
-    const { standin } = await testImage();
-    const settings = [...(standin ? [] : quickStart), ...(declared?.settings ?? [])];
+    const { isStub } = await getTestImage();
+    const settings = [...(isStub ? [] : quickStart), ...(declared?.settings ?? [])];
     const args = { ...lean, replicas: 3, scheduling: nodes.scheduling, ...declared, settings };
-    const frontEnd = await FrontEnd.deploy(args, namespace);
+    const frontEnd = await TestFrontEnd.deploy(args, namespace);
     remains.add(() => frontEnd.remove());
     const scenario = new Scenario(frontEnd, nodes);
     remains.add(() => scenario.stop());
@@ -106,11 +106,11 @@ export class Scenario {
     let quorum = await this.strike(lost, fault.staggerSeconds);
     if (lost.length > 1) {
       await sleep(fault.downSeconds * 1000);
-      const first = made(fault.lastReturnsFirst ? lost.pop() : lost.shift());
+      const first = requireInitialized(fault.lastReturnsFirst ? lost.pop() : lost.shift());
       quorum = await this.restore(first);
     }
     const written = await this.writes.writeEach(this.kinds, patienceSeconds);
-    const remaining = made(lost[0]);
+    const remaining = requireInitialized(lost[0]);
     const leader = await this.replicas.waitForLeader([remaining.name]);
     await this.monitoring.waitForArrival(this.frontEnd.namespace, leader.name, patienceSeconds);
     const pauseSeconds = this.writes.measureLongestPause(began);
@@ -168,7 +168,7 @@ export class Scenario {
     const { address } = this.replicas.get(name);
     if (address === "") return undefined;
     const access = { address, password: this.frontEnd.password, seconds: 1 };
-    const status = await answerOf(access, "zone.raftstatus").catch(() => undefined);
+    const status = await callAsOneadmin(access, "zone.raftstatus").catch(() => undefined);
     if (status === undefined) return undefined;
     const read = (field: string): number =>
       Number(new RegExp(`<${field}>(\\d+)`).exec(status)?.[1]);
@@ -204,7 +204,7 @@ export class Scenario {
     }
     const [first, second] = all.filter(({ name }) => name !== leader.name);
     const byRole = { leader, "first follower": first, "second follower": second };
-    return strikes.map(({ role, outage }) => ({ ...made(byRole[role]), outage }));
+    return strikes.map(({ role, outage }) => ({ ...requireInitialized(byRole[role]), outage }));
   }
 
   /** Returns the time at which the last node was lost. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Access, answerOf, type RpcValue } from "../../image/xmlRpc";
+import { type OnedAccess, callAsOneadmin, type RpcValue } from "../../image/xmlRpc";
 
 /** A kind of object. Each has its own pool and lock in oned, so one kind can be blocked while the others work. */
 interface ObjectKind {
@@ -59,7 +59,7 @@ export class WriteLoad {
   private timer: NodeJS.Timeout | undefined;
   private lastError = "";
 
-  constructor(private readonly access: Access) {}
+  constructor(private readonly access: OnedAccess) {}
 
   /** Starts creating these kinds in turn, one object every so many milliseconds. */
   start(kinds: readonly KindName[], milliseconds: number): void {
@@ -111,7 +111,7 @@ export class WriteLoad {
     for (const kind of new Set(expected.map((object) => object.kind))) {
       const access = { ...this.access, address };
       const { element, filter } = objectKinds[kind];
-      const pool = await answerOf(access, `${kind}pool.info`, ...filter);
+      const pool = await callAsOneadmin(access, `${kind}pool.info`, ...filter);
       const found = pool.matchAll(new RegExp(`<${element}><ID>(\\d+)</ID>.*?<NAME>([^<]*)<`, "gs"));
       const present = new Set([...found].map(([, id = "", name = ""]) => `${id} ${name}`));
       const missing = expected.filter(
@@ -126,7 +126,11 @@ export class WriteLoad {
     const name = `${this.prefix}-${++this.count}`;
     const access = { ...this.access, seconds };
     try {
-      const id = await answerOf(access, `${kind}.allocate`, ...objectKinds[kind].allocate(name));
+      const id = await callAsOneadmin(
+        access,
+        `${kind}.allocate`,
+        ...objectKinds[kind].allocate(name),
+      );
       this.acknowledged.push({ kind, name, id, time: Date.now() });
       return true;
     } catch (error) {

@@ -2,15 +2,15 @@ import { expect } from "chai";
 import { UsageError } from "../../../cli/lib/util/errors";
 import { dispatch } from "../../../cli/run";
 import { expectRejection } from "../../support/errors";
-import { projectFolder } from "../../support/projectFiles";
-import { PulumiStub } from "../../support/pulumiStub";
+import { projectRoot } from "../../support/projectFiles";
+import { FakePulumiCli } from "../../support/pulumiStub";
 
 /** Runs a command line. A command that gets past parsing fails with the name of the stack that it would evaluate. */
 function runCli(line: string): ReturnType<typeof dispatch> {
-  const pulumi = new PulumiStub();
+  const pulumi = new FakePulumiCli();
   pulumi.selected = "dev";
   return dispatch(line.match(/\S+/g) ?? [], {
-    execOptions: { cwd: projectFolder, env: { HOME: "/nowhere" } },
+    execOptions: { cwd: projectRoot, env: { HOME: "/nowhere" } },
     pulumi,
     evaluate: ({ stack }) => Promise.reject(new Error(`evaluates ${stack}`)),
     log: () => undefined,

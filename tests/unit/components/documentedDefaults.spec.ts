@@ -4,8 +4,8 @@ import { resolveSettings } from "../../../components/resolve";
 import { parseDefaultLiteral, splitDefault } from "../../../components/validation";
 import { valueAt } from "../../../components/validation/resourceHooks";
 import { type OpenNebulaArgs, ServiceType } from "../../../index";
-import { exportedDocstrings } from "../../../scripts/docs/docComments";
-import { type PropertySpec, readSchema, shortName } from "../../../scripts/docs/schema";
+import { readExportedDocComments } from "../../../scripts/docs/docComments";
+import { type PropertySpec, readSchema, getShortName } from "../../../scripts/docs/schema";
 import { sampleKeys } from "../../support/sampleKeys";
 
 const base = { version: "7.4.0", image: { build: { registry: "registry.example.net" } } };
@@ -84,13 +84,13 @@ interface DocumentedDefault {
 /** Lists the defaults that doc comments state as literals. */
 function listDocumentedDefaults(): DocumentedDefault[] {
   const { inputs, types } = readSchema();
-  const packageTypes = exportedDocstrings();
+  const packageTypes = readExportedDocComments();
   const collect = (path: string, spec: PropertySpec): DocumentedDefault[] => {
     const value = parseDefaultLiteral(
       splitDefault((spec.description ?? "").replace(/\s+/g, " ")).value,
     );
     const inner = spec.items ?? spec;
-    const type = shortName(inner.$ref ?? "");
+    const type = getShortName(inner.$ref ?? "");
     const elementPath = spec.items === undefined ? path : `${path}[]`;
     const members = packageTypes.has(type) ? Object.entries(types.get(type)?.properties ?? {}) : [];
     return [

@@ -2,13 +2,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { resolveSettings } from "../../../components/resolve";
 import { minimal, scenarios } from "../../support/scenarios";
-import { valueOf } from "../../support/settle";
+import { resolveOutput } from "../../support/settle";
 import { describeValidation, validate } from "../../support/validation";
 
 describe("resolveSettings", () => {
   it("keeps the values that the user set", async () => {
     const everything = scenarios["everything"] ?? minimal;
-    const settings = await valueOf(pulumi.output(resolveSettings("one", everything)));
+    const settings = await resolveOutput(pulumi.output(resolveSettings("one", everything)));
     const { storage, credentials, settings: list, ...given } = everything;
     expect(settings).to.containSubset(given);
     expect(settings.storage).to.include(storage);

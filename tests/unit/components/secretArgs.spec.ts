@@ -11,7 +11,7 @@ import {
 import type { OpenNebulaArgs } from "../../../index";
 import { sampleKeys } from "../../support/sampleKeys";
 import { minimal, scenarios } from "../../support/scenarios";
-import { valueOf } from "../../support/settle";
+import { resolveOutput } from "../../support/settle";
 
 const { publicKey } = sampleKeys.openssh;
 
@@ -23,7 +23,7 @@ function isSecret(value: pulumi.Input<unknown>): Promise<boolean> {
 /** Lists all strings in a value that aren't marked as secret. */
 async function listPlainStrings(value: unknown): Promise<string[]> {
   if (isDeferred(value)) {
-    return (await isSecret(value)) ? [] : listPlainStrings(await valueOf(value));
+    return (await isSecret(value)) ? [] : listPlainStrings(await resolveOutput(value));
   }
   if (typeof value !== "object" || value === null) return [String(value)];
   return (await Promise.all(Object.values(value).map(listPlainStrings))).flat();

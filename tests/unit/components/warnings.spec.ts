@@ -4,7 +4,7 @@ import { resolveSettings } from "../../../components/resolve";
 import { collectWarnings } from "../../../components/warnings";
 import type { OpenNebulaArgs } from "../../../index";
 import { minimal, scenarios } from "../../support/scenarios";
-import { unknownUntilUpdate } from "../../support/settle";
+import { createUnknownOutput } from "../../support/settle";
 
 type Args = Partial<OpenNebulaArgs>;
 
@@ -25,7 +25,7 @@ const nodePort: Args = { expose: onNodes, monitorPort: 31124 };
 const hostNetwork = { hostNetwork: true };
 const external: Args = { expose: { externalIPs: ["192.0.2.10"] } };
 const hypervisors = [{ name: "kvm1" }, { name: "kvm2" }];
-const unknown = unknownUntilUpdate;
+const unknown = createUnknownOutput;
 
 const clusterDomain = "k8s.example";
 const internalName = "one-0.one-headless.one.svc.cluster.local";

@@ -1,14 +1,14 @@
 import { expect } from "chai";
 import { readYaml } from "../../../cli/lib/yaml/projectFile";
 import { expectError } from "../../support/errors";
-import { scratchForEach } from "../../support/scratch";
+import { useTempDir } from "../../support/scratch";
 
 describe("parsing of a stack configuration file", () => {
-  const folder = scratchForEach();
+  const folder = useTempDir();
 
   const read = (text: string | Buffer): unknown => {
     folder.write("Pulumi.dev.yaml", text);
-    return readYaml(folder.at("Pulumi.dev.yaml"));
+    return readYaml(folder.resolve("Pulumi.dev.yaml"));
   };
 
   // The expected values are those of the Pulumi engine, which uses Go's YAML parser.

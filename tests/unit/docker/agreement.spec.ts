@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
 import type { JsonObject } from "../../../cli/lib/util/json";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 const [noFindings, criticalFinding] = [
   `echo '{"version":1,"findings":[]}'`,
@@ -9,7 +9,7 @@ const [noFindings, criticalFinding] = [
 ];
 
 describe("The scheduled consistency check", () => {
-  const scripts = Library.forChapter("jq", "ruby");
+  const scripts = ScriptSandbox.forSuite("jq", "ruby");
   const readLastResult = (): JsonObject =>
     JSON.parse(readFileSync(scripts.path("/run/one/check.json"), "utf8")) as JsonObject;
 

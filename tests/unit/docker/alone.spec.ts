@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 /**
  * Three pods, each with its own home directory. The ConfigMap and the volumes of the last two pods are in epoch 12ab.
@@ -20,7 +20,7 @@ const prelude = `
 `;
 
 describe("A replica after the first pod has run standalone", () => {
-  const scripts = Library.forChapter();
+  const scripts = ScriptSandbox.forSuite();
 
   for (const [title, script, expected] of [
     ["stands by while the first pod has a database but no marker file", "asks", "stands by"],
@@ -64,7 +64,7 @@ describe("A replica after the first pod has run standalone", () => {
 });
 
 describe("The first pod creating the next zone", () => {
-  const scripts = Library.forChapter();
+  const scripts = ScriptSandbox.forSuite();
 
   it("resumes after a crash that happened before the ConfigMap recorded the zone", async () => {
     const { stdout, stderr } = await scripts.script(`
@@ -86,7 +86,7 @@ describe("The first pod creating the next zone", () => {
 });
 
 describe("The first pod with a volume restored from a snapshot", () => {
-  const scripts = Library.forChapter("sqlite3");
+  const scripts = ScriptSandbox.forSuite("sqlite3");
 
   /** Runs the script in a deployment where the other two pods have seen VM IDs up to 40. */
   async function run(script: string): Promise<string> {
@@ -125,7 +125,7 @@ describe("The first pod with a volume restored from a snapshot", () => {
 });
 
 describe("The first pod with a lost volume", () => {
-  const scripts = Library.forChapter();
+  const scripts = ScriptSandbox.forSuite();
 
   for (const [title, script, expected] of [
     ["continues with the database of the other replicas", "", "goes on with 12ab"],
@@ -156,7 +156,7 @@ describe("The first pod with a lost volume", () => {
 });
 
 describe("A pod that was one of several replicas", () => {
-  const scripts = Library.forChapter("sqlite3");
+  const scripts = ScriptSandbox.forSuite("sqlite3");
 
   it("runs standalone only with a marker file of the same zone that is less than a day old", async () => {
     const { stdout } = await scripts.script(`

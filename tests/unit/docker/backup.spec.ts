@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import { BackupScripts, succeeded } from "../../support/backupScripts";
-import { commandsOf } from "../../support/manual";
+import { BackupScripts, expectSuccess } from "../../support/backupScripts";
+import { readManualCommands } from "../../support/manual";
 
 describe("The front-end backup", function () {
   this.timeout(100_000);
   const scripts = new BackupScripts();
 
   it("initializes the repository once, reports the snapshot, and applies the retention policy", async () => {
-    const { stdout, stderr } = await scripts.role("backup", { TZ: "Asia/Tokyo" });
+    const { stdout, stderr } = await scripts.runEntrypoint("backup", { TZ: "Asia/Tokyo" });
     expect(stderr).to.contain("initializing repository");
     const [, json = "{}"] = /^result: (.*)$/m.exec(stdout) ?? [];
     const result = JSON.parse(json) as Record<string, unknown>;
@@ -15,8 +15,8 @@ describe("The front-end backup", function () {
     expect(result["time"]).to.match(/^\d{4}-\d\d-\d\dT[\d:]{8}Z$/);
     expect(result["snapshot"]).to.match(/^[0-9a-f]{8}$/);
     expect(result["size"]).to.be.greaterThan(100);
-    const again = await scripts.role("backup");
-    succeeded(again);
+    const again = await scripts.runEntrypoint("backup");
+    expectSuccess(again);
     expect(again.stderr).not.to.contain("initializing repository");
     const snapshots = JSON.parse(await scripts.restic("snapshots --json")) as {
       tags: string[];
@@ -45,7 +45,7 @@ END
       RUBYOPT: "",
       RESTIC_RACE: "yes",
     };
-    succeeded(await scripts.run(all, env, 90));
+    expectSuccess(await scripts.run(all, env, 90));
     const read = async (command: string) =>
       JSON.parse(
         await scripts.restic(`${command} --json`, undefined, env.OPENNEBULA_BACKUP_REPOSITORY),
@@ -67,7 +67,7 @@ END
     ],
   ] as const) {
     it(`fails with the cause when ${condition}`, async () => {
-      const { code, stdout, stderr } = await scripts.role("backup", change);
+      const { code, stdout, stderr } = await scripts.runEntrypoint("backup", change);
       expect(code).to.equal(1);
       expect(stderr.trim().split("\n").at(-1)).to.match(message);
       const [, json = "{}"] = /^result: (.*)$/m.exec(stdout) ?? [];
@@ -106,14 +106,14 @@ END
 
   it("rejects a snapshot from a newer OpenNebula version, and a modified snapshot", async () => {
     const host = { OPENNEBULA_BACKUP_HOST: "clouds/newer" };
-    succeeded(await scripts.role("backup", { ...host, SET_VERSION: "99.0.0" }));
+    expectSuccess(await scripts.runEntrypoint("backup", { ...host, SET_VERSION: "99.0.0" }));
     expect((await scripts.restore(host)).stderr).to.contain(
       "the backup is from OpenNebula 99.0.0, which is newer than this image (7.4.0). Set version to",
     );
     const change = `echo more >>/tmp/given/home/.one/one_auth
       export RESTIC_PASSWORD=a-password-of-the-repository RESTIC_CACHE_DIR=/tmp/cache
       cd /tmp/given && restic -q -r "$OPENNEBULA_BACKUP_REPOSITORY" backup --host changed --tag front-end .`;
-    succeeded(await scripts.run(change));
+    expectSuccess(await scripts.run(change));
     const changed = await scripts.restore({ OPENNEBULA_BACKUP_HOST: "changed" });
     expect(changed.code).to.equal(1);
     expect(changed.stderr).to.contain("./home/.one/one_auth: FAILED");
@@ -131,34 +131,34 @@ END
       echo 7.2.0 >/var/lib/one/remotes/VERSION
       echo oneadmin:moved >/var/lib/one/.one/one_auth
       touch /tmp/ssh_host_ed25519_key{,.pub}`;
-    const script = commandsOf("getting-started/migrate.md", "3. Write the backup")
+    const script = readManualCommands("getting-started/migrate.md", "3. Write the backup")
       .replaceAll("/etc/ssh/", "/tmp/")
       .replace("$home/backups/move", "$OPENNEBULA_BACKUP_REPOSITORY");
-    succeeded(await scripts.run(`${hostSetup}\n${script}`, env));
+    expectSuccess(await scripts.run(`${hostSetup}\n${script}`, env));
     expect((await scripts.restore(env)).stdout).to.equal("oneadmin:moved\n");
   });
 
   it("can be restored to a package-based front-end as docs/getting-started/migrate.md describes", async () => {
-    succeeded(await scripts.role("backup"));
+    expectSuccess(await scripts.runEntrypoint("backup"));
     const hostSetup = `
       chown() { :; } && mysql() { tail -n 1; }
       export RESTIC_PASSWORD=a-password-of-the-repository RESTIC_CACHE_DIR=/tmp/cache
       export RESTIC_REPOSITORY=$OPENNEBULA_BACKUP_REPOSITORY
       mkdir -p /var/lib/one/datastores`;
     // This backup contains a SQL dump, for which the page gives an alternative command.
-    const script = commandsOf("getting-started/migrate.md", "Migrate back to packages, 2")
+    const script = readManualCommands("getting-started/migrate.md", "Migrate back to packages, 2")
       .replace(/^cp .*one\.db"$/m, "")
       .replace("# mysql", "mysql")
       .replaceAll("/etc/ssh/", "/tmp/")
       .replaceAll("--host one/one", '--host "$OPENNEBULA_BACKUP_HOST"');
     const read = await scripts.run(`${hostSetup}\n${script}\ncat /var/lib/one/.one/one_auth`);
-    expect(succeeded(read)).to.match(/-- Dump completed\noneadmin:secret\n$/);
+    expect(expectSuccess(read)).to.match(/-- Dump completed\noneadmin:secret\n$/);
   });
 
   it("reports a wrong repository password", async () => {
-    scripts.write("password", "quite-another-one");
-    const both = [await scripts.role("backup"), await scripts.restore()];
-    scripts.write("password", "a-password-of-the-repository");
+    scripts.writeSecret("password", "quite-another-one");
+    const both = [await scripts.runEntrypoint("backup"), await scripts.restore()];
+    scripts.writeSecret("password", "a-password-of-the-repository");
     for (const { code, stderr } of both) {
       expect(code).to.equal(1);
       expect(stderr).to.contain(

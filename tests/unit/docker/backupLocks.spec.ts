@@ -6,7 +6,7 @@ describe("A backup while another front-end locks the repository", function () {
   const scripts = new BackupScripts();
 
   before(async () => {
-    const { code, stderr } = await scripts.role("backup");
+    const { code, stderr } = await scripts.runEntrypoint("backup");
     expect(code, stderr).to.equal(0);
   });
 

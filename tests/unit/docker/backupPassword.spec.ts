@@ -25,14 +25,14 @@ describe("Repository password rotation", function () {
     (await scripts.restic("cat config --no-lock || true", password)) !== "";
 
   it("adds the new password and keeps the previous password valid until it is unset, even if a Job is killed", async () => {
-    scripts.write("password", previous);
+    scripts.writeSecret("password", previous);
     await open();
-    scripts.write("password", next);
-    scripts.write("former-password", previous);
+    scripts.writeSecret("password", next);
+    scripts.writeSecret("former-password", previous);
     await open("key add");
     expect(await open()).to.equal("");
     expect([await opens(next), await opens(previous)]).to.deep.equal([true, true]);
-    scripts.write("former-password");
+    scripts.writeSecret("former-password");
     await open("key remove");
     expect(await open()).to.equal("");
     expect([await opens(next), await opens(previous)]).to.deep.equal([true, false]);

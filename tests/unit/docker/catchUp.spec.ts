@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { logColumns, storedSql } from "../../support/raftLog";
+import { ScriptSandbox } from "../../support/library";
+import { raftLogColumns, encodeRaftSql } from "../../support/raftLog";
 
 const noFederationIndex = "18446744073709551615";
 
@@ -12,11 +12,11 @@ function createDatabase(home: string, rows: readonly Row[]): string {
   const statements = [[7, 3, 1, "seventh"] as const, ...rows].flatMap(
     ([index, term, applied, user]) => {
       const insert = `INSERT INTO users VALUES ('${user}');`;
-      const record = `INSERT INTO logdb VALUES (${index}, ${term}, '${storedSql(insert)}', ${applied}, ${noFederationIndex}, '${applied}');`;
+      const record = `INSERT INTO logdb VALUES (${index}, ${term}, '${encodeRaftSql(insert)}', ${applied}, ${noFederationIndex}, '${applied}');`;
       return applied === 1 ? [record, insert] : [record];
     },
   );
-  const tables = `CREATE TABLE logdb ${logColumns}; CREATE TABLE users (name TEXT UNIQUE);`;
+  const tables = `CREATE TABLE logdb ${raftLogColumns}; CREATE TABLE users (name TEXT UNIQUE);`;
   return `mkdir -p ${home} && sqlite3 ${home}/one.db "${tables}${statements.join("")}"\n`;
 }
 
@@ -33,7 +33,7 @@ const prelude = `
 const finalCalls = ["address-0 one.zone.resetserver 0 2", "address-0 one.cluster.update 0 1"];
 
 describe("Raft log catch-up of a restarted replica", () => {
-  const scripts = Library.forChapter("ruby", "sqlite3");
+  const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");
 
   async function runCatchUp(
     localRows: readonly Row[],

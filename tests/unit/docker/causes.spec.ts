@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 /**
  * The Bash and Ruby implementations that summarize a failure in one line. Both read a JSON array of outputs from stdin.
@@ -109,7 +109,7 @@ const hostErrors: readonly (readonly [written: string, told: string])[] = [
 ];
 
 describe("Failure cause extraction", () => {
-  const scripts = Library.forChapter("ruby", "jq");
+  const scripts = ScriptSandbox.forSuite("ruby", "jq");
 
   it("adds a hint to errors from a host", async () => {
     const input = JSON.stringify(hostErrors.map(([output]) => output));

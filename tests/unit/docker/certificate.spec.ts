@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("TLS certificate reload", () => {
-  const scripts = Library.forChapter("openssl");
+  const scripts = ScriptSandbox.forSuite("openssl");
 
   it("picks up a new certificate after the key file was temporarily missing", async () => {
     const { stdout } = await scripts.script(

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { BackupScripts, succeeded } from "../../support/backupScripts";
-import { fixture } from "../../support/projectFiles";
+import { BackupScripts, expectSuccess } from "../../support/backupScripts";
+import { readFixture } from "../../support/projectFiles";
 
 const scripts = new BackupScripts();
 
@@ -27,14 +27,14 @@ describe("Backup replication", function () {
       TMPDIR=/tmp/job ROLE=backup-copy bash "$LIBRARY/roles/backup-copy"`,
       { SETTINGS: JSON.stringify(settings) },
     );
-    expect(succeeded(copied)).to.match(
+    expect(expectSuccess(copied)).to.match(
       /^result: \{"pruned":"[^"]+","days":30,"place":"[^"]+-copied","time":"[^"]+"\}$/m,
     );
   });
 
   it("keeps copies locked for the configured days despite object store outages, and eventually prunes them", async () => {
     const seed = String(Math.floor(Math.random() * 1_000_000));
-    const variables = { TEXT: fixture("locked-bucket.rb"), SEED: seed, DAYS: "80" };
+    const variables = { TEXT: readFixture("locked-bucket.rb"), SEED: seed, DAYS: "80" };
     const { stdout, stderr } = await scripts.run(`ruby -e "$TEXT"`, variables);
     expect(stdout, `seed ${seed}: ${stderr}`).to.match(/^\d{1,3} true\n$/);
   });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("A corrupt SQLite database", () => {
-  const scripts = Library.forChapter("sqlite3");
+  const scripts = ScriptSandbox.forSuite("sqlite3");
 
   it("is reported when oned restarts, but isn't checked at a pod's first start", async () => {
     const { stdout, stderr } = await scripts.script(`

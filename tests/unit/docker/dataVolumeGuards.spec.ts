@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { BackupScripts, succeeded } from "../../support/backupScripts";
-import { Library } from "../../support/library";
+import { BackupScripts, expectSuccess } from "../../support/backupScripts";
+import { ScriptSandbox } from "../../support/library";
 
 describe("A pod with an empty database", () => {
-  const library = Library.forChapter();
+  const library = ScriptSandbox.forSuite();
   const started = { OPENNEBULA_STARTED_MARKER: "one-started" };
   const start = (variables: NodeJS.ProcessEnv, setup = "") =>
     library.script(
@@ -19,9 +19,9 @@ describe("A pod with an empty database", () => {
   });
 
   it("starts on the first deployment, on its original volume, and as one of several replicas", async () => {
-    succeeded(await start({}));
-    succeeded(await start(started, "mkdir ~/.one; echo key >~/.one/one_key"));
-    succeeded(await start({ ...started, OPENNEBULA_REPLICAS: "3" }));
+    expectSuccess(await start({}));
+    expectSuccess(await start(started, "mkdir ~/.one; echo key >~/.one/one_key"));
+    expectSuccess(await start({ ...started, OPENNEBULA_REPLICAS: "3" }));
   });
 });
 
@@ -40,7 +40,7 @@ describe("The backup passwords on the data volume", function () {
       back_up_with second
       stat -c %a /var/lib/one/.backup-passwords
       cat /var/lib/one/.backup-passwords`);
-    expect(succeeded(output)).to.equal("600\nfirst\nsecond\n");
+    expect(expectSuccess(output)).to.equal("600\nfirst\nsecond\n");
     expect(output.stderr).to.contain("adding the new password to the repository");
   });
 });

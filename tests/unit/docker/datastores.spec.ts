@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 /**
  * Defines `pod ORDINAL`, which starts a pod as the `prepare` command does. The pod's data volume is /tmp/home-ORDINAL.
@@ -23,7 +23,7 @@ const prelude = `
 `;
 
 describe("The shared datastores volume", () => {
-  const scripts = Library.forChapter("rsync");
+  const scripts = ScriptSandbox.forSuite("rsync");
 
   async function run(script: string): Promise<{ stderr: string; lines: string[] }> {
     const { stdout, stderr } = await scripts.script(`${prelude}${script}`);

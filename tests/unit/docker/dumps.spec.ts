@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { fixture } from "../../support/projectFiles";
+import { ScriptSandbox } from "../../support/library";
+import { readFixture } from "../../support/projectFiles";
 
 /** Stubs a database server that supports only the collations in `$known`. */
 const prelude = `
@@ -27,7 +27,7 @@ INSERT INTO \`logdb\` VALUES (1,'a COLLATE utf8mb4_uca1400_ai_ci');
 `;
 
 describe("Database dump conversion", () => {
-  const scripts = Library.forChapter();
+  const scripts = ScriptSandbox.forSuite();
 
   async function convertDump(dump: string, known: string): Promise<string> {
     const script = `${prelude}known="${known}"; fitted_dump /tmp/dump`;
@@ -37,7 +37,7 @@ describe("Database dump conversion", () => {
   }
 
   it("adapts a MySQL dump to MariaDB without changing user data", async () => {
-    const sql = await convertDump(fixture("mysql-dump.sql"), "utf8mb4_general_ci utf8mb4_bin");
+    const sql = await convertDump(readFixture("mysql-dump.sql"), "utf8mb4_general_ci utf8mb4_bin");
     expect(sql).to.contain("`name` varchar(128) COLLATE utf8mb4_bin DEFAULT");
     expect(sql).to.contain("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci,");
     expect(sql).to.contain("DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci;");

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { library, PlayedScripts } from "../../support/playedScripts";
+import { imageLibraryDir, FakeCloudScripts } from "../../support/playedScripts";
 
 /** A host as tests/fixtures/enrolled.rb simulates it. */
 interface TestHost {
@@ -23,7 +23,7 @@ const down = "ssh: connect to host kvm port 22: No route to host";
 const login = { user: "root", script: "prepare", updatesAtOnce: 1, version: "7.4.1" };
 
 describe("Host enrollment", () => {
-  const scripts = new PlayedScripts("jq");
+  const scripts = new FakeCloudScripts("jq");
 
   async function enrol(hosts: Readonly<Record<string, TestHost>>, plan: object = {}) {
     const names = Object.keys(hosts).filter((name) => hosts[name]?.byHand !== true);
@@ -45,12 +45,12 @@ describe("Host enrollment", () => {
       echo ssh-ed25519 AAAA >/etc/opennebula/hostkey/ssh_host_key.pub
       : | tee /var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf >/etc/one/monitord.conf
       echo 7.4.1 >/var/lib/one/remotes/VERSION
-      played ${library}/caretaker.rb enrol || code=$?
+      played ${imageLibraryDir}/caretaker.rb enrol || code=$?
       cat ~/.opennebula-kubernetes/missed 2>/dev/null || true
       exit "\${code:-0}"`;
     const options = { input: JSON.stringify(fullPlan), play: "enrolled.rb" };
     const result = await scripts.run(script, hosts, options);
-    const { notes } = JSON.parse(scripts.left()) as { notes: string[] };
+    const { notes } = JSON.parse(scripts.readState()) as { notes: string[] };
     const resultJson = /^RESULT (.*)$/m.exec(result.stdout)?.[1] ?? "[]";
     const lines = result.stdout.split("\n").filter((line) => !/^(EVENT|RESULT) |^$|^\{/.test(line));
     return {

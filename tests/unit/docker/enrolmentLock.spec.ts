@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("Lock.take_over", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   it("terminates the enrollment of an interrupted `up` and its child processes instead of waiting", async () => {
     const { stdout } = await scripts.script(

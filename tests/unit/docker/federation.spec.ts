@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { OnedStub } from "../../support/oned";
-import { temporaryFolder } from "../../support/scratch";
+import { ScriptSandbox } from "../../support/library";
+import { FakeOned } from "../../support/oned";
+import { createTempDir } from "../../support/scratch";
 
 const sharedPools = ["user", "group", "zone", "vdc", "marketplace", "marketplaceapp"];
 const localPools = ["vm", "image", "network", "template", "document"];
@@ -83,7 +83,7 @@ function createMasterMethods(database: () => string, getBackend: () => string): 
 }
 
 describe("A zone that joins a federation", () => {
-  const scripts = Library.forChapter("ruby", "sqlite3");
+  const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");
   const auth = "oneadmin:a&b<c>";
   let database = "";
   let backends = ["sqlite"];
@@ -91,7 +91,7 @@ describe("A zone that joins a federation", () => {
     () => database,
     () => (backends.length > 1 ? backends.shift() : backends[0]) ?? "",
   );
-  const master = OnedStub.forChapter(({ login, method, values }) => {
+  const master = FakeOned.forSuite(({ login, method, values }) => {
     const response = login === auth ? methods[method]?.(...values) : undefined;
     if (response === undefined) throw new Error("not authenticated");
     return response;
@@ -99,7 +99,7 @@ describe("A zone that joins a federation", () => {
 
   beforeEach(() => {
     backends = ["sqlite"];
-    database = join(temporaryFolder(), "one.db");
+    database = join(createTempDir(), "one.db");
     execFileSync("sqlite3", [database], {
       input: buildSchemaSql("oneadmin", "serveradmin", "ana"),
     });

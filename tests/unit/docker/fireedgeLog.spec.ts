@@ -2,17 +2,17 @@ import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { projectFolder } from "../../support/projectFiles";
-import { temporaryFolder } from "../../support/scratch";
+import { projectRoot } from "../../support/projectFiles";
+import { createTempDir } from "../../support/scratch";
 
 const stubModules = "tests/standin/packages/opennebula-fireedge/root/usr/lib/one/fireedge/modules";
 
-const preload = join(projectFolder, "docker/library/runtime/fireedge_log.js");
+const preload = join(projectRoot, "docker/library/runtime/fireedge_log.js");
 
 /** Returns the stdout of a stub FireEdge that logs the messages to a file transport with this log level. */
 function captureLog(level: string, messages: readonly string[]): string {
-  const directory = temporaryFolder();
-  cpSync(join(projectFolder, stubModules), join(directory, "node_modules"), { recursive: true });
+  const directory = createTempDir();
+  cpSync(join(projectRoot, stubModules), join(directory, "node_modules"), { recursive: true });
   const program = join(directory, "index.js");
   writeFileSync(
     program,
@@ -49,7 +49,7 @@ describe("The FireEdge log filter", () => {
   });
 
   it("doesn't prevent startup if FireEdge uses another logger", () => {
-    const program = join(temporaryFolder(), "index.js");
+    const program = join(createTempDir(), "index.js");
     writeFileSync(program, 'console.log("it starts")');
     const output = execFileSync(process.execPath, ["--require", preload, program]);
     expect(output.toString()).to.match(

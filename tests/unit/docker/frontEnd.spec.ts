@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("A Job's SSH login to the front-end", () => {
-  const scripts = Library.forChapter();
+  const scripts = ScriptSandbox.forSuite();
 
   it("succeeds during key rotation while only the front-end has the next keys", async () => {
     const { stdout, stderr, code } = await scripts.script(

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("An oned that doesn't accept calls yet", () => {
-  const scripts = Library.forChapter();
+  const scripts = ScriptSandbox.forSuite();
 
   const stuckDriver = "7 ".repeat(20);
   // One state per 7 seconds: the newest driver, or "no" if the hook driver isn't running. The port opens after the last

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("Host name resolution for VM consoles", () => {
-  const scripts = Library.forChapter();
+  const scripts = ScriptSandbox.forSuite();
 
   it("resolves all names in parallel, because pod startup waits for the result", async () => {
     // The stub resolver responds only once all three queries are in flight.

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { chances } from "../../support/chances";
-import { Library } from "../../support/library";
+import { createRandom } from "../../support/chances";
+import { ScriptSandbox } from "../../support/library";
 
 const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? Date.now() % 1_000_000);
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 3);
@@ -47,10 +47,10 @@ END
 
 describe("A restore that is killed at a random point", function () {
   this.timeout(600_000);
-  const scripts = Library.forChapter("jq", "sqlite3", "rsync", "setsid");
+  const scripts = ScriptSandbox.forSuite("jq", "sqlite3", "rsync", "setsid");
 
   it(`resumes at the next start or is rolled back completely (seed ${String(seed)})`, async () => {
-    const random = chances(seed);
+    const random = createRandom(seed);
     const killPoints = Array.from(
       { length: rounds },
       () => 1 + Math.floor(random() * commandCount),

@@ -1,5 +1,5 @@
-import { Library } from "../../support/library";
-import { testRuby } from "../../support/rubyTable";
+import { ScriptSandbox } from "../../support/library";
+import { itRunsRuby } from "../../support/rubyTable";
 
 /**
  * Prints the label changes that one-1 makes for each status of its oned. STATES holds the statuses of the other
@@ -39,7 +39,7 @@ const prelude = `
 const labelMoved = "one-1 does not\none-1 leads\none-0 does not";
 
 describe("The leader label", () => {
-  testRuby(Library.forChapter("ruby"), ["status", "leader_label"], prelude, [
+  itRunsRuby(ScriptSandbox.forSuite("ruby"), ["status", "leader_label"], prelude, [
     [
       "moves from a lost pod to the elected pod before any other replica is queried",
       "elected",

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { projectFolder } from "../../support/projectFiles";
-import { rubyOutput } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { projectRoot } from "../../support/projectFiles";
+import { runRuby } from "../../support/ruby";
 
 const library = "/usr/local/lib/opennebula-kubernetes";
-const fixture = join(projectFolder, "tests/fixtures/leased-hosts.rb");
+const fixture = join(projectRoot, "tests/fixtures/leased-hosts.rb");
 
 /** Output of sanlock 3.8.5 on a host that holds lease 1 and sees lease 2. */
 const sanlockStatus = `daemon kvm1
@@ -158,10 +158,10 @@ const rejections: readonly (readonly [Poll, RegExp])[] = [
 ];
 
 describe("Host sanlock leases", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   const ruby = async (file: string, code: string, variables = {}): Promise<string[]> =>
-    (await rubyOutput(scripts, [`recovery/${file}`], code, variables)).split("\n");
+    (await runRuby(scripts, [`recovery/${file}`], code, variables)).split("\n");
 
   let printed: readonly (readonly string[])[] = [];
   before(async () => {

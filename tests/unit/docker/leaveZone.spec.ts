@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("The leave-zone script", () => {
-  const scripts = Library.forChapter();
+  const scripts = ScriptSandbox.forSuite();
 
   it("empties but keeps the temporary directory, which OpenNebula's drivers need", async () => {
     const { stdout, stderr } = await scripts.script(`

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { rubyOutput } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { runRuby } from "../../support/ruby";
 
 describe("Command.run", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   for (const [title, argv, options, reason] of [
     ["is endless", ["cat", "/dev/zero"], "silence: 60", "the output exceeds 16 MB"],
@@ -30,7 +30,7 @@ describe("Command.run", () => {
     it(`fails with a reason if the output ${title}`, async () => {
       const code = `done = Command.run(*${JSON.stringify(argv)}${options && `, ${options}`})
         puts done.reason, done.success?.inspect, done.output.bytesize < 1 << 20`;
-      expect(await rubyOutput(scripts, ["runtime/command"], code)).to.equal(`${reason}\nnil\ntrue`);
+      expect(await runRuby(scripts, ["runtime/command"], code)).to.equal(`${reason}\nnil\ntrue`);
     });
   }
 
@@ -38,7 +38,7 @@ describe("Command.run", () => {
     const code = `news = []
       done = Command.run("sh", "-c", "printf '* \u00fc\\\\n* '; sleep 0.2; printf 'b\\\\n'; cat; printf '\\\\n* c'", input: "x" * 9_000_000, silence: 20) { |one| news << one }
       p news, done.out.size, done.out.encoding, done.success?`;
-    expect(await rubyOutput(scripts, ["runtime/command"], code)).to.equal(
+    expect(await runRuby(scripts, ["runtime/command"], code)).to.equal(
       '["\u00fc", "b", "c"]\n9000012\n#<Encoding:UTF-8>\ntrue',
     );
   });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("An SSH login to a host", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   // Logs in with a stub SSH client that fails `failures` times with the error and then succeeds.
   async function logIn(error: string, failures: number): Promise<string> {

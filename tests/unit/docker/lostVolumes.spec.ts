@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 /** Three pods with new volumes, while the ConfigMap has epoch 12ab. `joins N` runs one join attempt of pod N. */
 const prelude = `
@@ -21,7 +21,7 @@ const prelude = `
 `;
 
 describe("Replicas that have all lost their volumes", () => {
-  const scripts = Library.forChapter("sqlite3");
+  const scripts = ScriptSandbox.forSuite("sqlite3");
 
   async function run(script: string): Promise<string> {
     const { stdout, stderr } = await scripts.script(`${prelude}${script}`);

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { needNokogiri } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { requireNokogiri } from "../../support/ruby";
 
 const nics = `
 <NIC><NIC_ID>1</NIC_ID><NAME>NIC1</NAME><NETWORK_ID>3</NETWORK_ID><NETWORK>lan</NETWORK><IP>10.0.0.5</IP><MAC>02:00:0a:00:00:05</MAC><BRIDGE>br0</BRIDGE></NIC>
@@ -14,8 +14,8 @@ const vmXml = `<VM><TEMPLATE><VMID>42</VMID><MEMORY>512</MEMORY><OS><BOOT>disk2,
 <USER_TEMPLATE><NOTE><![CDATA[a < b & "c"]]></NOTE><ERROR>old</ERROR></USER_TEMPLATE></VM>`;
 
 describe("The template of a restored VM", () => {
-  const scripts = Library.forChapter("ruby");
-  needNokogiri(scripts);
+  const scripts = ScriptSandbox.forSuite("ruby");
+  requireNokogiri(scripts);
 
   /**
    * Returns the template's lines for a cloud that has only these networks. The VM's owner has access to one more

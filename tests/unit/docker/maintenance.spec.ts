@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { MaintainedHosts } from "../../support/maintainedHosts";
+import { HostMaintenanceHarness } from "../../support/maintainedHosts";
 
 describe("Host maintenance", () => {
-  const cloud = new MaintainedHosts();
+  const cloud = new HostMaintenanceHarness();
 
   it("drains a host, live-migrating running VMs and starting with the largest", async () => {
     const vms = {

@@ -1,15 +1,15 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { fixture } from "../../support/projectFiles";
-import { needNokogiri } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { readFixture } from "../../support/projectFiles";
+import { requireNokogiri } from "../../support/ruby";
 
 describe("VM backup processing", function () {
   this.timeout(100_000);
-  const scripts = Library.forChapter("ruby");
-  needNokogiri(scripts);
+  const scripts = ScriptSandbox.forSuite("ruby");
+  requireNokogiri(scripts);
 
   it("scales linearly with the number of backups", async () => {
-    const variables = { TEXT: fixture("many-backups.rb"), COUNTS: "[1000, 3000]" };
+    const variables = { TEXT: readFixture("many-backups.rb"), COUNTS: "[1000, 3000]" };
     const { stdout, stderr } = await scripts.script('ruby -e "$TEXT"', "", variables);
     expect(stdout, stderr).to.match(/^\[/);
     const [few = [], many = []] = JSON.parse(stdout) as (readonly [number, number])[][];

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { PlayedScripts } from "../../support/playedScripts";
+import { FakeCloudScripts } from "../../support/playedScripts";
 
 const hosts = `<HOST_POOL>
 <HOST><ID>0</ID><NAME>kvm "1"</NAME><STATE>2</STATE><HOST_SHARE><TOTAL_MEM>1000</TOTAL_MEM><MAX_MEM>900</MAX_MEM>
@@ -39,7 +39,7 @@ function buildVmXml(id: number, backup: string): string {
 }
 
 describe("The metrics exporter", () => {
-  const played = new PlayedScripts();
+  const played = new FakeCloudScripts();
   const { scripts } = played;
 
   async function scrape(cloud = {}, before = ""): Promise<string> {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { rubyOutput } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { runRuby } from "../../support/ruby";
 
 /** Ruby for a cloud in which kvm2 was just powered off and kvm1 is unresponsive. */
 const prelude = `
@@ -25,7 +25,7 @@ const prelude = `
   end`;
 
 describe("A fencing device that can't identify its server", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
   const rows: readonly (readonly [string, string, string])[] = [
     ["the same command powered off another host", "[false, true]", "refused"],
     ["another host was already off", "[true]", "proven"],
@@ -55,7 +55,7 @@ describe("A fencing device that can't identify its server", () => {
   before(async () => {
     const calls = rows.map(([, args]) => `judge.call(${args})`).join("\n");
     const files = ["runtime/oned", "recovery/mistakes"];
-    printed = (await rubyOutput(scripts, files, `${prelude}\n${calls}`)).split("\n");
+    printed = (await runRuby(scripts, files, `${prelude}\n${calls}`)).split("\n");
   });
   for (const [index, [title, , expected]] of rows.entries()) {
     it(`${expected === "proven" ? "confirms" : "doesn't confirm"} fencing if ${title}`, () => {

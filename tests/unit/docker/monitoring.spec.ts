@@ -1,23 +1,23 @@
 import { expect } from "chai";
-import { library, PlayedScripts } from "../../support/playedScripts";
+import { imageLibraryDir, FakeCloudScripts } from "../../support/playedScripts";
 
 const errorState = 3;
 const loginError = "oneadmin@kvm0: Permission denied (publickey).";
 
 describe("Host enrollment waiting for monitoring", () => {
-  const scripts = new PlayedScripts();
+  const scripts = new FakeCloudScripts();
 
   /** Returns the hosts (see tests/fixtures/enrolled.rb) that remain unmonitored, and the host.status calls. */
   async function wait(hosts: object): Promise<readonly [string, readonly string[]]> {
     const { stdout, stderr } = await scripts.run(
       `mkdir -p /run/one && echo /var/tmp/one >/run/one/scripts-remote-dir
-      played -r ${library}/enrolment/monitoring.rb -e \\
+      played -r ${imageLibraryDir}/enrolment/monitoring.rb -e \\
         'puts Enrolment::Monitoring.new(CLOUD.hosts, 60).await.keys.inspect'`,
       hosts,
       { play: "enrolled.rb" },
     );
     expect(stderr).to.equal("");
-    const { notes } = JSON.parse(scripts.left()) as { notes: string[] };
+    const { notes } = JSON.parse(scripts.readState()) as { notes: string[] };
     const statusCalls = notes.filter((note) => note.startsWith("host.status"));
     return [stdout.trim().split("\n").at(-1) ?? "", statusCalls];
   }

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { LocalServer } from "../../support/localServer";
+import { ScriptSandbox } from "../../support/library";
+import { MariaDbServer } from "../../support/localServer";
 
 /** A SQLite file with two users, and a database server that already has one user. */
 const prelude = `
@@ -19,8 +19,8 @@ const prelude = `
 
 // The long tests use OpenNebula's real schema and cover the failure cases.
 describe("The migration from SQLite to a database server", () => {
-  const scripts = Library.forChapter("mariadbd", "mariadb-install-db", "mysql", "sqlite3");
-  const server = LocalServer.forChapter();
+  const scripts = ScriptSandbox.forSuite("mariadbd", "mariadb-install-db", "mysql", "sqlite3");
+  const server = MariaDbServer.forSuite();
 
   const run = (script: string) =>
     scripts.script(`${prelude}${script}`, "", { SOCKET: server.socket });

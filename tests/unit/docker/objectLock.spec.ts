@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { needGem, rubyOutput } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { requireGem, runRuby } from "../../support/ruby";
 
 /**
  * Calls `ensure_bucket` against a stub S3 client. ANSWERS has the responses by operation: an error name, or null for
@@ -18,8 +18,8 @@ const [noLock, noBucket] = ["ObjectLockConfigurationNotFoundError", "NoSuchBucke
 const getLock = "get_object_lock_configuration";
 
 describe("The Object Lock bucket for immutable copies", () => {
-  const scripts = Library.forChapter("ruby");
-  needGem(scripts, "aws-sdk-s3");
+  const scripts = ScriptSandbox.forSuite("ruby");
+  requireGem(scripts, "aws-sdk-s3");
 
   for (const [title, answers, expectedRequests] of [
     [
@@ -39,7 +39,7 @@ describe("The Object Lock bucket for immutable copies", () => {
   ] as const) {
     it(title, async () => {
       const variables = { ANSWERS: JSON.stringify(answers) };
-      const requests = await rubyOutput(scripts, ["copies/object_lock"], program, variables);
+      const requests = await runRuby(scripts, ["copies/object_lock"], program, variables);
       expect(requests.split("\n")).to.deep.equal(expectedRequests);
     });
   }

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 /** A front-end's SQLite database, and a data volume that has used this database before. */
 const prelude = `
@@ -26,7 +26,7 @@ const prelude = `
 `;
 
 describe("The database check at startup", () => {
-  const scripts = Library.forChapter("ruby", "sqlite3");
+  const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");
 
   async function run(script: string): Promise<string> {
     const { stdout, stderr } = await scripts.script(`${prelude}${script}`);

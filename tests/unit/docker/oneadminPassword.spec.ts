@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("The configured oneadmin password", () => {
-  const scripts = Library.forChapter("ruby", "sqlite3");
+  const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");
 
   it("replaces the previous password even if an earlier start was killed midway", async () => {
     const { stdout, stderr } = await scripts.script(`

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { needNokogiri } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { requireNokogiri } from "../../support/ruby";
 import { skipWithout } from "../../support/skip";
 
 const library = "/usr/local/lib/opennebula-kubernetes/vm-backup";
@@ -29,8 +29,8 @@ EOF
   chmod +x /tmp/bin/*`;
 
 describe("Disk overlays that a backup left unmerged", () => {
-  const scripts = Library.forChapter("ruby");
-  needNokogiri(scripts);
+  const scripts = ScriptSandbox.forSuite("ruby");
+  requireNokogiri(scripts);
 
   /** Returns the reasons that block the VMs' backups, the remaining overlay files, and the virsh calls. */
   async function runMerge(
@@ -119,7 +119,7 @@ describe("Disk overlays that a backup left unmerged", () => {
 });
 
 describe("A killed overlay merge", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
   skipWithout("qemu-img", "qemu-io");
 
   it("resumes even though the disk is newer than the overlay", async () => {

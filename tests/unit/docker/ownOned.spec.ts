@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { projectFolder } from "../../support/projectFiles";
+import { ScriptSandbox } from "../../support/library";
+import { projectRoot } from "../../support/projectFiles";
 
 const localEndpoint = "http://127.0.0.1:2633/RPC2";
 
 describe("The endpoint that `onezone set` stores in the home directory", () => {
-  const scripts = Library.forChapter("rsync");
+  const scripts = ScriptSandbox.forSuite("rsync");
   const setEndpoint =
     "mkdir -p ~/.one && echo http://other.example.net:2633/RPC2 >~/.one/one_endpoint";
 
@@ -21,7 +21,7 @@ describe("The endpoint that `onezone set` stores in the home directory", () => {
   });
 
   it("is overridden for commands that Jobs and other pods run over SSH", () => {
-    const file = join(projectFolder, "docker/library/identity/sshd_config");
+    const file = join(projectRoot, "docker/library/identity/sshd_config");
     expect(readFileSync(file, "utf8")).to.match(
       /^SetEnv .*\bONE_XMLRPC=http:\/\/127\.0\.0\.1:2633\/RPC2$/m,
     );

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect } from "chai";
-import { projectFolder } from "../../support/projectFiles";
+import { projectRoot } from "../../support/projectFiles";
 
 describe("FireEdge in a federation", () => {
   it("calls its own zone on localhost, and other zones at their endpoints", () => {
@@ -11,7 +11,7 @@ describe("FireEdge in a federation", () => {
       name: "a",
     }));
     const program = `global.zones = ${JSON.stringify(zones)}; console.log(JSON.stringify(global.zones))`;
-    const file = join(projectFolder, "docker/library/federation/own_zone.js");
+    const file = join(projectRoot, "docker/library/federation/own_zone.js");
     const options = { encoding: "utf8", env: { ...process.env, OWN_ZONE: "100" } } as const;
     const output = execFileSync(process.execPath, ["--require", file, "-e", program], options);
     expect(JSON.parse(output)).to.deep.equal([

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { fixture } from "../../support/projectFiles";
+import { ScriptSandbox } from "../../support/library";
+import { readFixture } from "../../support/projectFiles";
 
 const createUserTable = (names: readonly string[]): string => `
   sqlite3 ~/one.db "CREATE TABLE user_pool (oid INTEGER PRIMARY KEY, name VARCHAR(128), body MEDIUMTEXT, uid INTEGER,
@@ -9,7 +9,7 @@ const createUserTable = (names: readonly string[]): string => `
 
 describe("External authentication", () => {
   describe("with SQLite", () => {
-    const scripts = Library.forChapter("sqlite3");
+    const scripts = ScriptSandbox.forSuite("sqlite3");
 
     /** Returns the users that match the typed names after oned has started twice. */
     async function findUsers(driver: string, names: string[], typed: string[]): Promise<string> {
@@ -41,7 +41,7 @@ describe("External authentication", () => {
   });
 
   describe("with OpenNebula's SAML driver", () => {
-    const scripts = Library.forChapter();
+    const scripts = ScriptSandbox.forSuite();
 
     it("expires the cached group mapping at each start", async () => {
       const { stdout, stderr } = await scripts.script(
@@ -56,7 +56,7 @@ describe("External authentication", () => {
   });
 
   describe("with OpenNebula's LDAP driver", () => {
-    const scripts = Library.forChapter("ruby");
+    const scripts = ScriptSandbox.forSuite("ruby");
 
     /** Returns the exit code and output of the wrapper around a packaged driver with the source `text`. */
     async function runDriver(text: string): Promise<string> {
@@ -78,7 +78,7 @@ describe("External authentication", () => {
     });
 
     it("keeps group memberships however the directory escapes commas and non-ASCII characters", async () => {
-      expect(await runDriver(fixture("ldap-driver.rb"))).to.equal(
+      expect(await runDriver(readFixture("ldap-driver.rb"))).to.equal(
         String.raw`0 ldap max cn=Züge\,alle cn=Muster\5C2CMax 107`,
       );
     });

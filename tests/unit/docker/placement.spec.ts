@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { MaintainedHosts, type TestMachine } from "../../support/maintainedHosts";
-import { rubyOutput } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { HostMaintenanceHarness, type MaintenanceVm } from "../../support/maintainedHosts";
+import { runRuby } from "../../support/ruby";
 
 const ids = (...numbers: number[]): string => numbers.map((id) => `<ID>${id}</ID>`).join("");
 const cluster = (id: number, networks: string, datastores: string): string =>
@@ -17,7 +17,7 @@ const off = { state: 8, sub: 0 };
 const hostPassthrough = "<CPU_MODEL><MODEL>host-passthrough</MODEL></CPU_MODEL>";
 
 /** VMs on one host, each with the reason why it can't migrate. VMs without a reason can migrate. */
-const cases: readonly (readonly [Partial<TestMachine>, string?])[] = [
+const cases: readonly (readonly [Partial<MaintenanceVm>, string?])[] = [
   [{}],
   [{ template: "<PCI><SHORT_ADDRESS>01:00.0</SHORT_ADDRESS></PCI>" }, "has the PCI device 01:00.0"],
   [{ template: "<TOPOLOGY><PIN_POLICY>CORE</PIN_POLICY></TOPOLOGY>" }, "has its CPUs pinned"],
@@ -60,8 +60,8 @@ const cases: readonly (readonly [Partial<TestMachine>, string?])[] = [
 ];
 
 describe("A VM on a host that is being drained", () => {
-  const cloud = new MaintainedHosts();
-  const toVmsById = (vms: readonly Partial<TestMachine>[]): Record<string, TestMachine> =>
+  const cloud = new HostMaintenanceHarness();
+  const toVmsById = (vms: readonly Partial<MaintenanceVm>[]): Record<string, MaintenanceVm> =>
     Object.fromEntries(vms.map((vm, id) => [id, { host: "kvm1", memory: 1, ...vm }]));
 
   it("is reported with the reason if it can't migrate, before any migration starts", async () => {
@@ -139,7 +139,7 @@ describe("A VM on a host that is being drained", () => {
 });
 
 describe("A VM's scheduling requirement", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
   const host = `<HOST><ID>7</ID><CLUSTER_ID>100</CLUSTER_ID><TEMPLATE><ARCH>x86_64</ARCH><GPU>2</GPU></TEMPLATE><HOST_SHARE><DATASTORES><ID>1</ID><ID>5</ID></DATASTORES></HOST_SHARE></HOST>`;
   const requirements: readonly (readonly [string, boolean])[] = [
     ["", true],
@@ -160,7 +160,7 @@ describe("A VM's scheduling requirement", () => {
       host = Nokogiri::XML('${host}').root
       texts = ${JSON.stringify(requirements.map(([text]) => text))}
       p texts.map { |text| Placement::Requirement.new(text).met?(host) }`;
-    const printed = await rubyOutput(scripts, ["runtime/cloud", "placement/requirement"], code);
+    const printed = await runRuby(scripts, ["runtime/cloud", "placement/requirement"], code);
     expect(JSON.parse(printed)).to.deep.equal(requirements.map(([, met]) => met));
   });
 });

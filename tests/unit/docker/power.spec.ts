@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { RedfishController, slashed } from "../../support/redfishController";
-import { rubyOutput } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { FakeRedfishBmc, redirectToTrailingSlash } from "../../support/redfishController";
+import { runRuby } from "../../support/ruby";
 
 const library = "/usr/local/lib/opennebula-kubernetes";
 
@@ -17,15 +17,15 @@ const fakeClock = `
   end`;
 
 describe("A fencing device", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   const ruby = (code: string): Promise<string> =>
-    rubyOutput(scripts, ["recovery/power"], `${fakeClock}\n${code}`);
+    runRuby(scripts, ["recovery/power"], `${fakeClock}\n${code}`);
 
   describe("with Redfish", () => {
-    let controller = new RedfishController();
+    let controller = new FakeRedfishBmc();
     beforeEach(async () => {
-      controller = new RedfishController();
+      controller = new FakeRedfishBmc();
       await controller.start();
     });
     afterEach(() => {
@@ -43,7 +43,7 @@ describe("A fencing device", () => {
         /^nil\nnil\n"its fencing device is that of another server, because it reports \\"off\\"/,
       );
       expect(controller.state).to.equal("Off");
-      expect(controller.asked).to.include(
+      expect(controller.requests).to.include(
         "POST /redfish/v1/Systems/1/Actions/ComputerSystem.Reset with login",
       );
     });
@@ -72,7 +72,7 @@ describe("A fencing device", () => {
     it("doesn't confirm fencing on a malformed response", async () => {
       const invalid = [[], { Members: "none" }, { Members: [null, 7] }, { PowerState: null }];
       const responses = invalid.map((body) => JSON.stringify(body));
-      controller.habit = (_, response) => {
+      controller.quirk = (_, response) => {
         response.end(responses.shift());
         return true;
       };
@@ -110,7 +110,7 @@ describe("A fencing device", () => {
     it("follows same-host redirects, and repeats a POST only after 307 and 308", async () => {
       for (const code of [301, 307, 308]) {
         controller.state = "On";
-        controller.habit = slashed(code);
+        controller.quirk = redirectToTrailingSlash(code);
         expect(await ruby(`${power()}; ${off()}`), String(code)).to.match(
           code === 301
             ? /^problem: its fencing device at 127.0.0.1 rejected the request: 301/
@@ -118,10 +118,10 @@ describe("A fencing device", () => {
         );
         expect(controller.state).to.equal(code === 301 ? "On" : "Off");
       }
-      controller.habit = undefined;
-      const proxy = new RedfishController();
+      controller.quirk = undefined;
+      const proxy = new FakeRedfishBmc();
       await proxy.start();
-      proxy.habit = slashed(308, `http://${controller.address}`);
+      proxy.quirk = redirectToTrailingSlash(308, `http://${controller.address}`);
       controller.state = "On";
       const moved = power().replace(controller.address, proxy.address);
       expect(await ruby(`${moved}; ${off()}`)).to.equal("nil");
@@ -129,13 +129,16 @@ describe("A fencing device", () => {
     });
 
     it("never sends the credentials to another host", async () => {
-      const other = new RedfishController();
+      const other = new FakeRedfishBmc();
       await other.start();
-      controller.habit = slashed(308, `http://${other.address.replace("127.0.0.1", "localhost")}`);
+      controller.quirk = redirectToTrailingSlash(
+        308,
+        `http://${other.address.replace("127.0.0.1", "localhost")}`,
+      );
       expect(await ruby(`${power()}; ${off()}`)).to.match(
         /^problem: its fencing device at 127.0.0.1 redirects to http:\/\/localhost: if that address is correct/,
       );
-      expect(other.asked).to.deep.equal([]);
+      expect(other.requests).to.deep.equal([]);
       other.stop();
     });
 
@@ -144,13 +147,13 @@ describe("A fencing device", () => {
         Recovery::Redfish.send(:remove_const, :WHOLE)
         Recovery::Redfish::WHOLE = 1`;
       let timer: NodeJS.Timeout | undefined;
-      controller.habit = (_, response) => {
+      controller.quirk = (_, response) => {
         timer = setInterval(() => response.write(" "), 100);
         return true;
       };
       expect(await ruby(`${limits}; ${power()}; ${off()}`)).to.match(/doesn't respond/);
       clearInterval(timer);
-      controller.habit = (_, response) => {
+      controller.quirk = (_, response) => {
         const fill = (): void => {
           while (!response.destroyed && response.write(" ".repeat(100_000)));
         };

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { inPlace, rubyOutput } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { fakeOnedPrelude, runRuby } from "../../support/ruby";
 
 describe("The fencing device drill", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   /**
    * Returns the template updates for a host whose device reports Off and that accepts only the first `logins` SSH
@@ -17,7 +17,7 @@ describe("The fencing device drill", () => {
       control = Struct.new(:off?, :uuid).new(true, "")
       Recovery::Drill.new(oned, { "kvm7" => Recovery::Power.new(control) }).look
       puts oned.calls.map { |_, _, template| template }`;
-    return rubyOutput(scripts, ["recovery/drill"], inPlace + code, { PRINTED: printed });
+    return runRuby(scripts, ["recovery/drill"], fakeOnedPrelude + code, { PRINTED: printed });
   }
 
   it("checks every reachable host, and records its UUID", async () => {
@@ -32,7 +32,7 @@ describe("The fencing device drill", () => {
       powers = (1..4).to_h { |id| ["kvm#{id}", Recovery::Power.new(control.new(false, id == 1 ? uuid : uuid.reverse))] }
       Recovery::Drill.new(oned, powers).look
       p(*oned.objects["host"].values.map(&:template))`;
-    const lines = (await rubyOutput(scripts, ["recovery/drill"], inPlace + code)).split("\n");
+    const lines = (await runRuby(scripts, ["recovery/drill"], fakeOnedPrelude + code)).split("\n");
     expect(lines).to.include(
       "kvm2 can't be fenced: its fencing device is that of another server, with UUID 137503f40c7b-2508-0153-2400-4454c4c4 instead of 4c4c4544-0042-3510-8052-b7c04f305731: correct the address in `powerControl`, or set `powerControl.checkServer: false` if the BMC reports a wrong UUID",
     );

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { needGem, rubyOutput } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { requireGem, runRuby } from "../../support/ruby";
 import { skipWithout } from "../../support/skip";
 
 const proxy = `:tproxy:
@@ -12,7 +12,7 @@ const proxy = `:tproxy:
 `;
 
 describe("The smoke test", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   it("distinguishes failed steps from impossible steps, and continues", async () => {
     const code = `
@@ -47,13 +47,13 @@ describe("The smoke test", () => {
       const code = `
         { "/tmp/oned" => ${JSON.stringify(settings)}, "/tmp/proxy" => ${JSON.stringify(proxy)} }.each { |file, text| File.write(file, text) }
         p Proof::Gate.new("/tmp/oned", "/tmp/proxy").instance_variable_get(:@address)`;
-      expect(await rubyOutput(scripts, ["proof/gate.rb"], code)).to.equal(address);
+      expect(await runRuby(scripts, ["proof/gate.rb"], code)).to.equal(address);
     });
   }
 
   describe("cleanup", () => {
     skipWithout("restic");
-    needGem(scripts, "aws-sdk-s3");
+    requireGem(scripts, "aws-sdk-s3");
 
     it("deletes its repository unless it has backups of an earlier VM", async () => {
       const code = `
@@ -66,7 +66,7 @@ describe("The smoke test", () => {
         repositories.repository("7").must("no", "backup", "saved")
         %w[7 8].each { |name| Proof::SavedMachine.new(nil).send(:forget, 101, name) }
         p places.map { |place| File.exist?(place) }`;
-      const output = await rubyOutput(scripts, ["proof/saved_machine.rb"], code);
+      const output = await runRuby(scripts, ["proof/saved_machine.rb"], code);
       expect(output).to.equal("[true, false]");
     });
   });
@@ -93,7 +93,7 @@ describe("The smoke test", () => {
           machine = Struct.new(:info).new(Nokogiri::XML("${xml}").root)
           puts((Proof::Console.greeting(Struct.new(:machine).new(machine)) rescue $!.message))`;
         const files = ["runtime/cloud.rb", "proof/console.rb"];
-        expect(await rubyOutput(scripts, files, code)).to.contain(result);
+        expect(await runRuby(scripts, files, code)).to.contain(result);
       });
     }
   });

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer, type AddressInfo } from "node:net";
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 /**
  * Returns the data that a loopback TCP server receives while `probe` runs. `respond` gets the data so far and may
@@ -28,7 +28,7 @@ async function captureRequest(
 }
 
 describe("The health probes", () => {
-  const scripts = Library.forChapter("curl");
+  const scripts = ScriptSandbox.forSuite("curl");
 
   async function expectDaemonProbe(port: number, expected: number): Promise<void> {
     const { code, stderr } = await scripts.script(

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { logColumns } from "../../support/raftLog";
-import { testRuby } from "../../support/rubyTable";
+import { ScriptSandbox } from "../../support/library";
+import { raftLogColumns } from "../../support/raftLog";
+import { itRunsRuby } from "../../support/rubyTable";
 
-const scripts = Library.forChapter("ruby", "sqlite3");
+const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");
 
 describe("A replica's Raft log before oned starts", () => {
   const rows = [
@@ -36,7 +36,7 @@ describe("A replica's Raft log before oned starts", () => {
 
   it("is read from the newest applied record, and can be truncated", async () => {
     const { stdout, stderr } = await scripts.script(
-      `sqlite3 ~/one.db "CREATE TABLE logdb ${logColumns};
+      `sqlite3 ~/one.db "CREATE TABLE logdb ${raftLogColumns};
         INSERT INTO logdb VALUES (0, 0, '', 0, 0, '1'), (9, 2, '', 0, 0, '1'), (10, 2, '', 0, 0, '0'), (11, 3, '', 0, 0, '0')"
       . $LIBRARY/load raft/log
       open_records
@@ -56,7 +56,7 @@ describe("A replica with a diverged database", () => {
     def watched(records, own, *states)
       File.write(DatabaseEpoch::MARKER, 'joined 12ab')
       rows = records.map { |index, term, applied| "(#{index}, #{term}, '', 0, 0, '#{applied}')" }.join(', ')
-      system('sqlite3', Database::FILE, "DROP TABLE IF EXISTS logdb; CREATE TABLE logdb ${logColumns}; INSERT INTO logdb VALUES #{rows}")
+      system('sqlite3', Database::FILE, "DROP TABLE IF EXISTS logdb; CREATE TABLE logdb ${raftLogColumns}; INSERT INTO logdb VALUES #{rows}")
       others = states.each_with_index.to_h { |state, place| [place, state && Status.new(state, 4, 9, 9)] }
       members = Struct.new(:statuses, :needed, :own) { def pod(own) = "one-#{own}" }.new(others, 1, 1)
       cluster = Class.new { def event(*event) = puts(event.first(2).join(' ')) }.new
@@ -76,7 +76,7 @@ describe("A replica with a diverged database", () => {
 
   const keepsRunning = "goes on\njoined 12ab";
 
-  testRuby(scripts, ["status", "divergence"], prelude, [
+  itRunsRuby(scripts, ["status", "divergence"], prelude, [
     ["exits as a follower", "watched(SKIPPED, 2, 3, 2)", new RegExp(`${exits.source}\nunsure$`)],
     ["exits as the leader", "watched(SKIPPED, 3, 2, 2)", exits],
     [
@@ -111,7 +111,7 @@ describe("A replica with a diverged database", () => {
     ],
   ]);
 
-  testRuby(
+  itRunsRuby(
     scripts,
     ["cluster"],
     `CLUSTER = Cluster.allocate

@@ -1,5 +1,5 @@
-import { Library } from "../../support/library";
-import { testRuby } from "../../support/rubyTable";
+import { ScriptSandbox } from "../../support/library";
+import { itRunsRuby } from "../../support/rubyTable";
 
 /**
  * `call` takes oned's arguments: leader, commit index and term, then index and term of the record and of the previous
@@ -33,7 +33,7 @@ const sender = (stateAndTerm: string): string => `statuses('one-0' => [${stateAn
 const bothRejected = "refused\nrefused";
 
 describe("The Raft proxy", () => {
-  testRuby(Library.forChapter("ruby"), ["raft_proxy"], prelude, [
+  itRunsRuby(ScriptSandbox.forSuite("ruby"), ["raft_proxy"], prelude, [
     [
       "forwards calls that don't concern the log",
       "passed(HEARTBEAT.sub('replicate', 'info')); puts ASKED.size",

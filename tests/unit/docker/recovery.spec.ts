@@ -1,15 +1,15 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { MaintainedHosts } from "../../support/maintainedHosts";
-import { projectFolder } from "../../support/projectFiles";
-import { inPlace, rubyOutput } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { HostMaintenanceHarness } from "../../support/maintainedHosts";
+import { projectRoot } from "../../support/projectFiles";
+import { fakeOnedPrelude, runRuby } from "../../support/ruby";
 
 const library = "/usr/local/lib/opennebula-kubernetes";
-const fixture = join(projectFolder, "tests/fixtures/dying-hosts.rb");
+const fixture = join(projectRoot, "tests/fixtures/dying-hosts.rb");
 
 describe("VM failover", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   it("never causes split-brain under crashes, freezes and partitions, and restarts VMs in about 5 s", async function () {
     this.timeout(120_000);
@@ -23,7 +23,7 @@ describe("VM failover", () => {
   });
 
   describe("forecast", () => {
-    const cloud = new MaintainedHosts();
+    const cloud = new HostMaintenanceHarness();
     const kvm1 = { host: "kvm1" };
     const forecast = async (
       vms: object,
@@ -115,7 +115,9 @@ describe("VM failover", () => {
         puts "later"
         oned.pass(9)
       end`;
-    const lines = (await rubyOutput(scripts, ["recovery/restarts"], inPlace + code)).split("\n");
+    const lines = (await runRuby(scripts, ["recovery/restarts"], fakeOnedPrelude + code)).split(
+      "\n",
+    );
     const summary = lines.map(
       (line) => /^kvm1: (\d+ \(vm\d+\) can't|restarting \d+ \(vm\d+\))/.exec(line)?.[0] ?? line,
     );
@@ -138,7 +140,7 @@ describe("VM failover", () => {
       cloud = Cloud.new(oned)
       Recovery::Monitoring.new(cloud).resume(Recovery::Host.all(cloud).first, 60)
       p oned.calls.map(&:first)`;
-    expect(await rubyOutput(scripts, ["recovery/monitoring"], inPlace + code)).to.equal(
+    expect(await runRuby(scripts, ["recovery/monitoring"], fakeOnedPrelude + code)).to.equal(
       '["host.update", "host.status", "host.status", "host.update"]',
     );
   });
@@ -150,7 +152,7 @@ describe("VM failover", () => {
       [0, 86_400].each { |time| oned.add_backup(7, 100, time: time) }
       machine = Struct.new(:id, :name)
       puts Recovery::Rescue.advice(Cloud.new(oned), "kvm1", [machine.new(7, "db; rm"), machine.new(8, "web")])`;
-    expect(await rubyOutput(scripts, ["recovery/rescue"], inPlace + code)).to.equal(
+    expect(await runRuby(scripts, ["recovery/rescue"], fakeOnedPrelude + code)).to.equal(
       "their disks exist only on kvm1; if the host doesn't come back: `npx opennebula-kubernetes vm-backup restore 7` " +
         "for db; rm as of 1970-01-02T00:00:00Z, web: no backup",
     );
@@ -168,7 +170,7 @@ describe("VM failover", () => {
       again = Recovery::Rescue.in_turn(cloud, host, offline: true) { "the rest moved" }
       puts first.value, second, again`;
     expect(
-      (await rubyOutput(scripts, ["recovery/rescue"], inPlace + code)).split("\n"),
+      (await runRuby(scripts, ["recovery/rescue"], fakeOnedPrelude + code)).split("\n"),
     ).to.deep.equal([
       "kvm7: waiting for the failover that is already in progress",
       ...["moved", "web1 on kvm8", "the rest moved"],
@@ -177,7 +179,7 @@ describe("VM failover", () => {
 });
 
 describe("VM failover and OpenNebula's drivers", () => {
-  const scripts = Library.forChapter("ruby", "pgrep");
+  const scripts = ScriptSandbox.forSuite("ruby", "pgrep");
 
   it("kills the drivers' SSH connections to the failed host, and only those, during the failover", async () => {
     // A waiting shell serves as the ssh stub.
@@ -226,7 +228,7 @@ describe("VM failover and OpenNebula's drivers", () => {
       $host.merge!(domains: nil, processes: [])
       puts migrations.obstacle(machine.new(2, 990))`;
     expect(
-      (await rubyOutput(scripts, ["recovery/migrations"], inPlace + code)).split("\n"),
+      (await runRuby(scripts, ["recovery/migrations"], fakeOnedPrelude + code)).split("\n"),
     ).to.deep.equal([
       '"was migrating to kvm2 and is running there, unknown to OpenNebula: stop it on that host with `virsh --connect qemu:///system destroy one-1`"',
       ...["nil", "nil", "nil", "nil"],

@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 /** An invalid hostname, which fails to resolve without a DNS query. */
 const invalidHostname = "kvm..";
 
 describe("The failover watcher pod", () => {
-  const scripts = Library.forChapter("ruby", "jq");
+  const scripts = ScriptSandbox.forSuite("ruby", "jq");
 
   it("passes the unresponsive hosts to the next leader, and doesn't block on events", async () => {
     // The ssh stub simulates a first leader that exits early and a second leader that ends the test. kvm2 fails in

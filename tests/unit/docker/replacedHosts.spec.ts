@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 /** Defines `declare`, which writes the SSH files for a plan with the single host kvm1. */
 const prelude = `
@@ -12,7 +12,7 @@ const prelude = `
   `;
 
 describe("The SSH configuration for hosts", () => {
-  const scripts = Library.forChapter("ruby", "ssh-keygen");
+  const scripts = ScriptSandbox.forSuite("ruby", "ssh-keygen");
 
   async function run(script: string): Promise<string> {
     const { stdout, stderr } = await scripts.script(

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 /** Simulates a volume that is full while its probe file links to /dev/full. Only deleting the reserve frees space. */
 const prelude = `
@@ -13,7 +13,7 @@ const prelude = `
 `;
 
 describe("The space reserve on the data volume", () => {
-  const scripts = Library.forChapter();
+  const scripts = ScriptSandbox.forSuite();
 
   it("is created if there is ample free space, and released when the volume is full", async () => {
     const { stdout, stderr } = await scripts.script(`${prelude}

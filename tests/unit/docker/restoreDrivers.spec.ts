@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { projectFolder } from "../../support/projectFiles";
+import { ScriptSandbox } from "../../support/library";
+import { projectRoot } from "../../support/projectFiles";
 
 describe("OpenNebula's patched restore drivers", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   it("detect an unreadable backup before replacing a disk", async () => {
     const { stdout, stderr } = await scripts.script(`
@@ -142,7 +142,7 @@ describe("OpenNebula's patched restore drivers", () => {
       patch_drivers remotes`,
       "",
       {
-        REMOTES: join(projectFolder, "tests/standin/packages/opennebula/root/var/lib/one/remotes"),
+        REMOTES: join(projectRoot, "tests/standin/packages/opennebula/root/var/lib/one/remotes"),
       },
     );
     expect(stderr).to.equal("");

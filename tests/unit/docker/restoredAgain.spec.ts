@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { BackupScripts, succeeded } from "../../support/backupScripts";
+import { BackupScripts, expectSuccess } from "../../support/backupScripts";
 
 describe("A restore of an old snapshot", function () {
   this.timeout(100_000);
@@ -33,23 +33,23 @@ describe("A restore of an old snapshot", function () {
   before(async () => {
     const { stdout } = await backUp("old", "");
     old = /"snapshot":"(\w+)"/.exec(stdout)?.[1] ?? "";
-    succeeded(await backUp("new", request));
+    expectSuccess(await backUp("new", request));
   });
 
   it("restores the requested snapshot the first time", async () => {
-    expect(succeeded(await restore("another request"))).to.equal("oneadmin:old\n\n");
+    expect(expectSuccess(await restore("another request"))).to.equal("oneadmin:old\n\n");
   });
 
   it("restores the latest snapshot if the volume is lost after the restore", async () => {
     const result = await restore(request);
-    expect(succeeded(result)).to.equal("oneadmin:new\nyes\n");
+    expect(expectSuccess(result)).to.equal("oneadmin:new\nyes\n");
     expect(result.stderr).to.match(/the volume is new: restoring the latest backup, from \d{4}-/);
   });
 
   it("doesn't report the latest snapshot as modified if it doesn't descend from a restore", async () => {
-    succeeded(await scripts.role("backup", retention));
+    expectSuccess(await scripts.runEntrypoint("backup", retention));
     const result = await restore(request);
-    expect(succeeded(result)).to.equal("oneadmin:old\n\n");
+    expect(expectSuccess(result)).to.equal("oneadmin:old\n\n");
     expect(result.stderr).not.to.contain("was modified after it was created");
   });
 });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("The readiness check for the default datastore", () => {
-  const scripts = Library.forChapter();
+  const scripts = ScriptSandbox.forSuite();
 
   for (const [condition, ps, query, code] of [
     ["the datastore hasn't been monitored yet", "echo 5", "echo '<TOTAL_MB>0</TOTAL_MB>'", 1],

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("The database schema check", () => {
-  const scripts = Library.forChapter("ruby", "sqlite3");
+  const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");
 
   /** Returns the schema state for these versions of the shared and local tables, and whether onedb was called. */
   async function checkSchema(shared: string, local: string): Promise<string> {

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("The driver directory on hosts (SCRIPTS_REMOTE_DIR)", () => {
-  const scripts = Library.forChapter();
+  const scripts = ScriptSandbox.forSuite();
 
   for (const [version, configuration, directory] of [
     ["7.4.0", "SCRIPTS_REMOTE_DIR=/var/tmp/one", "/var/tmp/one"],

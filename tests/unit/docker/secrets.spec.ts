@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("The log of OpenNebula's drivers", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   /** Returns the stderr of Ruby code that runs with the container's log filter. */
   async function captureStderr(code: string): Promise<string> {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { LocalServer } from "../../support/localServer";
+import { ScriptSandbox } from "../../support/library";
+import { MariaDbServer } from "../../support/localServer";
 
 /** A front-end's database with two VMs, and a dump in which one VM has another name. */
 const prelude = `
@@ -23,8 +23,14 @@ const prelude = `
 
 describe("OpenNebula's tables on a database server", function () {
   this.timeout(120_000);
-  const scripts = Library.forChapter("mariadbd", "mariadb-install-db", "mysql", "mysqldump", "jq");
-  const server = LocalServer.forChapter();
+  const scripts = ScriptSandbox.forSuite(
+    "mariadbd",
+    "mariadb-install-db",
+    "mysql",
+    "mysqldump",
+    "jq",
+  );
+  const server = MariaDbServer.forSuite();
 
   async function run(script: string): Promise<string> {
     const { stdout, stderr } = await scripts.script(`${prelude}${script}`, "", {

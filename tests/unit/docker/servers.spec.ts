@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("The zone's servers", () => {
-  const scripts = Library.forChapter("ruby", "sqlite3");
+  const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");
 
   const server = (id: number, name: string): string =>
     `<SERVER><ENDPOINT>http://${name}</ENDPOINT><ID>${id}</ID><NAME>${name}</NAME></SERVER>`;

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("The showback command", () => {
-  const library = Library.forChapter();
+  const library = ScriptSandbox.forSuite();
 
   /** Runs the command with an `ssh` stub that prints the remote command and exits with this code. */
   const run = (code: number) =>

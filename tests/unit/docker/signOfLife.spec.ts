@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { s3, VmBackupRole } from "../../support/vmBackupRole";
+import { s3BackupSettings, VmBackupHarness } from "../../support/vmBackupRole";
 
 /** An ssh stub that runs the restore test's host commands locally. */
 const ssh = 'while [[ $1 != bash ]]; do shift; done; exec "$@"';
@@ -10,9 +10,9 @@ const neighbors =
   "echo fe80::1 lladdr 02:00:c0:00:02:0A REACHABLE; echo fe80::2 lladdr 02:00:00:00:00:01";
 
 describe("The VM of a restore test", () => {
-  const role = new VmBackupRole();
+  const role = new VmBackupHarness();
   beforeEach(() => {
-    role.cloud.run("1", "web");
+    role.cloud.addVm("1", "web");
     role.cloud.addBackup("1", 1_700_000_000);
   });
 
@@ -40,17 +40,23 @@ describe("The VM of a restore test", () => {
     ],
   ] as const) {
     it(title, async () => {
-      const { stdout } = await role.task("trial 30", s3, { ...unresponsive, ...commands });
+      const { stdout } = await role.runTask("trial 30", s3BackupSettings, {
+        ...unresponsive,
+        ...commands,
+      });
       expect(stdout).to.contain(expected);
-      expect(role.living()).to.deep.equal(["1"]);
+      expect(role.listLiveVmIds()).to.deep.equal(["1"]);
     });
   }
 
   it("is deleted, while a user's VM with the same name is kept", async () => {
-    role.cloud.run("2", "vm-backup-trial-1");
-    const { stdout } = await role.task("trial 30", s3, { ...unresponsive, virsh: "exit 0" });
+    role.cloud.addVm("2", "vm-backup-trial-1");
+    const { stdout } = await role.runTask("trial 30", s3BackupSettings, {
+      ...unresponsive,
+      virsh: "exit 0",
+    });
     expect(stdout).to.contain("the VM responds: its guest agent");
-    expect(role.cloud.machines.get("77")?.fields["NAME"]).to.equal("vm-backup-trial-1-2");
-    expect(role.living()).to.deep.equal(["1", "2"]);
+    expect(role.cloud.vms.get("77")?.fields["NAME"]).to.equal("vm-backup-trial-1-2");
+    expect(role.listLiveVmIds()).to.deep.equal(["1", "2"]);
   });
 });

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { inPlace, rubyOutput } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { fakeOnedPrelude, runRuby } from "../../support/ruby";
 
 /**
  * Ruby for local ports: `mute` drops connections like a firewall because its backlog is full, and `closed` has no
@@ -18,7 +18,7 @@ const ports = `
   port = ->(server) { server.connect_address.ip_port }`;
 
 describe("Unresponsive host detection", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   it("isn't triggered by a firewall, and doesn't probe the SSH server continuously", async () => {
     const code = `${ports}
@@ -38,7 +38,7 @@ describe("Unresponsive host detection", () => {
       puts logins, pulse.silent([host]).size
       # A refused connection counts as a response.
       puts pulse.silent([host, kind.new("localhost", port[closed])], ssh: true) == [host]`;
-    const printed = await rubyOutput(scripts, ["recovery/pulse"], code);
+    const printed = await runRuby(scripts, ["recovery/pulse"], code);
     expect(printed.split("\n")).to.deep.equal(["0", "0", "0", "1", "1", "true"]);
   });
 
@@ -52,7 +52,7 @@ describe("Unresponsive host detection", () => {
       hosts = [open, closed, busy.first].to_h { |server| [host.new("", port[server]), "127.0.0.1"] }
       away, here = host.new("away", 22), host.new("here", 22)
       p Recovery::Witnesses.new.ask(hosts, [away, here, here]).values, Recovery::Witnesses.new.ask(hosts, [away]).values.uniq`;
-    expect(await rubyOutput(scripts, ["recovery/witnesses"], `require "socket"\n${code}`)).to.equal(
+    expect(await runRuby(scripts, ["recovery/witnesses"], `require "socket"\n${code}`)).to.equal(
       "[:alive, :alive, :silent]\n[:alone]",
     );
   });
@@ -65,7 +65,7 @@ describe("Unresponsive host detection", () => {
       host, began = Struct.new(:port).new(22), Process.clock_gettime(Process::CLOCK_MONOTONIC)
       p Patient.new.ask({ host => "192.0.2.1" }, %i[kvm2 kvm3 dies]).values
       puts Process.clock_gettime(Process::CLOCK_MONOTONIC) - began < 3`;
-    expect(await rubyOutput(scripts, ["recovery/witnesses"], code)).to.equal("[:silent]\ntrue");
+    expect(await runRuby(scripts, ["recovery/witnesses"], code)).to.equal("[:silent]\ntrue");
   });
 
   it("starts the failover however long the witnesses take to respond", async () => {
@@ -82,7 +82,7 @@ describe("Unresponsive host detection", () => {
       12.times { watch.step; sleep 0.1 }
       puts asked`;
     const files = ["recovery/plan", "recovery/watch"];
-    const printed = (await rubyOutput(scripts, files, inPlace + code)).split("\n");
+    const printed = (await runRuby(scripts, files, fakeOnedPrelude + code)).split("\n");
     expect(printed).to.include("recovers kvm1");
     expect(Number(printed.at(-1))).to.be.lessThan(4);
   });

@@ -1,8 +1,8 @@
 import { inflateSync } from "node:zlib";
 import { expect } from "chai";
-import { Library } from "../../support/library";
-import { OnedStub } from "../../support/oned";
-import { needNokogiri } from "../../support/ruby";
+import { ScriptSandbox } from "../../support/library";
+import { FakeOned } from "../../support/oned";
+import { requireNokogiri } from "../../support/ruby";
 
 const host = (id: number, state: number, more = ""): string =>
   `<HOST><ID>${id}</ID><NAME>kvm${id}</NAME><STATE>${state}</STATE><IM_MAD>kvm</IM_MAD>` +
@@ -21,9 +21,9 @@ const answers: Readonly<Record<string, string>> = {
 const simulation = "/usr/local/lib/opennebula-kubernetes/simulation";
 
 describe("The simulated hosts", () => {
-  const scripts = Library.forChapter("ruby");
-  const oned = OnedStub.forChapter(({ method }) => answers[method] ?? "");
-  needNokogiri(scripts);
+  const scripts = ScriptSandbox.forSuite("ruby");
+  const oned = FakeOned.forSuite(({ method }) => answers[method] ?? "");
+  requireNokogiri(scripts);
 
   /** Reads `count` messages from the monitor driver, and returns their payloads by "TYPE RESULT ID". */
   async function runMonitorDriver(
@@ -90,7 +90,7 @@ describe("The simulated hosts", () => {
 });
 
 describe("The simulated VMs", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   const data = (host: string, target = ""): string =>
     Buffer.from(`<A><HOST>${host}</HOST><MIGR_HOST>${target}</MIGR_HOST></A>`).toString("base64");
@@ -162,7 +162,7 @@ describe("The simulated VMs", () => {
 });
 
 describe("The simulated storage", () => {
-  const scripts = Library.forChapter("bash", "base64", "xmllint");
+  const scripts = ScriptSandbox.forSuite("bash", "base64", "xmllint");
 
   async function monitorDatastore(datastore: string): Promise<string> {
     const xml = `<DS_DRIVER_ACTION_DATA><DATASTORE>${datastore}</DATASTORE></DS_DRIVER_ACTION_DATA>`;

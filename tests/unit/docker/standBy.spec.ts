@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 /** `$first` sets whether the first pod responds over SSH, and `$solo` whether its oned runs in solo mode. */
 const prelude = `
@@ -13,7 +13,7 @@ const prelude = `
 `;
 
 describe("A replica that has no zone yet", () => {
-  const scripts = Library.forChapter();
+  const scripts = ScriptSandbox.forSuite();
 
   it("reports ready until Kubernetes has replaced the first pod, even if that pod can't start", async () => {
     const { stdout, stderr } = await scripts.script(`${prelude}

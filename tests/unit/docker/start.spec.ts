@@ -1,12 +1,18 @@
 import { expect } from "chai";
 import type { CommandResult } from "../../support/command";
-import { Library } from "../../support/library";
-import { again, type Container, ended, hem, unreadyPods } from "../../support/unreadyPods";
+import { ScriptSandbox } from "../../support/library";
+import {
+  crashLooping,
+  type ContainerStatusFixture,
+  buildExitedContainer,
+  healthyContainer,
+  unreadyPods,
+} from "../../support/unreadyPods";
 
 /** Cluster state other than the pod's container statuses. */
 interface ClusterOptions {
   readonly status?: object;
-  readonly first?: readonly Container[];
+  readonly first?: readonly ContainerStatusFixture[];
   readonly pod?: object;
   readonly refusals?: readonly string[];
   readonly pods?: 0 | 1;
@@ -14,7 +20,7 @@ interface ClusterOptions {
 }
 
 const terminated = { exitCode: 0, message: "prepare: well" };
-const prepared: Container = { name: "prepare", ready: true, state: { terminated } };
+const prepared: ContainerStatusFixture = { name: "prepare", ready: true, state: { terminated } };
 const upgraded = { currentRevision: "b", readyReplicas: 1, updatedReplicas: 1 };
 
 const podWith = (metadata: object): ClusterOptions["pod"] => ({
@@ -28,13 +34,18 @@ const earlier = {
   begun: "2026-01-01T00:05:00Z",
 };
 
-const failing = ended("oned", 1, "database: no");
-const late = ended("oned", 1, "database: no", {}, "2026-01-01T00:05:01Z");
+const failing = buildExitedContainer("oned", 1, "database: no");
+const late = buildExitedContainer("oned", 1, "database: no", {}, "2026-01-01T00:05:01Z");
 const logged = "Sun Dec 20 14:15:07 2026 [Z0]";
 const stopping = `${logged}[MKP][E]: no driver\n${logged}[Lis][I]: Stopping Life Cycle M`;
 const hidden = `VXLAN_IDS=START=2\n----\n${logged}[ONE][I]: Log level:3\nSun Dec 20 14:15:07 2`;
 const noDetails = "the container exited with code 255. Check its log for the cause";
-const trace = ended("oneflow", 1, "/a.rb:1:in `x': boom (RuntimeError)\n\tfrom b", again);
+const trace = buildExitedContainer(
+  "oneflow",
+  1,
+  "/a.rb:1:in `x': boom (RuntimeError)\n\tfrom b",
+  crashLooping,
+);
 const noModule = "Error [ERR_REQUIRE]: Cannot find module 'x'";
 const nodeError = `/a.js:3\n  throw e;\n  ^\n\n${noModule}\n    at require (a.js:3:1) {\n  code: 'X'\n}\n\nNode.js v18.20.4`;
 
@@ -66,15 +77,20 @@ const held =
 
 const verdicts: readonly (readonly [
   what: string,
-  containers: readonly Container[],
+  containers: readonly ContainerStatusFixture[],
   verdict: string,
   more?: ClusterOptions,
 ])[] = [
-  ["up-to-date pods", [hem], "ready: ", { status: upgraded }],
-  ["an unobserved change", [hem], unseen, { status: { ...upgraded, observedGeneration: 1 } }],
+  ["up-to-date pods", [healthyContainer], "ready: ", { status: upgraded }],
+  [
+    "an unobserved change",
+    [healthyContainer],
+    unseen,
+    { status: { ...upgraded, observedGeneration: 1 } },
+  ],
   ["an outdated pod", [failing], noPods, { pod: outdated }],
   ["a pod on a failed node", [], nodeDown, { pod: abandoned }],
-  ["a pod that holds the rollout", [hem], held, { pod: holding }],
+  ["a pod that holds the rollout", [healthyContainer], held, { pod: holding }],
   ["a terminating pod", [failing], noPods, { pod: terminating }],
   [
     "a failure from before the update, which may be fixed",
@@ -84,29 +100,42 @@ const verdicts: readonly (readonly [
   ],
   ["a failure that recurs after the update", [late], `${failed}database: no`, earlier],
   ["the first line of a Ruby trace", [trace], `${failed}boom (RuntimeError)`],
-  ["a Node.js error", [ended("fireedge", 1, nodeError, again)], `${failed}${noModule}`],
+  [
+    "a Node.js error",
+    [buildExitedContainer("fireedge", 1, nodeError, crashLooping)],
+    `${failed}${noModule}`,
+  ],
   [
     "the error before oned's last messages",
-    [ended("oned", 255, stopping, again)],
+    [buildExitedContainer("oned", 255, stopping, crashLooping)],
     `${failed}${logged}[MKP][E]: no driver`,
   ],
-  ["an empty termination message", [ended("oned", 255, "", again)], `${failed}${noDetails}`],
+  [
+    "an empty termination message",
+    [buildExitedContainer("oned", 255, "", crashLooping)],
+    `${failed}${noDetails}`,
+  ],
   [
     "settings that crowd out the cause",
-    [ended("oned", 255, hidden, again)],
+    [buildExitedContainer("oned", 255, hidden, crashLooping)],
     `${failed}${noDetails}`,
   ],
   [
     "a line that is truncated to one character",
-    [ended("oned", 255, hidden.slice(0, -20), again)],
+    [buildExitedContainer("oned", 255, hidden.slice(0, -20), crashLooping)],
     `${failed}${noDetails}`,
   ],
   ["a rejected pod", [], "stuck: Kubernetes rejected the pod: forbidden: b", rejected],
-  ["an earlier rejection", [hem], "ready: ", { refusals: ["forbidden"], status: upgraded }],
+  [
+    "an earlier rejection",
+    [healthyContainer],
+    "ready: ",
+    { refusals: ["forbidden"], status: upgraded },
+  ],
 ];
 
 function buildClusterJson(
-  containerStatuses: readonly Container[],
+  containerStatuses: readonly ContainerStatusFixture[],
   { status, first = [prepared], pod, refusals = [], pods, begun }: ClusterOptions = {},
 ): string {
   const containers = { initContainerStatuses: first, containerStatuses };
@@ -142,7 +171,7 @@ const waitScript = `ruby --disable=gems -r $LIBRARY/start/wait.rb -e '
   Role.run { wait.run }'`;
 
 describe("The start command", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   async function getVerdicts(clusters: readonly string[]): Promise<string[]> {
     const { stdout, stderr } = await scripts.script(verdictScript, `${clusters.join("\n")}\n`);
@@ -167,7 +196,10 @@ describe("The start command", () => {
       };
       return { set: { ...set, spec: { ...set.spec, selector } }, pods };
     };
-    const [starts, ready] = [state([hem]), state([hem], { status: upgraded })];
+    const [starts, ready] = [
+      state([healthyContainer]),
+      state([healthyContainer], { status: upgraded }),
+    ];
     const run = async (...states: unknown[]): Promise<CommandResult> =>
       scripts.script(waitScript, JSON.stringify(states), { ROLE: "start" });
     const success = await run("busy", starts, starts, "busy", starts, ready);
@@ -175,7 +207,7 @@ describe("The start command", () => {
     const expected = [busy, waiting, busy, waiting, "the front-end is ready"];
     expect(success.stderr).to.equal(expected.map((line) => `start: ${line}\n`).join(""));
     expect(success.code).to.equal(0);
-    const now = ended("oned", 1, "database: no", {}, "9999-01-01T00:00:00Z");
+    const now = buildExitedContainer("oned", 1, "database: no", {}, "9999-01-01T00:00:00Z");
     const failure = await run(starts, state([now]));
     expect(failure.stderr).to.match(/start: one-0 failed to start: database: no\n$/);
     expect(failure.code).to.equal(1);
@@ -189,7 +221,7 @@ describe("The start command", () => {
       }),
     );
     const states = { failed: "failed", stuck: "stuck", unplaced: "waiting", starting: "waiting" };
-    for (const [index, { what: name, state, text }] of unreadyPods.entries()) {
+    for (const [index, { title: name, state, text }] of unreadyPods.entries()) {
       expect(all[index], name)
         .to.match(new RegExp(`^${states[state]}: `))
         .and.include(text);

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("A sidecar service that keeps exiting", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   /**
    * Returns the restart delays and the last failure. The container is stopped at the maximum delay, or at the fourth if

@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { deflateSync } from "node:zlib";
 import { expect } from "chai";
 import { BackupScripts } from "../../support/backupScripts";
-import { Library } from "../../support/library";
-import { library, PlayedScripts } from "../../support/playedScripts";
+import { ScriptSandbox } from "../../support/library";
+import { imageLibraryDir, FakeCloudScripts } from "../../support/playedScripts";
 
 const hash = (text: string): string => createHash("sha256").update(text).digest("hex");
 
@@ -22,7 +22,7 @@ const otherTables = ["network", "host", "datastore", "image", "template", "group
   .join("");
 
 describe("The database of a clone", () => {
-  const scripts = Library.forChapter("sqlite3", "openssl");
+  const scripts = ScriptSandbox.forSuite("sqlite3", "openssl");
 
   it("has its own credentials, no external endpoints, and no scheduled actions", async () => {
     const { stdout, stderr } = await scripts.script(
@@ -50,7 +50,7 @@ describe("The database of a clone", () => {
 });
 
 describe("Credential scrubbing for a clone", () => {
-  const scripts = Library.forChapter("sqlite3", "ruby");
+  const scripts = ScriptSandbox.forSuite("sqlite3", "ruby");
   const secrets = [
     "hash-of-anna",
     "login-token",
@@ -103,7 +103,7 @@ const buildVmXml = (id: number, memory: string, more = ""): string =>
   `<VM><ID>${id}</ID><NAME>web${id}</NAME><STATE>3</STATE><TEMPLATE><MEMORY>${memory}</MEMORY>${more}</TEMPLATE></VM>`;
 
 describe("The object comparison of a clone", () => {
-  const scripts = new PlayedScripts();
+  const scripts = new FakeCloudScripts();
   const current = buildVmXml(1, "512", "<CPU>1</CPU>").replace("<STATE>3", "<STATE>8");
 
   it("compares user-defined attributes, and ignores states and attributes that an upgrade adds", async () => {
@@ -115,7 +115,7 @@ describe("The object comparison of a clone", () => {
       `mkdir ~/rows
       touch ~/rows/{network,user,host,datastore,image,template,group}_pool
       printf '%s\\n' ${rows.join(" ")} >~/rows/vm_pool
-      played -r ${library}/twin/comparison.rb -e \\
+      played -r ${imageLibraryDir}/twin/comparison.rb -e \\
         'puts JSON.generate(Twin::Comparison.new(Oned.new(port: 1), ENV["HOME"] + "/rows").result["vm"])'`,
       { answers: { "vm.info": current } },
     );
@@ -126,14 +126,14 @@ describe("The object comparison of a clone", () => {
 });
 
 describe("The VM driver of a clone", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   it("takes as long to start as the real driver, which receives no requests", async () => {
     const { stdout, stderr } = await scripts.script(
       `mkdir -p /usr/lib/one/mads /var/lib/one/datastores
       printf '#!/bin/bash\ncat >/tmp/orders; sleep 0.3; echo "$1" >/tmp/started\n' >/usr/lib/one/mads/one_vmm_exec
       chmod +x /usr/lib/one/mads/one_vmm_exec
-      printf 'INIT\nFINALIZE\n' | bash ${library}/twin/machine_driver
+      printf 'INIT\nFINALIZE\n' | bash ${imageLibraryDir}/twin/machine_driver
       cat /tmp/started; wc -c </tmp/orders`,
     );
     expect(stdout.trim().split("\n"), stderr).to.deep.equal([

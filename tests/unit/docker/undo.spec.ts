@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("The database copies for undo", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   it("are taken periodically while sshd runs, and a repeated failure is logged once", async () => {
     const { stdout, stderr } = await scripts.script(

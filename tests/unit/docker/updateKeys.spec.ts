@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("The SSH key update on a host", () => {
-  const scripts = Library.forChapter("ssh-keygen");
+  const scripts = ScriptSandbox.forSuite("ssh-keygen");
 
   it("loses no keys under concurrent updates", async () => {
     const { stdout, stderr } = await scripts.script(`

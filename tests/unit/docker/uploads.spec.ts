@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Library } from "../../support/library";
+import { ScriptSandbox } from "../../support/library";
 
 describe("Images that were uploaded through Sunstone", () => {
-  const scripts = Library.forChapter();
+  const scripts = ScriptSandbox.forSuite();
 
   it("are deleted long after oned has copied them, and other files are kept", async () => {
     const upload = "0123456789abcdef0123456789abcde";

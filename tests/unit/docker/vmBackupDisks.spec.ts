@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { s3, VmBackupRole } from "../../support/vmBackupRole";
+import { s3BackupSettings, VmBackupHarness } from "../../support/vmBackupRole";
 
 describe("Leftovers of earlier VM backups", () => {
-  const role = new VmBackupRole();
+  const role = new VmBackupHarness();
 
   it("block a VM's backup until its disks are merged", async () => {
-    role.cloud.run("1", "web");
-    role.cloud.run("2", "db");
+    role.cloud.addVm("1", "web");
+    role.cloud.addVm("2", "db");
     const directory = {
       place: "0/1",
       inode: 1,
@@ -18,7 +18,7 @@ describe("Leftovers of earlier VM backups", () => {
     };
     // The last property is the host's response to the merge request.
     role.host = { ...role.host, folders: [directory], "0/1": "AppArmor forbids it" };
-    const { code, stdout, stderr } = await role.task("run 1");
+    const { code, stdout, stderr } = await role.runTask("run 1");
     expect(code).to.equal(1);
     expect(stdout + stderr)
       .to.contain("web (1)")
@@ -27,16 +27,16 @@ describe("Leftovers of earlier VM backups", () => {
   });
 
   it("are removed from Ceph before a failed backup is retried", async () => {
-    role.cloud.run("1", "web");
-    role.cloud.fail("1");
+    role.cloud.addVm("1", "web");
+    role.cloud.failVm("1");
     const disk = { TYPE: "RBD", SOURCE: "one/one-7", CLONE: "YES", DISK_ID: "0" };
     const credentials = { CEPH_USER: "libvirt", CEPH_CONF: "" };
     const xml = Object.entries({ ...disk, ...credentials }).map(
       ([name, text]) => `<${name}>${text}</${name}>`,
     );
-    Object.assign(role.cloud.machines.get("1")?.template ?? {}, { DISK: xml.join("") });
+    Object.assign(role.cloud.vms.get("1")?.template ?? {}, { DISK: xml.join("") });
     const ssh = "[[ $* != *rbd* ]] || cat >/tmp/removed";
-    const { stdout } = await role.task("run 1 || cat /tmp/removed", s3, { ssh });
+    const { stdout } = await role.runTask("run 1 || cat /tmp/removed", s3BackupSettings, { ssh });
     expect(stdout).to.match(/^--id libvirt snap rm one\/one-7-1-0@one_backup$/m);
   });
 });

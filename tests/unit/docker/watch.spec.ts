@@ -1,7 +1,7 @@
-import { Library } from "../../support/library";
-import { testRuby } from "../../support/rubyTable";
+import { ScriptSandbox } from "../../support/library";
+import { itRunsRuby } from "../../support/rubyTable";
 
-const scripts = Library.forChapter("ruby");
+const scripts = ScriptSandbox.forSuite("ruby");
 
 // A status consists of Raft state, term, last log index, commit index and term of the last record.
 describe("A Raft leader", () => {
@@ -20,7 +20,7 @@ describe("A Raft leader", () => {
   const behind = "{ 0 => [2, 4, 7, 7, 4], 2 => [2, 4, 9, 9, 4] }";
   const call = "127.0.0.1 one.cluster.update 0  1";
 
-  testRuby(scripts, ["empty_record"], prelude, [
+  itRunsRuby(scripts, ["empty_record"], prelude, [
     [
       "writes an empty record if a lagging follower makes no progress",
       `looks(${behind}, ${behind})`,
@@ -68,7 +68,7 @@ describe("A Raft follower", () => {
   const accepting = (last: string): string =>
     `watched([3, 99], [2, 99], own: [2, ->(look) { ${last} }])`;
 
-  testRuby(scripts, ["replication"], prelude, [
+  itRunsRuby(scripts, ["replication"], prelude, [
     [
       "rejoins the zone if it receives no records for a minute",
       "watched([3, 99], [2, 99])",
@@ -122,7 +122,7 @@ describe("The first pod during a scale-down to one replica", () => {
     end`;
   const stops = "raft: this pod is stopping\n2";
 
-  testRuby(scripts, ["leave"], prelude, [
+  itRunsRuby(scripts, ["leave"], prelude, [
     ["stops if it is the leader", "stops([3, 4], [3, 4])", stops],
     ["stops if it was the leader until the other pods stopped", "stops([3, 4], [1, 4])", stops],
     ["keeps running if it was never the leader", "stops([1, 4], [1, 4])", "0"],
@@ -145,7 +145,7 @@ describe("A force-deleted pod", () => {
     end`;
   const exits = "raft: this pod was deleted: stopping oned\nends";
 
-  testRuby(scripts, ["replaced_pod"], prelude, [
+  itRunsRuby(scripts, ["replaced_pod"], prelude, [
     ["exits if no pod has its name", "watched(nil)", exits],
     ["exits if another pod has its name", "watched(OTHER)", exits],
     ["exits as soon as it sees the deletion", "watched(OWN, ['DELETED', OWN])", exits],

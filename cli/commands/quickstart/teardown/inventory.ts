@@ -81,7 +81,10 @@ async function readInventory(client: OneClient, { hypervisor }: ManagedStack): P
 }
 
 /** Terminates the first VM, and removes the front-end's monitoring and key from the host, while the front-end can still reach it. */
-export async function emptyCloud(api: InventoryApi, settings: ManagedStack): Promise<void> {
+export async function removeVmAndHostFiles(
+  api: InventoryApi,
+  settings: ManagedStack,
+): Promise<void> {
   if (!(await isEnrolled(api, settings))) return;
   const client = connect(api, settings);
   const { vm, host, foreign } = await readInventory(client, settings);

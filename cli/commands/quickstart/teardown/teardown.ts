@@ -19,7 +19,7 @@ import { removeAptProxy } from "../host/packages";
 import { runSubcommand, waitForLock } from "../runSubcommand";
 import { StackSettings } from "../settings";
 import {
-  emptyCloud,
+  removeVmAndHostFiles,
   isEnrolled,
   isNamespaceShared,
   listRetainedVolumes,
@@ -106,7 +106,7 @@ async function removeCloud(
   // Check again, because the confirmation prompt may have been open for hours.
   await rejectForeignObjects(cluster, settings);
   await reconnectHypervisor(cluster, settings, host, context);
-  await emptyCloud(api, settings);
+  await removeVmAndHostFiles(api, settings);
   await releaseVolumes(api, settings);
   const namespace = await findManagedNamespace(api, settings);
   if (namespace !== undefined) await api.remove(namespace);

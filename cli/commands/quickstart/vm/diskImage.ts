@@ -1,7 +1,7 @@
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
 import type { Architecture } from "../host/host";
-import { oneadminId, type OneClient } from "./oneClient";
+import { oneadminUserId, type OneClient } from "./oneClient";
 import type { XmlElement } from "./xml";
 
 /** Names of the first VM's image and template, by the source of the disk. */
@@ -21,7 +21,7 @@ export function selectAppliance(
 ): XmlElement | undefined {
   const readVersion = (app: XmlElement): string => applianceName.exec(app.text("NAME"))?.[1] ?? "";
   return apps
-    .filter((app) => app.text("UID") === oneadminId && app.text("STATE") === imageStates.ready)
+    .filter((app) => app.text("UID") === oneadminUserId && app.text("STATE") === imageStates.ready)
     .filter((app) => readArchitecture(app.text("NAME"), app) === architecture)
     .sort((a, b) => readVersion(b).localeCompare(readVersion(a), "en", { numeric: true }))[0];
 }

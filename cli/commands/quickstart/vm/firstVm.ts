@@ -5,7 +5,7 @@ import { getErrorMessage } from "../../../lib/util/errors";
 import type { Architecture } from "../host/host";
 import type { LibvirtNetwork } from "../host/libvirtNetwork";
 import { ensureImage, imageNames, removeIncompatibleImage, type Upload } from "./diskImage";
-import { type Attributes, oneadminId, type OneClient, readVector } from "./oneClient";
+import { type Attributes, oneadminUserId, type OneClient, readVector } from "./oneClient";
 import type { XmlElement } from "./xml";
 
 export const vmName = "first";
@@ -60,10 +60,10 @@ export async function ensureFirstVm(client: OneClient, options: VmOptions): Prom
 
 /** Adds the keys to oneadmin's `SSH_PUBLIC_KEY`, from which the marketplace's templates take them. */
 async function authorizeKeys(client: OneClient, keys: readonly string[]): Promise<void> {
-  const current = (await client.show("user", oneadminId)).text("TEMPLATE/SSH_PUBLIC_KEY");
+  const current = (await client.show("user", oneadminUserId)).text("TEMPLATE/SSH_PUBLIC_KEY");
   const merged = mergeKeys(current, keys);
   if (merged === current) return;
-  const command = ["oneuser", "update", "--append", oneadminId];
+  const command = ["oneuser", "update", "--append", oneadminUserId];
   await client.runWithTemplate(command, { SSH_PUBLIC_KEY: merged });
 }
 
@@ -99,7 +99,7 @@ async function createVm(client: OneClient, options: VmOptions): Promise<void> {
   const id = (await client.find("template", name))?.text("ID") ?? name;
   const isArmKvm = options.architecture === "aarch64" && options.driver === "kvm";
   await client.runWithTemplate(["onetemplate", "instantiate", "--name", vmName, id], {
-    NIC: { NETWORK: networkName, NETWORK_UID: oneadminId },
+    NIC: { NETWORK: networkName, NETWORK_UID: oneadminUserId },
     AUTOSTART: "yes",
     // KVM on ARM can't emulate a CPU model.
     ...(isArmKvm && { CPU_MODEL: { MODEL: "host-passthrough" } }),

@@ -20,7 +20,7 @@ type Kind = keyof typeof elementNames;
 /** Attributes of an OpenNebula template. An object is a vector attribute, such as `GRAPHICS = [ ... ]`. */
 export type Attributes = Readonly<Record<string, string | Readonly<Record<string, string>>>>;
 
-export const oneadminId = "0";
+export const oneadminUserId = "0";
 
 /** Runs OpenNebula's commands as oneadmin in the front-end's pod. It reads XML only, because tables truncate names. */
 export class OneClient {
@@ -75,7 +75,7 @@ export class OneClient {
 /** Returns oneadmin's oldest object with a name. */
 export function selectOwned(objects: readonly XmlElement[], name: string): XmlElement | undefined {
   return objects
-    .filter((object) => object.text("NAME") === name && object.text("UID") === oneadminId)
+    .filter((object) => object.text("NAME") === name && object.text("UID") === oneadminUserId)
     .sort((a, b) => Number(a.text("ID")) - Number(b.text("ID")))[0];
 }
 

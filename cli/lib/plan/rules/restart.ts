@@ -179,7 +179,7 @@ function describeDatabaseUpgrade(change: FrontEndChange): Pick<RestartForecast, 
   return { work: ["the database upgrade"], notes: [note] };
 }
 
-export const versionRule: PlanRule = (change) => {
+export const versionChangeRule: PlanRule = (change) => {
   const statefulSet = findStep(change, "StatefulSet");
   const version = formatVersionChange(change);
   if (!statefulSet || version === "" || restartsFrontEnd(change)) return [];

@@ -45,7 +45,7 @@ export async function findRejectedPods(api: KubeApi, stack: DesiredState): Promi
 }
 
 /** Dry-runs the stack's bare pods. Reports a pod only if it is also rejected as a Job, which `up` falls back to. */
-export async function checkBarePods(
+export async function checkBarePodAdmission(
   api: KubeApi,
   namespace: string,
   pods: readonly JsonObject[],

@@ -4,7 +4,7 @@ import { listDesiredObjects } from "../../pulumi/desiredState";
 import { type JsonObject, getObject } from "../../util/json";
 import { type PreflightContext, usesHostNetwork } from "../context";
 import { pass, fail, warn, type PreflightFinding } from "../result";
-import { checkBarePods, checkPodAdmission } from "./admission";
+import { checkBarePodAdmission, checkPodAdmission } from "./admission";
 import { checkSccAccess } from "./openShiftScc";
 
 /** Checks that each namespace exists or will be created, and that it admits the pods. */
@@ -30,7 +30,7 @@ async function checkNamespace(
     return [
       checkPodSecurity(name, level, statefulSet),
       await checkPodAdmission(api, name, statefulSet),
-      ...(await checkBarePods(api, name, pods)),
+      ...(await checkBarePodAdmission(api, name, pods)),
     ];
   }
   if (!listDesiredObjects(stack, "Namespace").some((namespace) => getName(namespace) === name)) {

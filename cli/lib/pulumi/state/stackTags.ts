@@ -42,7 +42,7 @@ function parseDowntimes({ code, stdout }: ProcessResult): DowntimeSeconds {
 }
 
 /** Reads and removes the downtimes that `twin` measured, because they apply to one update only. */
-export async function takeForecasts(backend: Backend): Promise<DowntimeSeconds> {
+export async function consumeDowntimeForecasts(backend: Backend): Promise<DowntimeSeconds> {
   const found = parseDowntimes(await backend.query(["stack", "tag", "get", forecastTag]));
   if (Object.keys(found).length > 0) await backend.query(["stack", "tag", "rm", forecastTag]);
   return found;

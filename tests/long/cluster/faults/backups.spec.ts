@@ -2,13 +2,13 @@ import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { eventually } from "../../../support/docker";
-import { FrontEnd } from "../../../support/frontEnd";
-import { few, little } from "../../../support/members";
-import { Remains } from "../../../support/remains";
+import { TestFrontEnd } from "../../../support/frontEnd";
+import { coreServices, lowCpuServices } from "../../../support/members";
+import { Cleanup } from "../../../support/remains";
 import { Cloud, running } from "../../histories/cloud";
-import { Controller } from "./controller";
-import { addServer, datastores, needRealHosts } from "./realCloud";
-import type { Server } from "./server";
+import { FakeBmc } from "./controller";
+import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
+import type { KvmHost } from "./server";
 
 const template = `DISK=[TYPE=fs,FORMAT=raw,SIZE=1,DEV_PREFIX=vd]
 OS=[ARCH=x86_64,MACHINE=pc]
@@ -16,45 +16,45 @@ FEATURES=[ACPI=yes,GUEST_AGENT=no]`;
 
 describe("VM failover from a real host that fails during a backup", function () {
   this.timeout(1_800_000);
-  const remains = new Remains();
-  const servers = new Map<string, Server>();
+  const remains = new Cleanup();
+  const servers = new Map<string, KvmHost>();
   let shared: string;
-  let frontEnd: FrontEnd;
+  let frontEnd: TestFrontEnd;
   let cloud: Cloud;
 
   before(async function () {
-    await needRealHosts(this);
-    shared = datastores();
+    await requireRealHosts(this);
+    shared = createDatastoreDirectory();
     for (let number = 0; number < 2; number++) {
       const server = await addServer(remains, number, shared);
       servers.set(server.host.name, server);
     }
-    const controller = new Controller(servers);
+    const controller = new FakeBmc(servers);
     remains.add(() => controller.close());
     const redfish = await controller.listen(process.env["TESTBED_NODE_IP"] ?? "");
     const hypervisors = [...servers.values()].map(({ host }) => ({
-      ...host.declared(),
+      ...host.toHypervisorArgs(),
       powerControl: { redfish, system: host.name },
     }));
-    const services = { ...little, ...few };
-    frontEnd = await FrontEnd.deploy({ services, hypervisors, recovery: {} });
+    const services = { ...lowCpuServices, ...coreServices };
+    frontEnd = await TestFrontEnd.deploy({ services, hypervisors, recovery: {} });
     remains.add(() => frontEnd.remove());
-    await frontEnd.enrolled();
+    await frontEnd.waitForEnrollment();
     const { address = "", password } = frontEnd;
     const noOutput = (): Promise<string> => Promise.resolve("");
     cloud = new Cloud({ address, password, template, run: noOutput, check: noOutput });
-    await cloud.furnish([...servers.keys()], 1);
+    await cloud.populate([...servers.keys()], 1);
   });
 
-  after(() => remains.remove());
+  after(() => remains.run());
 
   const describeVm = async (): Promise<string> => {
-    const [vm] = await cloud.machines();
+    const [vm] = await cloud.listVms();
     return vm === undefined ? "" : `${vm.state} on ${vm.host}`;
   };
 
   it("preserves everything that the VM has written since the backup began", async () => {
-    const [[first, server], [second]] = [...servers] as [[string, Server], [string, Server]];
+    const [[first, server], [second]] = [...servers] as [[string, KvmHost], [string, KvmHost]];
     await eventually(
       "the VM runs",
       async () => (await describeVm()) === `${running} on ${first}`,
@@ -67,11 +67,11 @@ describe("VM failover from a real host that fails during a backup", function () 
     const snapshot = `cd /var/lib/one/datastores/${vmPath}
       mkdir tmp && touch ${overlay} && chown -R oneadmin: tmp
       virsh -c qemu:///system snapshot-create-as one-0 one-0-backup --disk-only --diskspec vda,file=$PWD/${overlay}`;
-    await server.inside("bash", "-c", snapshot);
+    await server.exec("bash", "-c", snapshot);
     const write =
       'qemu-io -d /machine/peripheral/virtio-disk0/virtio-backend "write -P 90 64k 512"';
     const monitor = ["virsh", "-c", "qemu:///system", "qemu-monitor-command", "one-0", "--hmp"];
-    await server.inside(...monitor, write);
+    await server.exec(...monitor, write);
     expect(readTestByte(join(directory, "disk.0"))).to.equal(0);
 
     await server.powerOff();

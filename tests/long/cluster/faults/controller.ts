@@ -1,15 +1,17 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { made } from "../../../support/made";
-import type { Server } from "./server";
+import { requireInitialized } from "../../../support/made";
+import type { KvmHost } from "./server";
 
 const root = "/redfish/v1/Systems";
 
 /** A fake Redfish BMC that reports and switches off the power of all test hosts. */
-export class Controller {
-  private readonly http = createServer((request, response) => void this.answer(request, response));
+export class FakeBmc {
+  private readonly http = createServer(
+    (request, response) => void this.handleRequest(request, response),
+  );
 
-  constructor(private readonly servers: ReadonlyMap<string, Server>) {}
+  constructor(private readonly servers: ReadonlyMap<string, KvmHost>) {}
 
   /** Listens at an address that pods can reach, and returns the URL. */
   async listen(address: string): Promise<string> {
@@ -23,7 +25,10 @@ export class Controller {
     await closed;
   }
 
-  private async answer({ method, url }: IncomingMessage, response: ServerResponse): Promise<void> {
+  private async handleRequest(
+    { method, url }: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<void> {
     const respond = (content: object): void => {
       response.end(JSON.stringify(content));
     };
@@ -33,8 +38,8 @@ export class Controller {
       });
       return;
     }
-    const server = made(this.servers.get(url?.split("/")[4] ?? ""));
-    if (!server.hasControl) {
+    const server = requireInitialized(this.servers.get(url?.split("/")[4] ?? ""));
+    if (!server.hasBmc) {
       response.destroy();
       return;
     }

@@ -12,11 +12,11 @@ interface Disk {
   written: number;
   started: number;
   /** How often the VM has found data that it didn't write. */
-  strange: number;
+  foreignWrites: number;
 }
 
 /** Polls the disks of VMs that run tests/outside-host/guest.asm. */
-export class Disks {
+export class DiskMonitor {
   private readonly disks: ReadonlyMap<number, Disk>;
   private readonly timer: NodeJS.Timeout;
 
@@ -24,7 +24,7 @@ export class Disks {
   constructor(files: ReadonlyMap<number, string>) {
     const open = (path: string): Disk => {
       const file = openSync(path, "r");
-      return { file, last: "", written: 0, started: 0, strange: 0 };
+      return { file, last: "", written: 0, started: 0, foreignWrites: 0 };
     };
     this.disks = new Map([...files].map(([id, path]) => [id, open(path)]));
     this.timer = setInterval(() => {
@@ -34,7 +34,7 @@ export class Disks {
 
   /** The VMs that have detected a second writer on their disk. */
   get shared(): number[] {
-    return [...this.disks].filter(([, { strange }]) => strange > 0).map(([id]) => id);
+    return [...this.disks].filter(([, { foreignWrites }]) => foreignWrites > 0).map(([id]) => id);
   }
 
   /** The VMs that haven't written for three seconds. */
@@ -63,5 +63,5 @@ function poll(disk: Disk): void {
   if (!disk.last.startsWith(start)) disk.started = Date.now();
   if (disk.last !== "" && disk.last !== now) disk.written = Date.now();
   disk.last = now;
-  disk.strange = sectors.readUInt32LE(sector);
+  disk.foreignWrites = sectors.readUInt32LE(sector);
 }

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { OpenNebulaArgs } from "../../../../index";
-import { apply, read, startPod } from "../../../support/kubectl";
-import { databaseImageInCluster } from "../../../support/otherImages";
+import { applyManifests, readJsonPath, startPod } from "../../../support/kubectl";
+import { pushDatabaseImage } from "../../../support/otherImages";
 
 /**
  * Starts MariaDB on the first node and returns the `database` input for it. A bundled server would run on the worker nodes,
@@ -12,7 +12,7 @@ export async function startExternalDatabase(
 ): Promise<NonNullable<OpenNebulaArgs["database"]>> {
   const login = { username: "oneadmin", password: randomBytes(12).toString("hex") };
   const metadata = { name: "mariadb", namespace };
-  await apply([{ apiVersion: "v1", kind: "Secret", metadata, stringData: login }]);
+  await applyManifests([{ apiVersion: "v1", kind: "Secret", metadata, stringData: login }]);
   const statements = [
     "CREATE DATABASE IF NOT EXISTS opennebula CHARACTER SET utf8mb4;",
     `GRANT ALL ON *.* TO ${login.username} IDENTIFIED BY '${login.password}';`,
@@ -20,13 +20,13 @@ export async function startExternalDatabase(
   const script = `echo "$STATEMENTS" >/tmp/start.sql && exec docker-entrypoint.sh --init-file=/tmp/start.sql`;
   const container = {
     name: "mariadb",
-    image: await databaseImageInCluster(),
+    image: await pushDatabaseImage(),
     command: ["bash", "-c", script],
     env: [{ name: "STATEMENTS", value: statements.join("\n") }],
     resources: { requests: { cpu: "100m" } },
     readinessProbe: { tcpSocket: { port: 3306 } },
   };
   await startPod(namespace, metadata.name, { containers: [container] });
-  const host = await read("{.status.podIP}", "pod", "-n", namespace, metadata.name);
+  const host = await readJsonPath("{.status.podIP}", "pod", "-n", namespace, metadata.name);
   return { host, existingSecret: metadata.name };
 }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { oneOf } from "../../../support/chances";
-import type { Server } from "./server";
+import { pickRandom } from "../../../support/chances";
+import type { KvmHost } from "./server";
 
 /** What a host can lose. "control" is its BMC. */
 type Loss = "power" | "processors" | "network" | "front-end" | "storage" | "control";
@@ -8,7 +8,7 @@ type Loss = "power" | "processors" | "network" | "front-end" | "storage" | "cont
 interface Fault {
   readonly losses: readonly Loss[];
   /** Whether the host recovers by itself. Otherwise only its BMC returns. */
-  readonly passes?: boolean;
+  readonly isTransient?: boolean;
   /** Whether the front-end's leader fails at the same time. */
   readonly leader?: boolean;
 }
@@ -18,17 +18,17 @@ const faults: readonly Fault[] = [
   { losses: ["power"] },
   { losses: ["power"], leader: true },
   { losses: ["processors"] },
-  { losses: ["processors"], passes: true },
-  { losses: ["network"], passes: true },
-  { losses: ["front-end"], passes: true },
-  { losses: ["storage"], passes: true },
+  { losses: ["processors"], isTransient: true },
+  { losses: ["network"], isTransient: true },
+  { losses: ["front-end"], isTransient: true },
+  { losses: ["storage"], isTransient: true },
   { losses: ["control", "power"] },
   { losses: ["control", "storage", "processors"] },
 ];
 
 /** A fault that was injected into a host. */
-export interface Struck {
-  readonly server: Server;
+export interface InjectedFault {
+  readonly server: KvmHost;
   readonly text: string;
   /** Whether the host stays down until it is fenced. */
   readonly isLost: boolean;
@@ -37,19 +37,19 @@ export interface Struck {
 }
 
 /** The parts of the front-end that a host fault can involve. */
-export interface Surroundings {
+export interface HostFaultContext {
   /** The front-end's networks, as the hosts see them. */
   readonly frontEnd: readonly string[];
   readonly killLeader: () => Promise<void>;
 }
 
 /** Injects a random fault into a host. Returns when a transient fault has passed, or a permanent one is in effect. */
-export async function strike(
-  server: Server,
+export async function injectHostFault(
+  server: KvmHost,
   chance: () => number,
-  { frontEnd, killLeader }: Surroundings,
-): Promise<Struck> {
-  const { losses, passes = false, leader = false } = oneOf(faults, chance);
+  { frontEnd, killLeader }: HostFaultContext,
+): Promise<InjectedFault> {
+  const { losses, isTransient = false, leader = false } = pickRandom(faults, chance);
   // Drawn before any await, so that concurrent faults get the same values for the same seed.
   const pause = 2000 + chance() * 14_000;
   const lose: Record<Loss, () => Promise<void>> = {
@@ -59,20 +59,20 @@ export async function strike(
     "front-end": () => server.loseNetwork(frontEnd),
     storage: () => server.loseStorage(),
     control: () => {
-      server.hasControl = false;
+      server.hasBmc = false;
       return Promise.resolve();
     },
   };
   let since = Date.now();
   const killed = leader ? killLeader() : undefined;
   for (const loss of losses) await lose[loss]();
-  if (passes || !server.hasControl) {
+  if (isTransient || !server.hasBmc) {
     await sleep(pause);
-    if (passes) await server.regain();
+    if (isTransient) await server.restore();
     else since = Date.now();
-    server.hasControl = true;
+    server.hasBmc = true;
   }
   await killed;
-  const text = `${losses.join(", ")}${passes ? " for a while" : ""}${leader ? ", and the leader dies" : ""}`;
-  return { server, text, isLost: !passes, since };
+  const text = `${losses.join(", ")}${isTransient ? " for a while" : ""}${leader ? ", and the leader dies" : ""}`;
+  return { server, text, isLost: !isTransient, since };
 }

@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../../index";
-import { answerOf } from "../../../image/xmlRpc";
+import { callAsOneadmin } from "../../../image/xmlRpc";
 import { eventually } from "../../../support/docker";
-import { apply, kubectl, removeNamespace, runJob } from "../../../support/kubectl";
+import { applyManifests, kubectl, removeNamespace, runJob } from "../../../support/kubectl";
 import {
   createFault,
   describeFault,
@@ -11,11 +11,11 @@ import {
   generateFaults,
 } from "../../../support/nodeFaults/faults";
 import { Scenario } from "../../../support/nodeFaults/scenario";
-import { Remains } from "../../../support/remains";
-import { Controller } from "./controller";
+import { Cleanup } from "../../../support/remains";
+import { FakeBmc } from "./controller";
 import { startExternalDatabase } from "./externalDatabase";
-import { addServer, datastores, needRealHosts } from "./realCloud";
-import type { Server } from "./server";
+import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
+import type { KvmHost } from "./server";
 
 const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? 1);
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 25);
@@ -43,15 +43,17 @@ const slowProbes = ["STATE_VM", "EXEC_VM", "MONITOR_VM"].map((probe) => ({
 for (const [index, database] of ["SQLite", "MariaDB"].entries()) {
   describe(`Node faults with three replicas and ${database}, seed ${seed}:`, function () {
     this.timeout(3_600_000);
-    const remains = new Remains();
-    const hosts = new Map<string, Server>();
+    const remains = new Cleanup();
+    const hosts = new Map<string, KvmHost>();
     let scenario: Scenario;
     let manifests: readonly object[];
 
     before(async function () {
-      await needRealHosts(this);
+      await requireRealHosts(this);
       const namespace = `node-faults-${randomBytes(3).toString("hex")}`;
-      await apply([{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }]);
+      await applyManifests([
+        { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
+      ]);
       remains.add(() => removeNamespace(namespace));
       const declared = {
         backup,
@@ -59,17 +61,17 @@ for (const [index, database] of ["SQLite", "MariaDB"].entries()) {
         ...(database === "MariaDB" ? { database: await startExternalDatabase(namespace) } : {}),
       };
       scenario = await Scenario.start(remains, { declared, namespace });
-      await scenario.frontEnd.enrolled();
+      await scenario.frontEnd.waitForEnrollment();
       // Pulumi doesn't recreate the finished pods that a drain deletes.
-      manifests = (await scenario.frontEnd.manifests()).filter(({ kind }) => kind !== "Pod");
+      manifests = (await scenario.frontEnd.renderManifests()).filter(({ kind }) => kind !== "Pod");
       // Until then, fencing is not armed.
       const isArmed = async (): Promise<boolean> =>
-        (await answerOf(scenario.frontEnd, "hostpool.info")).split("<POWER_TRIED>").length >
+        (await callAsOneadmin(scenario.frontEnd, "hostpool.info")).split("<POWER_TRIED>").length >
         hosts.size;
       await eventually("all fencing devices were tested", isArmed, 300, 2000);
     });
 
-    after(() => remains.remove());
+    after(() => remains.run());
 
     let testStart: Date;
     beforeEach(() => {
@@ -82,16 +84,16 @@ for (const [index, database] of ["SQLite", "MariaDB"].entries()) {
     });
 
     async function startHosts(): Promise<Partial<OpenNebulaArgs>> {
-      const shared = datastores();
+      const shared = createDatastoreDirectory();
       for (const number of [0, 1]) {
         const server = await addServer(remains, number, shared);
         hosts.set(server.host.name, server);
       }
-      const controller = new Controller(hosts);
+      const controller = new FakeBmc(hosts);
       remains.add(() => controller.close());
       const redfish = await controller.listen(process.env["TESTBED_NODE_IP"] ?? "");
       const hypervisors = [...hosts.values()].map(({ host }) => ({
-        ...host.declared(),
+        ...host.toHypervisorArgs(),
         powerControl: { redfish, system: host.name },
       }));
       return { hypervisors, recovery: {}, settings: slowProbes };
@@ -113,7 +115,7 @@ for (const [index, database] of ["SQLite", "MariaDB"].entries()) {
       await scenario.restoreAll();
       if (number % 5 === 1) await startBackup(`during-fault-${number}`);
       // An update that restarts nothing, as `up` applies it.
-      const result = await scenario.inject(fault, () => apply(manifests));
+      const result = await scenario.inject(fault, () => applyManifests(manifests));
       process.stdout.write(`      ${JSON.stringify(result)}\n`);
       expectNoFencing();
       if (number % 5 === 0) expect(await scenario.findLostWrites()).to.deep.equal([]);
@@ -131,7 +133,7 @@ for (const [index, database] of ["SQLite", "MariaDB"].entries()) {
       await startBackup("during-update");
       const { frontEnd, writes } = scenario;
       const began = Date.now();
-      await frontEnd.update({ ...frontEnd.declared, timeZone: "Europe/Madrid" });
+      await frontEnd.update({ ...frontEnd.overrides, timeZone: "Europe/Madrid" });
       await scenario.waitUntilHealthy();
       const pauseSeconds = writes.measureLongestPause(began);
       process.stdout.write(`      ${JSON.stringify({ pauseSeconds })}\n`);

@@ -1,21 +1,21 @@
 import { chownSync, existsSync } from "node:fs";
 import type { Context } from "mocha";
 import type { OpenNebulaArgs } from "../../../../index";
-import { balancerGap } from "../../../support/balancer";
-import { FrontEnd } from "../../../support/frontEnd";
-import { few, little } from "../../../support/members";
-import { outsideGap } from "../../../support/outsideHost";
-import type { Remains } from "../../../support/remains";
+import { getLoadBalancerSkipReason } from "../../../support/balancer";
+import { TestFrontEnd } from "../../../support/frontEnd";
+import { coreServices, lowCpuServices } from "../../../support/members";
+import { getExternalHostSkipReason } from "../../../support/outsideHost";
+import type { Cleanup } from "../../../support/remains";
 import { sampleKeys } from "../../../support/sampleKeys";
-import { temporaryFolder } from "../../../support/scratch";
+import { createTempDir } from "../../../support/scratch";
 import { skipBecause } from "../../../support/skip";
-import { testImage } from "../../../support/testImage";
-import { Server } from "./server";
+import { getTestImage } from "../../../support/testImage";
+import { KvmHost } from "./server";
 
 /** A front-end whose hosts run real VMs on local disks. */
 export interface RealCloud {
-  readonly frontEnd: FrontEnd;
-  readonly servers: readonly Server[];
+  readonly frontEnd: TestFrontEnd;
+  readonly servers: readonly KvmHost[];
 }
 
 /** Enables VM backups, with a fixed password so that offline evaluation knows it. */
@@ -25,32 +25,32 @@ export const withBackups = {
 } as const;
 
 /** Skips the suite, with the reason, where real hosts can't run. */
-export async function needRealHosts(context: Context): Promise<void> {
-  const gap = outsideGap() ?? balancerGap();
+export async function requireRealHosts(context: Context): Promise<void> {
+  const gap = getExternalHostSkipReason() ?? getLoadBalancerSkipReason();
   if (gap !== undefined) skipBecause(context, gap);
   if (!existsSync("/dev/kvm")) skipBecause(context, "libvirt requires /dev/kvm");
-  if ((await testImage()).standin) {
+  if ((await getTestImage()).isStub) {
     skipBecause(context, "the fake oned can't manage hosts");
   }
 }
 
 /** Starts hosts and a front-end that has enrolled them. */
 export async function startRealCloud(
-  remains: Remains,
+  remains: Cleanup,
   count: number,
   args: Partial<OpenNebulaArgs> = {},
 ): Promise<RealCloud> {
-  const servers: Server[] = [];
+  const servers: KvmHost[] = [];
   for (let number = 0; number < count; number++) {
-    servers.push(await addServer(remains, number, datastores()));
+    servers.push(await addServer(remains, number, createDatastoreDirectory()));
   }
   // Migration addresses the target host by name.
   for (const { host } of servers) {
-    for (const other of servers) host.knows(other.host.name, other.host.address);
+    for (const other of servers) host.addHostsEntry(other.host.name, other.host.address);
   }
-  const hypervisors = servers.map(({ host }) => host.declared());
-  const services = { ...little, ...few };
-  const frontEnd = await FrontEnd.deploy((address) => ({
+  const hypervisors = servers.map(({ host }) => host.toHypervisorArgs());
+  const services = { ...lowCpuServices, ...coreServices };
+  const frontEnd = await TestFrontEnd.deploy((address) => ({
     services,
     hypervisors,
     // Test kernels lack the nftables features that the transparent proxy needs.
@@ -59,19 +59,19 @@ export async function startRealCloud(
     ...args,
   }));
   remains.add(() => frontEnd.remove());
-  await frontEnd.enrolled();
+  await frontEnd.waitForEnrollment();
   return { frontEnd, servers };
 }
 
 /** Boots a host whose datastores are in this local directory. */
 export async function addServer(
-  remains: Remains,
+  remains: Cleanup,
   number: number,
   directory: string,
-): Promise<Server> {
-  const host = await remains.outsideHost();
+): Promise<KvmHost> {
+  const host = await remains.addExternalHost();
   const uuid = `11111111-0000-4000-8000-${String(number).padStart(12, "0")}`;
-  const server = new Server(host, directory, uuid);
+  const server = new KvmHost(host, directory, uuid);
   remains.add(() => server.powerOff());
   host.write(".ssh/authorized_keys", `${sampleKeys.pkcs1.publicKey}\n`);
   await server.start();
@@ -79,8 +79,8 @@ export async function addServer(
 }
 
 /** Creates a directory owned by oneadmin, like an NFS export for OpenNebula. */
-export function datastores(): string {
-  const directory = temporaryFolder();
+export function createDatastoreDirectory(): string {
+  const directory = createTempDir();
   chownSync(directory, 9869, 9869);
   return directory;
 }

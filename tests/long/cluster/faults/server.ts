@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { outputOf, runCommand } from "../../../support/command";
-import { made } from "../../../support/made";
-import type { OutsideHost } from "../../../support/outsideHost";
+import { runForOutput, runCommand } from "../../../support/command";
+import { requireInitialized } from "../../../support/made";
+import type { ExternalHost } from "../../../support/outsideHost";
 
 const everywhere = "0.0.0.0/0";
 const boot = join(__dirname, "..", "..", "..", "outside-host", "boot");
@@ -16,17 +16,17 @@ interface Running {
 }
 
 /** A KVM host in Linux namespaces that runs real VMs. It can lose power, freeze, and lose its network or storage. */
-export class Server {
+export class KvmHost {
   /** Whether the host's BMC responds. */
-  hasControl = true;
+  hasBmc = true;
   /** Whether the host is being powered off. */
-  isEnding = false;
+  isPoweringOff = false;
   private running: Running | undefined;
-  private regains: (() => Promise<void>)[] = [];
+  private undoSteps: (() => Promise<void>)[] = [];
   private isCutOff = false;
 
   constructor(
-    readonly host: OutsideHost,
+    readonly host: ExternalHost,
     /** The directory with the datastores that all hosts share. */
     private readonly shared: string,
     readonly uuid: string,
@@ -38,7 +38,7 @@ export class Server {
 
   /** Powers the host on and waits for its SSH server. */
   async start(): Promise<void> {
-    await this.regain();
+    await this.restore();
     if (this.isOn) return;
     // A time namespace makes the host's uptime start at zero.
     const uptime = Math.floor(Number(readFileSync("/proc/uptime", "utf8").split(" ")[0]));
@@ -53,29 +53,29 @@ export class Server {
     ];
     const command = ["unshare", ...namespaces, `--boottime=-${uptime}`, "--", "bash", boot];
     const child = this.host.spawn(...command, this.host.root, this.shared, this.uuid);
-    reserveCpuShare(made(child.pid));
+    reserveCpuShare(requireInitialized(child.pid));
     this.running = { parent: String(child.pid), ended: once(child, "exit") };
-    await this.host.listens(child);
+    await this.host.waitForSshd(child);
   }
 
   /** Cuts the power. When the promise resolves, all processes of the host have exited. */
   async powerOff(): Promise<void> {
     const { running } = this;
     if (running === undefined) return;
-    this.isEnding = true;
+    this.isPoweringOff = true;
     if (!this.isCutOff) await this.loseNetwork();
     // Killing init ends the PID namespace, and then the parent exits.
     await runCommand("pkill", ["-KILL", "-P", running.parent]);
     await running.ended;
     this.running = undefined;
-    this.isEnding = false;
+    this.isPoweringOff = false;
   }
 
   /** Suspends all processes and the network until `restore`. */
   async freeze(): Promise<void> {
     await this.loseNetwork();
     await this.signal("STOP", "-1");
-    this.regains.push(() => this.signal("CONT", "-1"));
+    this.undoSteps.push(() => this.signal("CONT", "-1"));
   }
 
   /** Drops all traffic, or only that with these networks. */
@@ -84,35 +84,35 @@ export class Server {
       this.host.block("INPUT", "-s", network),
       this.host.block("OUTPUT", "-d", network),
     ]);
-    this.regains.push(...(await Promise.all(blocks)));
+    this.undoSteps.push(...(await Promise.all(blocks)));
     this.isCutOff ||= networks.includes(everywhere);
   }
 
   /** Makes the shared storage hang. */
   async loseStorage(): Promise<void> {
-    const storage = await this.inside("pgrep", "-x", "bindfs");
+    const storage = await this.exec("pgrep", "-x", "bindfs");
     await this.signal("STOP", storage);
-    this.regains.push(() => this.signal("CONT", storage));
+    this.undoSteps.push(() => this.signal("CONT", storage));
   }
 
   /** Undoes all faults except a power loss. */
-  async regain(): Promise<void> {
-    const undoSteps = this.regains.reverse();
-    this.regains = [];
+  async restore(): Promise<void> {
+    const undoSteps = this.undoSteps.reverse();
+    this.undoSteps = [];
     this.isCutOff = false;
     for (const undo of undoSteps) await undo();
   }
 
   /** Signals processes on the host. Ignores failures, because the host may be fenced meanwhile. */
   private async signal(name: string, ...processes: string[]): Promise<void> {
-    await this.inside("kill", `-${name}`, "--", ...processes).catch(() => undefined);
+    await this.exec("kill", `-${name}`, "--", ...processes).catch(() => undefined);
   }
 
   /** Runs a command on the host and returns its output. */
-  async inside(...command: string[]): Promise<string> {
-    const initPid = await outputOf("pgrep", ["-P", made(this.running).parent]);
+  async exec(...command: string[]): Promise<string> {
+    const initPid = await runForOutput("pgrep", ["-P", requireInitialized(this.running).parent]);
     const target = ["--target", initPid.trim(), "--pid", "--mount", "--", "chroot", this.host.root];
-    return (await outputOf("nsenter", [...target, ...command])).trim();
+    return (await runForOutput("nsenter", [...target, ...command])).trim();
   }
 }
 

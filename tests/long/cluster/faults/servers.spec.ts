@@ -1,21 +1,21 @@
 import { closeSync, openSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { someOf } from "../../../support/chances";
+import { sampleRandom } from "../../../support/chances";
 import { eventually } from "../../../support/docker";
-import { FrontEnd } from "../../../support/frontEnd";
-import { losePod } from "../../../support/kubectl";
-import { made } from "../../../support/made";
-import { few, forMembers, leaderOf } from "../../../support/members";
-import { Remains } from "../../../support/remains";
+import { TestFrontEnd } from "../../../support/frontEnd";
+import { forceDeletePod } from "../../../support/kubectl";
+import { requireInitialized } from "../../../support/made";
+import { coreServices, replicaTestArgs, waitForLeaderPod } from "../../../support/members";
+import { Cleanup } from "../../../support/remains";
 import { Cloud, offline, running } from "../../histories/cloud";
-import { type Outcome, playHistories } from "../../histories/histories";
-import { Controller } from "./controller";
-import { Disks } from "./disks";
-import { strike, type Struck } from "./faults";
-import { addServer, datastores, needRealHosts } from "./realCloud";
-import type { Server } from "./server";
-import { summaryOf, told, type Way, waysOf } from "./steps";
+import { type Outcome, runScenarios } from "../../histories/histories";
+import { FakeBmc } from "./controller";
+import { DiskMonitor } from "./disks";
+import { injectHostFault, type InjectedFault } from "./faults";
+import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
+import type { KvmHost } from "./server";
+import { summarizeTimings, formatTiming, type FailoverTiming, readFailoverTimings } from "./steps";
 
 const hostCount = 4;
 const vmCount = hostCount + 2;
@@ -27,68 +27,68 @@ FEATURES=[ACPI=yes,GUEST_AGENT=no]`;
 
 describe("Real hypervisors that fail, with `recovery` enabled,", function () {
   this.timeout(24 * 3_600_000);
-  const remains = new Remains();
-  const servers = new Map<string, Server>();
+  const remains = new Cleanup();
+  const servers = new Map<string, KvmHost>();
   let shared: string;
-  const timings = new Map<string, Way[]>();
-  let frontEnd: FrontEnd;
+  const timings = new Map<string, FailoverTiming[]>();
+  let frontEnd: TestFrontEnd;
   let cloud: Cloud;
-  let diskMonitor: Disks | undefined;
-  const disks = (): Disks => made(diskMonitor);
+  let diskMonitor: DiskMonitor | undefined;
+  const disks = (): DiskMonitor => requireInitialized(diskMonitor);
 
   before(async function () {
-    await needRealHosts(this);
-    shared = datastores();
+    await requireRealHosts(this);
+    shared = createDatastoreDirectory();
     for (let number = 0; number < hostCount; number++) {
       const server = await addServer(remains, number, shared);
       servers.set(server.host.name, server);
     }
-    const controller = new Controller(servers);
+    const controller = new FakeBmc(servers);
     remains.add(() => controller.close());
     await deploy(await controller.listen(process.env["TESTBED_NODE_IP"] ?? ""));
     await createVms();
   });
 
-  after(() => remains.remove());
+  after(() => remains.run());
 
   async function deploy(redfish: string): Promise<void> {
     const hypervisors = [...servers.values()].map(({ host }) => ({
-      ...host.declared(),
+      ...host.toHypervisorArgs(),
       powerControl: { redfish, system: host.name },
     }));
-    const { services: little, ...volumes } = forMembers;
+    const { services: little, ...volumes } = replicaTestArgs;
     // The recovery watch runs in the sshd container.
-    const services = { ...little, ...few, sshd: {} };
+    const services = { ...little, ...coreServices, sshd: {} };
     const settings = Object.entries(probes).map(([name, value]) => ({
       file: "/etc/one/monitord.conf",
       path: `PROBES_PERIOD/${name}`,
       value,
     }));
     const declared = { ...volumes, services, settings, hypervisors, replicas: 3, recovery: {} };
-    frontEnd = await FrontEnd.deploy(declared);
+    frontEnd = await TestFrontEnd.deploy(declared);
     remains.add(() => frontEnd.remove());
-    await frontEnd.enrolled();
+    await frontEnd.waitForEnrollment();
   }
 
   /** Creates VMs that continuously write to their disks. */
   async function createVms(): Promise<void> {
     const { address = "", password } = frontEnd;
     const check = async (): Promise<string> =>
-      frontEnd.run("entrypoint check", await leaderOf(frontEnd));
+      frontEnd.run("entrypoint check", await waitForLeaderPod(frontEnd));
     cloud = new Cloud({ address, password, template, run: () => Promise.resolve(""), check });
-    await cloud.furnish([...servers.keys()], vmCount);
+    await cloud.populate([...servers.keys()], vmCount);
     await eventually("all VMs run", async () => (await listUnrecovered([])).length === 0, 300);
-    const [{ host }] = [...servers.values()] as [Server];
+    const [{ host }] = [...servers.values()] as [KvmHost];
     const guest = readFileSync(join(host.root, "usr/share/guest"));
     const files = new Map<number, string>();
-    for (const { id } of await cloud.machines()) {
+    for (const { id } of await cloud.listVms()) {
       const path = join(shared, String(cloud.datastore), String(id), "disk.0");
       const file = openSync(path, "r+");
       writeSync(file, guest);
       closeSync(file);
       files.set(id, path);
     }
-    diskMonitor = new Disks(files);
+    diskMonitor = new DiskMonitor(files);
     remains.add(disks().close);
     await eventually("all VMs write", rebootIdleVms, 120, 8000);
     // Until then, the BMCs aren't matched to their hosts.
@@ -106,19 +106,19 @@ describe("Real hypervisors that fail, with `recovery` enabled,", function () {
 
   /** Lists the VMs that aren't running, or are on one of these hosts. */
   async function listUnrecovered(dead: readonly string[]): Promise<number[]> {
-    const all = await cloud.machines();
+    const all = await cloud.listVms();
     return all
       .filter(({ state, host }) => state !== running || dead.includes(host))
       .map(({ id }) => id);
   }
 
-  async function settle(struck: readonly Struck[]): Promise<void> {
+  async function settle(struck: readonly InjectedFault[]): Promise<void> {
     const isOver = async (): Promise<boolean> => {
       // A host with a transient fault may be fenced just now.
-      if (struck.some(({ server }) => server.isEnding)) return false;
+      if (struck.some(({ server }) => server.isPoweringOff)) return false;
       const dead = struck.filter(({ server, isLost }) => isLost || !server.isOn);
       const names = dead.map(({ server }) => server.host.name);
-      const out = (await cloud.hosts()).filter(
+      const out = (await cloud.listHosts()).filter(
         ({ name, state }) => names.includes(name) && state === offline,
       );
       return (
@@ -131,27 +131,34 @@ describe("Real hypervisors that fail, with `recovery` enabled,", function () {
     await eventually(`all VMs write again after ${what}`, isOver, 300);
   }
 
-  async function restoreHosts(struck: readonly Struck[]): Promise<void> {
+  async function restoreHosts(struck: readonly InjectedFault[]): Promise<void> {
     for (const { server } of struck) await server.start();
     await cloud.enable([...servers.keys()]);
-    expect(await cloud.findings(), "findings of `check`").to.deep.equal([]);
+    expect(await cloud.runCheck(), "findings of `check`").to.deep.equal([]);
   }
 
   async function runScenario(chance: () => number): Promise<Outcome> {
-    const before = await cloud.machines();
+    const before = await cloud.listVms();
     const busy = [...new Set(before.map(({ host }) => host))];
-    const victims = someOf(busy, chance() < 0.3 ? 2 : 1, chance);
+    const victims = sampleRandom(busy, chance() < 0.3 ? 2 : 1, chance);
     const surroundings = { frontEnd: getFrontEndNetworks(), killLeader };
     const struck = await Promise.all(
-      victims.map((name) => strike(made(servers.get(name)), chance, surroundings)),
+      victims.map((name) =>
+        injectHostFault(requireInitialized(servers.get(name)), chance, surroundings),
+      ),
     );
     await settle(struck);
     for (const { server, text, since } of struck) {
       const moved = server.isOn ? [] : before.filter(({ host }) => host === server.host.name);
       const wrote = new Map(moved.map(({ id }) => [id, disks().started(id)]));
-      const hostTimings = await waysOf(frontEnd.namespace, server.host.name, since, wrote);
+      const hostTimings = await readFailoverTimings(
+        frontEnd.namespace,
+        server.host.name,
+        since,
+        wrote,
+      );
       timings.set(text, [...(timings.get(text) ?? []), ...hostTimings]);
-      const lines = hostTimings.map((timing) => `  ${told(timing)}\n`);
+      const lines = hostTimings.map((timing) => `  ${formatTiming(timing)}\n`);
       process.stdout.write(`${server.host.name} lost ${text}\n${lines.join("")}`);
     }
     expect(disks().shared, "VMs that ran twice").to.deep.equal([]);
@@ -160,17 +167,17 @@ describe("Real hypervisors that fail, with `recovery` enabled,", function () {
   }
 
   async function killLeader(): Promise<void> {
-    await losePod({ namespace: frontEnd.namespace, pod: await leaderOf(frontEnd) });
+    await forceDeletePod({ namespace: frontEnd.namespace, pod: await waitForLeaderPod(frontEnd) });
   }
 
   /** Hosts send to the load balancer, and see pod traffic from the node, which is their gateway. */
   function getFrontEndNetworks(): string[] {
     const gateway = (process.env["TESTBED_HOST_NET"] ?? "").replace(/\d+\/\d+$/, "1");
-    return [made(frontEnd.address), gateway];
+    return [requireInitialized(frontEnd.address), gateway];
   }
 
   it("never cause a split-brain on a disk", async () => {
-    await playHistories("faults", 5, runScenario);
-    process.stdout.write(summaryOf(timings));
+    await runScenarios("faults", 5, runScenario);
+    process.stdout.write(summarizeTimings(timings));
   });
 });

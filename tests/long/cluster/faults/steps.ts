@@ -1,20 +1,20 @@
 import { kubectl } from "../../../support/kubectl";
 
 /** The steps of one VM's failover, in seconds since fencing of its host first became possible. */
-export interface Way {
-  readonly proven: number;
+export interface FailoverTiming {
+  readonly fenced: number;
   /** When OpenNebula received the request to start the VM on another host. */
   readonly ordered: number;
   readonly wrote: number;
 }
 
 /** Reads the timing of a host's last failover from the log of the recovery pod, for each of its VMs. */
-export async function waysOf(
+export async function readFailoverTimings(
   namespace: string,
   host: string,
   since: number,
   wrote: ReadonlyMap<number, number>,
-): Promise<Way[]> {
+): Promise<FailoverTiming[]> {
   const pod = "app.kubernetes.io/component=recovery";
   const log = await kubectl(["logs", "-n", namespace, "-l", pod, "--timestamps", "--tail=-1"]);
   const lines = log.split("\n").filter((line) => line.includes(`: ${host}: `));
@@ -23,15 +23,15 @@ export async function waysOf(
     return (Date.parse(line?.split(" ")[0] ?? "") - since) / 1000;
   };
   return [...wrote].map(([id, time]) => ({
-    proven: after("; failing over its VMs"),
+    fenced: after("; failing over its VMs"),
     ordered: after(`: starting ${id} (`),
     wrote: (time - since) / 1000,
   }));
 }
 
 /** Formats a timing, such as "dead after 1.5 s, ordered after 2.0 s, wrote after 4.5 s". */
-export function told({ proven, ordered, wrote }: Way): string {
-  const [dead = "", sent = "", done = ""] = [proven, ordered, wrote].map((time) => time.toFixed(1));
+export function formatTiming({ fenced, ordered, wrote }: FailoverTiming): string {
+  const [dead = "", sent = "", done = ""] = [fenced, ordered, wrote].map((time) => time.toFixed(1));
   return `dead after ${dead} s, ordered after ${sent} s, wrote after ${done} s`;
 }
 
@@ -39,20 +39,20 @@ export function told({ proven, ordered, wrote }: Way): string {
  * Formats the median and the 95th percentile by fault and overall. Faults are random, so only equal ones are
  * comparable.
  */
-export function summaryOf(timings: ReadonlyMap<string, readonly Way[]>): string {
+export function summarizeTimings(timings: ReadonlyMap<string, readonly FailoverTiming[]>): string {
   const all = [...[...timings].sort(), ["any fault", [...timings.values()].flat()] as const];
   const lines = all.flatMap(([fault, some]) => {
-    const [half, most] = [0.5, 0.95].map((share) => told(getPercentile(some, share)));
+    const [half, most] = [0.5, 0.95].map((share) => formatTiming(getPercentile(some, share)));
     return some.length === 0 ? [] : `${fault}: ${some.length} VMs. Median: ${half}; 95%: ${most}\n`;
   });
   return lines.join("");
 }
 
 /** Returns a percentile of each step's duration. */
-function getPercentile(timings: readonly Way[], share: number): Way {
-  const part = (step: keyof Way): number => {
+function getPercentile(timings: readonly FailoverTiming[], share: number): FailoverTiming {
+  const part = (step: keyof FailoverTiming): number => {
     const sorted = timings.map((timing) => timing[step]).sort((a, b) => a - b);
     return sorted[Math.ceil(sorted.length * share) - 1] ?? NaN;
   };
-  return { proven: part("proven"), ordered: part("ordered"), wrote: part("wrote") };
+  return { fenced: part("fenced"), ordered: part("ordered"), wrote: part("wrote") };
 }

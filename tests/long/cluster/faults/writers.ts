@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../../../support/docker";
-import { made } from "../../../support/made";
+import { requireInitialized } from "../../../support/made";
 import type { RealCloud } from "./realCloud";
-import type { Server } from "./server";
+import type { KvmHost } from "./server";
 
 /** The last record that tests/outside-host/guest.asm has written. */
 export interface Written {
@@ -14,7 +14,7 @@ export interface Written {
 }
 
 /** VMs on real hosts that continuously write to their disks. */
-export class Writers {
+export class WritingVms {
   constructor(private readonly cloud: RealCloud) {}
 
   /** Runs a script in the oned container and returns its output. */
@@ -23,8 +23,8 @@ export class Writers {
   }
 
   /** Creates the VMs' disk image. */
-  async furnish(): Promise<void> {
-    const { host } = made(this.cloud.servers[0]);
+  async createImage(): Promise<void> {
+    const { host } = requireInitialized(this.cloud.servers[0]);
     const guest = readFileSync(join(host.root, "usr/share/guest")).toString("base64");
     await this.run(
       `base64 -d <<<${guest} >/var/tmp/guest && truncate -s 2M /var/tmp/guest
@@ -37,19 +37,19 @@ export class Writers {
   }
 
   /** Starts a VM on a host and returns its ID. */
-  async start(name: string, { host }: Server): Promise<number> {
+  async start(name: string, { host }: KvmHost): Promise<number> {
     const template = `NAME=${name} CPU=0.1 MEMORY=64 DISK=[IMAGE=guest] OS=[ARCH=x86_64,MACHINE=pc] FEATURES=[ACPI=yes,GUEST_AGENT=no]`;
     const text = template.replaceAll(/ (?=[A-Z]+=)/g, "\n");
     const output = await this.run(`onevm create --hold <<<'${text}'`);
     const id = Number(/\d+/.exec(output)?.[0]);
     await this.run(`onevm deploy ${id} ${host.name}`);
-    await this.becomes(id, "runn");
-    await eventually(`${name} writes`, async () => (await this.written(id)).writes > 0, 120);
+    await this.waitForState(id, "runn");
+    await eventually(`${name} writes`, async () => (await this.readRecord(id)).writes > 0, 120);
     return id;
   }
 
   /** Terminates all VMs, because OpenNebula limits the concurrent backups per host. */
-  async end(): Promise<void> {
+  async terminateAll(): Promise<void> {
     await this.run(
       "for id in $(onevm list --no-header -l ID); do onevm unlock $id; onevm terminate --hard $id || onevm recover --delete $id; done",
     );
@@ -58,7 +58,7 @@ export class Writers {
   }
 
   /** Waits until `onevm list` shows a VM in this state. */
-  async becomes(id: number, state: string, seconds = 180): Promise<void> {
+  async waitForState(id: number, state: string, seconds = 180): Promise<void> {
     const hasState = async (): Promise<boolean> => (await this.state(id)) === state;
     await eventually(`VM ${id} is ${state}`, hasState, seconds, 1000);
   }
@@ -69,11 +69,11 @@ export class Writers {
   }
 
   /** Reads a VM's last record from its active disk, on whichever host it runs. */
-  async written(id: number): Promise<Written> {
+  async readRecord(id: number): Promise<Written> {
     for (const server of this.cloud.servers.filter(({ isOn }) => isOn)) {
       const disk = `disk=$(virsh -c qemu:///system domblklist one-${id} | awk '$1 == "vda" { print $2 }')`;
       const read = 'qemu-io -r -U -c "read -v 512 16" "$disk"';
-      const output = await server.inside("bash", "-c", `${disk}; ${read}`).catch(() => "");
+      const output = await server.exec("bash", "-c", `${disk}; ${read}`).catch(() => "");
       const bytes = /^00000200: +((?:\w\w ){16})/m.exec(output)?.[1]?.replaceAll(" ", "");
       if (bytes === undefined) continue;
       const sector = Buffer.from(bytes, "hex");

@@ -1,18 +1,23 @@
 import { expect } from "chai";
-import { oneOf, someOf } from "../../../support/chances";
+import { pickRandom, sampleRandom } from "../../../support/chances";
 import { eventually } from "../../../support/docker";
-import { outputIn } from "../../../support/kubectl";
-import { few } from "../../../support/members";
-import { fixture } from "../../../support/projectFiles";
-import { Remains } from "../../../support/remains";
+import { execInPod } from "../../../support/kubectl";
+import { coreServices } from "../../../support/members";
+import { readFixture } from "../../../support/projectFiles";
+import { Cleanup } from "../../../support/remains";
 import { skipBecause } from "../../../support/skip";
-import { testImage } from "../../../support/testImage";
+import { getTestImage } from "../../../support/testImage";
 import { type Cloud, offline, running } from "../../histories/cloud";
-import { type Outcome, playHistories } from "../../histories/histories";
-import { expectJudged } from "../../histories/judge";
+import { type Outcome, runScenarios } from "../../histories/histories";
+import { expectCheckFindsMisplacedVms } from "../../histories/judge";
 import { Operator } from "../../histories/operator";
-import { cloudOf, onedOf, type Simulated, simulatedFrontEnd } from "./frontEnd";
-import { Program } from "./program";
+import {
+  getSimulatedCloud,
+  getOnedContainer,
+  type SimulatedFrontEnd,
+  deploySimulatedFrontEnd,
+} from "./frontEnd";
+import { PodProgram } from "./program";
 
 const size = Number(process.env["OPENNEBULA_TEST_HOSTS"] ?? 30);
 const names = Array.from({ length: size }, (_, number) => `kvm${number}`);
@@ -53,39 +58,39 @@ const powerLosses = all.filter((kind) => failures[kind].orders.at(-1) === "dies"
 
 describe("VM failover with failing simulated hosts", function () {
   this.timeout(24 * 3_600_000);
-  let frontEnd: Simulated;
+  let frontEnd: SimulatedFrontEnd;
   let cloud: Cloud;
-  let hosts: Program;
-  let watch: Program;
-  const remains = new Remains();
+  let hosts: PodProgram;
+  let watch: PodProgram;
+  const remains = new Cleanup();
 
   before(async function () {
-    if ((await testImage()).standin) skipBecause(this, "the fake oned can't manage hosts");
-    frontEnd = await simulatedFrontEnd({ services: few });
+    if ((await getTestImage()).isStub) skipBecause(this, "the fake oned can't manage hosts");
+    frontEnd = await deploySimulatedFrontEnd({ services: coreServices });
     remains.add(() => frontEnd.remove());
-    cloud = cloudOf(frontEnd);
-    const place = onedOf(frontEnd);
+    cloud = getSimulatedCloud(frontEnd);
+    const place = getOnedContainer(frontEnd);
     const script = "/tmp/simulated-hosts.rb";
-    await outputIn(place, `cat >${script}`, fixture("simulated-hosts.rb"));
+    await execInPod(place, `cat >${script}`, readFixture("simulated-hosts.rb"));
     const environment = ["env", "HOME=/var/lib/one", `LIBRARY=${library}`];
-    hosts = new Program(place, [...environment, "ruby", script, ...names]);
+    hosts = new PodProgram(place, [...environment, "ruby", script, ...names]);
     remains.add(hosts.end);
-    await hosts.prints("ready");
+    await hosts.waitForOutput("ready");
     // An earlier run may have been interrupted.
-    for (const name of names) await hosts.order(`returns ${name}`);
-    await cloud.furnish(names, total);
+    for (const name of names) await hosts.send(`returns ${name}`);
+    await cloud.populate(names, total);
     const operator = new Operator(cloud);
     await operator.reconcile();
     await operator.resume();
     await waitForVms([]);
-    watch = new Program(place, ["entrypoint", "recovery", "watch"]);
+    watch = new PodProgram(place, ["entrypoint", "recovery", "watch"]);
     remains.add(watch.end);
     watch.write(JSON.stringify(plan));
-    await watch.prints("monitoring the hosts");
+    await watch.waitForOutput("monitoring the hosts");
     await eventually("each fencing device is matched to its host", hasAllUuids, 180, 1000);
   });
 
-  after(() => remains.remove());
+  after(() => remains.run());
 
   /** Without its UUID, a host that fails together with others could be mistaken for one of them. */
   async function hasAllUuids(): Promise<boolean> {
@@ -98,8 +103,8 @@ describe("VM failover with failing simulated hosts", function () {
     return eventually(
       `all VMs run, and none on ${dead.join(", ")}`,
       async () => {
-        expect(await cloud.doubles()).to.equal("");
-        const machines = await cloud.machines();
+        expect(await cloud.readSplitBrains()).to.equal("");
+        const machines = await cloud.listVms();
         const good = machines.filter(
           ({ state, host }) => state === running && !dead.includes(host),
         );
@@ -115,7 +120,7 @@ describe("VM failover with failing simulated hosts", function () {
     unfenced: readonly string[],
     before: Map<number, string>,
   ): Promise<void> {
-    const places = await cloud.places();
+    const places = await cloud.readPlacement();
     for (const [id, host] of before) {
       if (unfenced.includes(host)) expect(["", undefined, host]).to.include(places.get(id));
     }
@@ -124,19 +129,19 @@ describe("VM failover with failing simulated hosts", function () {
   /** Waits until the front-end has set these hosts offline. */
   function waitForOffline(dead: readonly string[]): Promise<void> {
     const isOut = async (): Promise<boolean> => {
-      const known = await cloud.hosts();
+      const known = await cloud.listHosts();
       return dead.every((name) => known.find((host) => host.name === name)?.state === offline);
     };
     return eventually(`${dead.join(", ")} are offline`, isOut, 300, 1000);
   }
 
   async function runScenario(chance: () => number): Promise<Outcome> {
-    const victims = someOf(names, 1 + Math.floor(chance() * maxVictims), chance);
+    const victims = sampleRandom(names, 1 + Math.floor(chance() * maxVictims), chance);
     const possible = victims.length > mostFencedAtOnce ? powerLosses : all;
-    const fates = new Map(victims.map((name) => [name, failures[oneOf(possible, chance)]]));
-    const before = await cloud.places();
+    const fates = new Map(victims.map((name) => [name, failures[pickRandom(possible, chance)]]));
+    const before = await cloud.readPlacement();
     for (const [name, { orders }] of fates) {
-      for (const kind of orders) await hosts.order(`${kind} ${name}`);
+      for (const kind of orders) await hosts.send(`${kind} ${name}`);
       await new Promise((resolve) => setTimeout(resolve, chance() * 1000));
     }
     const [fenced, unfenced] = [true, false].map((is) =>
@@ -145,22 +150,22 @@ describe("VM failover with failing simulated hosts", function () {
     await waitForOffline(fenced);
     await expectNotMoved(unfenced, before);
     // Fencing is confirmed once the BMC responds again.
-    for (const name of unfenced) await hosts.order(`regains-control ${name}`);
+    for (const name of unfenced) await hosts.send(`regains-control ${name}`);
     await waitForOffline(unfenced);
     await waitForVms(victims);
-    await cloud.agrees();
+    await cloud.expectConsistent();
     await restoreHosts(victims);
-    await expectJudged(cloud, chance);
+    await expectCheckFindsMisplacedVms(cloud, chance);
     return { faults: victims.length };
   }
 
   async function restoreHosts(victims: readonly string[]): Promise<void> {
-    for (const name of victims) await hosts.order(`returns ${name}`);
+    for (const name of victims) await hosts.send(`returns ${name}`);
     await cloud.enable(victims);
   }
 
   it("never runs a VM twice and loses none", () =>
-    playHistories("deaths", 5, (chance) =>
+    runScenarios("deaths", 5, (chance) =>
       runScenario(chance).catch((error: unknown) => {
         const log = watch.lines.filter((line) => !line.startsWith("EVENT ")).slice(-20);
         throw new Error(`${String(error)}\n${log.join("\n")}`, { cause: error });

@@ -1,15 +1,15 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { eventually } from "../../../support/docker";
-import type { Place } from "../../../support/kubectl";
+import type { ContainerRef } from "../../../support/kubectl";
 
 /** A line-oriented program that runs in a pod. */
-export class Program {
+export class PodProgram {
   readonly lines: string[] = [];
   private readonly child: ChildProcessWithoutNullStreams;
   private code: number | null | undefined;
 
-  constructor({ namespace, pod, container = "oned" }: Place, command: readonly string[]) {
+  constructor({ namespace, pod, container = "oned" }: ContainerRef, command: readonly string[]) {
     const exec = ["exec", "-i", "-n", namespace, pod, "-c", container];
     this.child = spawn("kubectl", [...exec, "--", ...command]);
     for (const stream of [this.child.stdout, this.child.stderr]) {
@@ -19,10 +19,10 @@ export class Program {
   }
 
   /** Sends a command and waits for its confirmation. */
-  async order(text: string, answer = `done: ${text}`): Promise<void> {
+  async send(text: string, answer = `done: ${text}`): Promise<void> {
     const known = this.lines.length;
     this.write(text);
-    await this.prints(answer, known);
+    await this.waitForOutput(answer, known);
   }
 
   write(text: string): void {
@@ -30,7 +30,7 @@ export class Program {
   }
 
   /** Waits for an output line that contains `text`. */
-  prints(text: string, after = 0, seconds = 60): Promise<void> {
+  waitForOutput(text: string, after = 0, seconds = 60): Promise<void> {
     const isPrinted = (): Promise<boolean> => {
       const found = this.lines.slice(after).some((line) => line.includes(text));
       if (!found && this.code !== undefined) {

@@ -8,13 +8,20 @@ import { findCommandPod } from "../../../../cli/lib/kubernetes/frontEndObjects";
 import { getName } from "../../../../cli/lib/kubernetes/objectMeta";
 import { checkAvailability } from "../../../../cli/lib/preflight/cluster/replicas";
 import { type JsonObject, getObject } from "../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../support/apiStub";
-import { frontEndOf, objectOf, stackOf } from "../../../support/declaredStack";
+import { useFakeApiServer } from "../../../support/apiStub";
+import {
+  buildFrontEndStatefulSet,
+  buildKubeObject,
+  createDesiredState,
+} from "../../../support/declaredStack";
 import { expectRejection } from "../../../support/errors";
 import { buildCluster, buildLocalVolume, buildNode, buildPod } from "../../../support/liveReplicas";
 
 const labels = { "app.kubernetes.io/instance": "one" };
-const statefulSet = { ...frontEndOf(), spec: { ...getObject(frontEndOf(), "spec"), replicas: 3 } };
+const statefulSet = {
+  ...buildFrontEndStatefulSet(),
+  spec: { ...getObject(buildFrontEndStatefulSet(), "spec"), replicas: 3 },
+};
 const down = buildNode("n0", { ready: false });
 const healthy = [statefulSet, ...buildCluster([{}, { leads: true }, {}])];
 const degraded = [
@@ -24,7 +31,7 @@ const degraded = [
 const buildPodRef = (name: string) => ({ apiVersion: "v1", kind: "Pod", name, namespace: "one" });
 
 describe("CLI commands during a node failure", () => {
-  const stub = clusterForEach();
+  const stub = useFakeApiServer();
   const warnings: string[] = [];
   const warn = (text: string): void => void warnings.push(text);
   beforeEach(() => {
@@ -33,7 +40,7 @@ describe("CLI commands during a node failure", () => {
 
   it("status runs commands only in pods on healthy nodes, and reports the failed node", async () => {
     stub.objects.push(...degraded);
-    const { frontEnds } = await readStackStatus(await stub.api(), stackOf(statefulSet));
+    const { frontEnds } = await readStackStatus(await stub.api(), createDesiredState(statefulSet));
     const execs = stub.requests.filter((request) => request.includes("/exec"));
     expect(execs.filter((request) => request.includes("/one-0/"))).to.deep.equal([]);
     expect(execs.filter((request) => request.includes("command=ruby")).join()).to.contain(
@@ -66,7 +73,10 @@ describe("CLI commands during a node failure", () => {
   });
 
   it("status doesn't report a completed pod that a drain deleted as drift", async () => {
-    const stack = stackOf(statefulSet, objectOf("Pod", "one-trial", { metadata: { labels } }));
+    const stack = createDesiredState(
+      statefulSet,
+      buildKubeObject("Pod", "one-trial", { metadata: { labels } }),
+    );
     const listDrift = async () =>
       (await readStackStatus(await stub.api(), stack)).differences.map(({ object }) => object);
     expect(await listDrift()).to.include("Pod one-trial");
@@ -89,7 +99,7 @@ describe("CLI commands during a node failure", () => {
       stub.objects.splice(0, Infinity, ...objects);
       const findings = await checkAvailability({
         api: await stub.api(),
-        stack: stackOf(statefulSet),
+        stack: createDesiredState(statefulSet),
       });
       return findings.map(({ verdict, text }) => `${verdict}: ${text}`);
     };
@@ -108,18 +118,18 @@ describe("CLI commands during a node failure", () => {
   });
 
   it("backup fails immediately and deletes its Job if the backup volume is on the failed node", async () => {
-    const cronJob = objectOf("CronJob", "one-backup", {
+    const cronJob = buildKubeObject("CronJob", "one-backup", {
       metadata: { labels },
       spec: { jobTemplate: { spec: {} } },
     });
     stub.objects.push(...degraded, cronJob, ...buildLocalVolume("data-one-9", "n0"));
-    stub.grows = (job) => {
+    stub.onCreate = (job) => {
       stub.objects.push(buildJobPod(getName(job) ?? ""));
       return job;
     };
     const [result] = await backUpFrontEnds(
       await stub.api(),
-      stackOf(cronJob),
+      createDesiredState(cronJob),
       () => Promise.reject(new Error("waits")),
       warn,
     );

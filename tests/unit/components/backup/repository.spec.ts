@@ -7,7 +7,7 @@ import {
 } from "../../../../components/backup/repository";
 import { Problems } from "../../../../components/validation/problems";
 import { sampleKeys } from "../../../support/sampleKeys";
-import { valueOf } from "../../../support/settle";
+import { resolveOutput } from "../../../support/settle";
 import { describeValidation } from "../../../support/validation";
 
 const [caCertificate = ""] = rootCertificates;
@@ -31,7 +31,7 @@ describe("getResticLocation", () => {
   for (const [location, repository] of locations) {
     it(`formats the location ${location}`, async () => {
       const resolved = resolveRepository(new Problems(), "backup.repository", repository);
-      expect(await valueOf(getResticLocation(resolved))).to.equal(location);
+      expect(await resolveOutput(getResticLocation(resolved))).to.equal(location);
     });
   }
 });

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { formatRestoreRequest, snapshotRule } from "../../../../components/backup/restoreSettings";
 import { resolveSettings } from "../../../../components/resolve";
 import { describeRule } from "../../../support/ruleTable";
-import { valueOf } from "../../../support/settle";
+import { resolveOutput } from "../../../support/settle";
 import { describeValidation } from "../../../support/validation";
 
 const repository = { volume: { existingClaim: "nas" } };
@@ -53,7 +53,7 @@ it("the restore request stays the same when the backup repository changes", asyn
     const image = { reference: "registry.example.net/opennebula:7.4.0" };
     const { restore } = resolveSettings("one", { version: "7.4.0", image, restore: {}, backup });
     expect(restore).to.include({ host: "old/one" });
-    const request = restore && (await valueOf(formatRestoreRequest(restore, "old/one")));
+    const request = restore && (await resolveOutput(formatRestoreRequest(restore, "old/one")));
     expect(request).to.equal("latest of old/one in its own backups");
   }
 });

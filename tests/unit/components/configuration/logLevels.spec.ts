@@ -2,11 +2,11 @@ import { expect } from "chai";
 import { listPublicSettings } from "../../../../components/configuration/logLevels";
 import { formatSetting } from "../../../../components/configuration/settings";
 import type { Services } from "../../../../index";
-import { settingsOf } from "../../../support/podParts";
+import { resolveTestSettings } from "../../../support/podParts";
 import { describeValidation } from "../../../support/validation";
 
 const formatLogSettings = (services: Services): string[] =>
-  listPublicSettings(settingsOf({ services })).map((setting) =>
+  listPublicSettings(resolveTestSettings({ services })).map((setting) =>
     formatSetting(setting, typeof setting.value === "string" ? setting.value : undefined),
   );
 

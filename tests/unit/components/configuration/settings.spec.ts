@@ -7,7 +7,7 @@ import {
   formatSettings,
 } from "../../../../components/configuration/settings";
 import { Problems } from "../../../../components/validation/problems";
-import { isKnown, unknownUntilUpdate, valueOf } from "../../../support/settle";
+import { isKnown, createUnknownOutput, resolveOutput } from "../../../support/settle";
 import { describeValidation } from "../../../support/validation";
 
 const oned = "/etc/one/oned.conf";
@@ -28,7 +28,7 @@ describe("settings", () => {
       { file: ldap, path: "server 1/:host", value: "ldap.example.net" },
       { file: ldap, path: '"server 1/:host"', value: pulumi.output("ldap.example.net") },
     );
-    expect((await valueOf(lines)).split("\n")).to.deep.equal([
+    expect((await resolveOutput(lines)).split("\n")).to.deep.equal([
       `${oned} set LOG/DEBUG_LEVEL 4`,
       `${flow} ins :log/:level 3`,
       `${oned} rm MANAGER_TIMER`,
@@ -37,8 +37,8 @@ describe("settings", () => {
       `${ldap} set "server 1/:host" "ldap.example.net"`,
       "",
     ]);
-    expect(await valueOf(formatLines())).to.equal("");
-    const unknown = formatLines({ file: oned, path: "A", value: unknownUntilUpdate() });
+    expect(await resolveOutput(formatLines())).to.equal("");
+    const unknown = formatLines({ file: oned, path: "A", value: createUnknownOutput() });
     expect(await isKnown(unknown)).to.equal(false);
   });
 
@@ -127,14 +127,14 @@ describe("secret settings", () => {
     for (const value of ["canary", pulumi.secret("canary")]) {
       const lines = formatLines({ ...setting, value });
       expect(await pulumi.isSecret(lines)).to.equal(true);
-      expect(await valueOf(lines)).to.equal(`${flow} set :core_auth "canary"\n`);
+      expect(await resolveOutput(lines)).to.equal(`${flow} set :core_auth "canary"\n`);
     }
     expect(await pulumi.isSecret(formatLines({ ...setting, secret: false }))).to.equal(false);
   });
 
   it("are required for a Pulumi secret, whose value the error omits", async () => {
     const lines = formatLines({ ...setting, secret: false, value: pulumi.secret("canary") });
-    const failure = await valueOf(lines).catch(String);
+    const failure = await resolveOutput(lines).catch(String);
     expect(failure).to.contain(`settings: ${flow} :core_auth: `).and.to.contain("`secret: true`");
     expect(failure).not.to.contain("canary");
   });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { isRotatingKeys } from "../../../../components/credentials/keyRotation";
 import type { KeyRotation } from "../../../../index";
-import { settingsOf } from "../../../support/podParts";
-import { publicKeyNamed, sampleKeys } from "../../../support/sampleKeys";
+import { resolveTestSettings } from "../../../support/podParts";
+import { buildFakePublicKey, sampleKeys } from "../../../support/sampleKeys";
 import { describeValidation } from "../../../support/validation";
 
 describe("isRotatingKeys", () => {
@@ -11,11 +11,11 @@ describe("isRotatingKeys", () => {
     [true, { sshKeyGenerations: [1, 2] }],
     [true, { hostKeyGenerations: [2] }],
     [true, { monitorKeyGeneration: 2 }],
-    [true, { furtherHostPublicKeys: [publicKeyNamed("host")] }],
+    [true, { furtherHostPublicKeys: [buildFakePublicKey("host")] }],
   ];
   for (const [expected, keyRotation] of cases) {
     it(`returns ${expected} for ${JSON.stringify(keyRotation)}`, () => {
-      expect(isRotatingKeys(settingsOf({ keyRotation }).keyRotation)).to.equal(expected);
+      expect(isRotatingKeys(resolveTestSettings({ keyRotation }).keyRotation)).to.equal(expected);
     });
   }
 });

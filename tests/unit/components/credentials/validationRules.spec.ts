@@ -7,14 +7,14 @@ import {
   publicKeyRule,
 } from "../../../../components/credentials/sshKeyValidation";
 import { describeRule } from "../../../support/ruleTable";
-import { publicKeyNamed, sampleKeys } from "../../../support/sampleKeys";
+import { buildFakePublicKey, sampleKeys } from "../../../support/sampleKeys";
 
 const key = sampleKeys.pkcs1.privateKey;
 /** Only the cipher name inside this key shows that it has a passphrase. */
 const encryptedOpenssh = sshpk
   .generatePrivateKey("ed25519")
   .toString("openssh", { passphrase: "canary-phrase" });
-const publicKey = publicKeyNamed("kvm1");
+const publicKey = buildFakePublicKey("kvm1");
 const crlfKey = key.replaceAll("\n", "\r\n");
 
 describe("credential validation", () => {

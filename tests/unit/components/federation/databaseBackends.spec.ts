@@ -5,7 +5,7 @@ import { createFederation } from "../../../../components/federation";
 import { resolveSettings } from "../../../../components/resolve";
 import { expectRejection } from "../../../support/errors";
 import { minimal } from "../../../support/scenarios";
-import { valueOf } from "../../../support/settle";
+import { resolveOutput } from "../../../support/settle";
 
 const database = { host: "db.example.net", existingSecret: "login" };
 
@@ -30,7 +30,7 @@ describe("a federation whose master and slave are in one program", () => {
       },
       "192.0.2.99",
     );
-    const env = await valueOf(oned?.env ?? []);
+    const env = await resolveOutput(oned?.env ?? []);
     return env.find(({ name }) => name === "OPENNEBULA_MASTER_ONED")?.value;
   }
 

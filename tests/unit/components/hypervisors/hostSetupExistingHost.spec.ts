@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { libvirt, PlainMachine } from "../../../support/plainMachine";
+import { installLibvirtScript, HostSetupSandbox } from "../../../support/plainMachine";
 
 describe("the KVM host setup script on a host that is already in use", () => {
-  const host = new PlainMachine();
+  const host = new HostSetupSandbox();
 
   const lock =
     "Could not get lock /var/lib/apt/lists/lock. It is held by process 0 (unattended-upgr)";
@@ -10,8 +10,8 @@ describe("the KVM host setup script on a host that is already in use", () => {
   it("waits for unattended upgrades to finish", async () => {
     const busy = `echo x >>"$FOLDER/tries"
       [ "$(wc -l <"$FOLDER/tries")" -gt 35 ] || { echo "E: ${lock}" >&2; exit 100; }`;
-    host.make("debian 12", { "apt-get": busy });
-    const stdout = await host.succeeds();
+    host.create("debian 12", { "apt-get": busy });
+    const stdout = await host.expectSuccess();
     const progress = stdout.split("\n").filter((line) => line.startsWith("* "));
     const waiting = "* waiting for another program (process 0), which installs packages";
     expect(progress).to.deep.equal([waiting, `${waiting}, for 60 s already`]);
@@ -52,55 +52,57 @@ describe("the KVM host setup script on a host that is already in use", () => {
     ],
   ] as const) {
     it(`fails with an explanation if ${title}`, async () => {
-      host.make("debian 12", stubs);
-      expect(await host.fails({ timeoutSeconds: 1 })).to.equal(message);
+      host.create("debian 12", stubs);
+      expect(await host.runToFailure({ timeoutSeconds: 1 })).to.equal(message);
     });
   }
 
   it("continues if a third-party package source is broken", async () => {
     const broken = "The repository 'https://vendor.example.net stable' is not signed.";
-    host.make("debian 12", {
+    host.create("debian 12", {
       "apt-get": `[ "$1" != update ] || { echo "E: ${broken}"; exit 100; }`,
     });
-    const stdout = await host.succeeds();
+    const stdout = await host.expectSuccess();
     expect(stdout).to.contain(`* warning: a package source can't be read: ${broken}\n`);
   });
 
   it("configures libvirt after an interrupted run", async () => {
-    host.make("debian 12", {
-      "apt-get": `case "$*" in *node-kvm) ${libvirt} && exit 1 ;; esac`,
+    host.create("debian 12", {
+      "apt-get": `case "$*" in *node-kvm) ${installLibvirtScript} && exit 1 ;; esac`,
     });
-    await host.fails();
-    host.folder.write("does/apt-get", "");
-    await host.succeeds();
-    expect(host.text("etc/libvirt/libvirtd.conf")).to.equal('host_uuid_source = "machine-id"\n');
+    await host.runToFailure();
+    host.directory.write("does/apt-get", "");
+    await host.expectSuccess();
+    expect(host.readFile("etc/libvirt/libvirtd.conf")).to.equal(
+      'host_uuid_source = "machine-id"\n',
+    );
   });
 
   const units = ["virtqemud.socket", "virtproxyd.socket", "virtlogd.socket"];
   const almalinuxStubs = (scripts: string, state: string) => ({
-    dnf: `case "$*" in *node-kvm) ${libvirt} ;; esac`,
+    dnf: `case "$*" in *node-kvm) ${installLibvirtScript} ;; esac`,
     rpm: `[ "$2" != --scripts ] || echo "${scripts}"`,
     systemctl: `[ "$1" != list-unit-files ] || printf '%s ${state} enabled\\n' ${units.join(" ")}`,
   });
   const listSystemctlChanges = (): string[] =>
-    host.calls().filter((call) => /^systemctl (?!list)/.test(call));
+    host.listCalls().filter((call) => /^systemctl (?!list)/.test(call));
 
   it("runs the monolithic libvirtd without an idle timeout on AlmaLinux", async () => {
-    host.make("almalinux 9.6", almalinuxStubs("", "enabled"));
-    await host.succeeds();
+    host.create("almalinux 9.6", almalinuxStubs("", "enabled"));
+    await host.expectSuccess();
     expect(listSystemctlChanges()[0]).to.match(
       /^systemctl mask --now virtqemud.socket virtproxyd.socket libvi/,
     );
     expect(listSystemctlChanges().at(-1)).to.equal("systemctl restart libvirtd");
-    expect(host.text("etc/systemd/system/libvirtd.service.d/opennebula-kubernetes.conf")).to.equal(
-      "[Service]\nEnvironment=LIBVIRTD_ARGS=\n",
-    );
+    expect(
+      host.readFile("etc/systemd/system/libvirtd.service.d/opennebula-kubernetes.conf"),
+    ).to.equal("[Service]\nEnvironment=LIBVIRTD_ARGS=\n");
   });
 
   it("keeps the modular libvirt daemons if OpenNebula's package enables them", async () => {
-    host.make("almalinux 9.6", almalinuxStubs("systemctl enable virtqemud", "masked"));
-    await host.succeeds({ version: "7.6.0" });
-    expect(host.calls().join("\n")).to.contain("module enable ruby:3.3");
+    host.create("almalinux 9.6", almalinuxStubs("systemctl enable virtqemud", "masked"));
+    await host.expectSuccess({ version: "7.6.0" });
+    expect(host.listCalls().join("\n")).to.contain("module enable ruby:3.3");
     expect(listSystemctlChanges()).to.include(
       "systemctl unmask virtqemud.socket virtproxyd.socket",
     );
@@ -110,10 +112,10 @@ describe("the KVM host setup script on a host that is already in use", () => {
   });
 
   it("allows QEMU to access the datastores under AppArmor", async () => {
-    host.make("debian 13");
-    host.folder.write("etc/apparmor.d/abstractions/libvirt-qemu", "");
-    await host.succeeds();
-    expect(host.text("etc/apparmor.d/local/abstractions/libvirt-qemu")).to.contain(
+    host.create("debian 13");
+    host.directory.write("etc/apparmor.d/abstractions/libvirt-qemu", "");
+    await host.expectSuccess();
+    expect(host.readFile("etc/apparmor.d/local/abstractions/libvirt-qemu")).to.contain(
       "/datastores/** rwk,",
     );
   });
@@ -122,19 +124,19 @@ describe("the KVM host setup script on a host that is already in use", () => {
     const profile = "etc/apparmor.d/libvirt/libvirt-1.files";
     const disk = '"/var/lib/one/datastores/0/42/disk.1"';
     const prepare = async (version: string, qemuConf = ""): Promise<string> => {
-      host.make("debian 13", { virsh: `echo ${version}` });
-      host.folder.write("etc/apparmor.d/abstractions/libvirt-qemu", "");
-      host.folder.write("etc/libvirt/qemu.conf", qemuConf);
-      host.folder.write(profile, `  ${disk} rk,\n  deny ${disk} w,\n`);
-      await host.succeeds();
-      return host.text("etc/libvirt/qemu.conf");
+      host.create("debian 13", { virsh: `echo ${version}` });
+      host.directory.write("etc/apparmor.d/abstractions/libvirt-qemu", "");
+      host.directory.write("etc/libvirt/qemu.conf", qemuConf);
+      host.directory.write(profile, `  ${disk} rk,\n  deny ${disk} w,\n`);
+      await host.expectSuccess();
+      return host.readFile("etc/libvirt/qemu.conf");
     };
     expect(await prepare("12.1.0")).to.equal("");
     expect(await prepare("11.3.0", 'security_driver = "apparmor"')).to.contain("apparmor");
     expect(await prepare("11.3.0")).to.equal('security_driver = "none"\n');
-    expect(host.text(profile)).to.equal(`  ${disk} rk,\n`);
-    expect(host.calls()).to.include(
-      `apparmor_parser -r ${host.folder.at("etc/apparmor.d/libvirt/libvirt-1")}`,
+    expect(host.readFile(profile)).to.equal(`  ${disk} rk,\n`);
+    expect(host.listCalls()).to.include(
+      `apparmor_parser -r ${host.directory.resolve("etc/apparmor.d/libvirt/libvirt-1")}`,
     );
   });
 });

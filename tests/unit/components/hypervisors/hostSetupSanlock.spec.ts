@@ -1,29 +1,29 @@
 import { expect } from "chai";
-import { PlainMachine } from "../../../support/plainMachine";
+import { HostSetupSandbox } from "../../../support/plainMachine";
 
 describe("the host setup script's sanlock configuration", () => {
-  const host = new PlainMachine();
+  const host = new HostSetupSandbox();
   const failureReasonFile = "etc/sanlock/opennebula-kubernetes";
   /** Makes sanlock 5 write leases that sanlock 3 can read. */
   const compatibilitySetting = "create_old_delta_disk_version = 3.4\n";
 
   function createHost(system = "debian 12", stubs = {}): void {
-    host.make(system, { "systemd-detect-virt": "exit 1", ...stubs });
-    host.folder.write("etc/machine-id", "0123\n");
-    host.folder.write("etc/modules-load.d/.keep", "");
-    host.folder.write("etc/default/sanlock", 'enabled=1\nsanlock_opts="-w 0"\n');
+    host.create(system, { "systemd-detect-virt": "exit 1", ...stubs });
+    host.directory.write("etc/machine-id", "0123\n");
+    host.directory.write("etc/modules-load.d/.keep", "");
+    host.directory.write("etc/default/sanlock", 'enabled=1\nsanlock_opts="-w 0"\n');
   }
 
   it("installs sanlock and enables a watchdog that can reset the host", async () => {
     createHost();
-    await host.succeeds({ lease: true });
-    expect(host.text("etc/default/sanlock")).to.equal('enabled=1\nsanlock_opts=""\n');
-    expect(host.text("etc/sanlock/sanlock.conf")).to.equal(
+    await host.expectSuccess({ lease: true });
+    expect(host.readFile("etc/default/sanlock")).to.equal('enabled=1\nsanlock_opts=""\n');
+    expect(host.readFile("etc/sanlock/sanlock.conf")).to.equal(
       `our_host_name = 0123\n${compatibilitySetting}`,
     );
-    expect(host.text("etc/modules-load.d/opennebula-kubernetes.conf")).to.equal("softdog\n");
-    expect(host.text(failureReasonFile)).to.equal("");
-    expect(host.calls()).to.include.members([
+    expect(host.readFile("etc/modules-load.d/opennebula-kubernetes.conf")).to.equal("softdog\n");
+    expect(host.readFile(failureReasonFile)).to.equal("");
+    expect(host.listCalls()).to.include.members([
       "usermod -aG sanlock oneadmin",
       "systemctl enable --now wdmd",
       "systemctl restart sanlock",
@@ -32,13 +32,13 @@ describe("the host setup script's sanlock configuration", () => {
 
   it("preserves a sanlock daemon that holds leases, an existing watchdog and custom settings", async () => {
     createHost("almalinux 9.6", { sanlock: 'echo "s lvm_one:1:/dev/vg/lv:0"' });
-    host.folder.write("dev/watchdog", "");
-    host.folder.write("etc/sanlock/sanlock.conf", "our_host_name = mine\n");
-    await host.succeeds({ lease: true });
-    expect(host.text("etc/sanlock/sanlock.conf")).to.equal(
+    host.directory.write("dev/watchdog", "");
+    host.directory.write("etc/sanlock/sanlock.conf", "our_host_name = mine\n");
+    await host.expectSuccess({ lease: true });
+    expect(host.readFile("etc/sanlock/sanlock.conf")).to.equal(
       `our_host_name = mine\n${compatibilitySetting}`,
     );
-    const calls = host.calls().join("\n");
+    const calls = host.listCalls().join("\n");
     expect(calls)
       .to.contain("install sanlock")
       .and.not.to.match(/modprobe|restart sanlock/);
@@ -64,18 +64,18 @@ describe("the host setup script's sanlock configuration", () => {
   ] as const) {
     it(`sets up a host that ${condition}, and warns that it cannot hold a lease`, async () => {
       createHost("debian 12", stubs);
-      const stdout = await host.succeeds({ lease: true });
-      expect(host.text(failureReasonFile)).to.match(reason);
+      const stdout = await host.expectSuccess({ lease: true });
+      expect(host.readFile(failureReasonFile)).to.match(reason);
       expect(stdout).to.contain(
         "* warning: this host can't hold a lease, so give it a `powerControl`",
       );
-      expect(host.text("home/.ssh/authorized_keys")).to.contain("AAAAfirst");
+      expect(host.readFile("home/.ssh/authorized_keys")).to.contain("AAAAfirst");
     });
   }
 
   it("skips sanlock if leases are disabled", async () => {
     createHost();
-    await host.succeeds();
-    expect(host.calls().join("\n")).not.to.contain("sanlock");
+    await host.expectSuccess();
+    expect(host.listCalls().join("\n")).not.to.contain("sanlock");
   });
 });

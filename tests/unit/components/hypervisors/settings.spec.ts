@@ -1,4 +1,4 @@
-import { publicKeyNamed, sampleKeys } from "../../../support/sampleKeys";
+import { buildFakePublicKey, sampleKeys } from "../../../support/sampleKeys";
 import { describeValidation } from "../../../support/validation";
 
 describeValidation(
@@ -8,7 +8,7 @@ describeValidation(
     valid: [
       {
         address: "192.0.2.2",
-        sshHostKey: `${publicKeyNamed("kvm2")} root@kvm2`,
+        sshHostKey: `${buildFakePublicKey("kvm2")} root@kvm2`,
         cluster: "rack 1",
       },
       { sshPort: 2222 },

@@ -7,15 +7,15 @@ import {
   stageBuildContext,
 } from "../../../../components/image/buildContext";
 import { packageRoot } from "../../../../components/util";
-import { scratchForEach } from "../../../support/scratch";
+import { useTempDir } from "../../../support/scratch";
 
 describe("the Docker build context", () => {
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   let source: string;
   let program: string;
 
   beforeEach(() => {
-    [source, program] = [scratch.at("docker"), scratch.at("program")];
+    [source, program] = [scratch.resolve("docker"), scratch.resolve("program")];
     fs.mkdirSync(program);
     scratch.write("docker/Dockerfile", "FROM scratch\n");
     scratch.write("docker/roles/oned", "#!/bin/sh\n");
@@ -50,8 +50,8 @@ describe("the Docker build context", () => {
     fs.chmodSync(join(source, "Dockerfile"), 0o600);
     fs.utimesSync(join(source, "Dockerfile"), 1, 1);
     expect(getDigest()).to.equal(before);
-    fs.cpSync(source, scratch.at("elsewhere"), { recursive: true });
-    expect(getDigest(scratch.at("elsewhere"))).to.equal(before);
+    fs.cpSync(source, scratch.resolve("elsewhere"), { recursive: true });
+    expect(getDigest(scratch.resolve("elsewhere"))).to.equal(before);
   });
 
   it("has a digest that changes with any file's content or path", () => {

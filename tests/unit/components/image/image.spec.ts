@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { type ImageBuild, planImage } from "../../../../components/image/image";
-import { settingsOf } from "../../../support/podParts";
+import { resolveTestSettings } from "../../../support/podParts";
 import { describeValidation } from "../../../support/validation";
 
 const context = { files: [], digest: "0123456789abcdef" };
@@ -11,14 +11,14 @@ function getImageName(
   version = "7.4.0",
   digest = context.digest,
 ): string {
-  const { image } = settingsOf({ image: { build: { ...build, ...overrides } } });
+  const { image } = resolveTestSettings({ image: { build: { ...build, ...overrides } } });
   if (image.build === undefined) throw new Error("nothing to build");
   return planImage(version, image.build, { ...context, digest }).imageName as string;
 }
 
 describe("optional image roles", () => {
   it("are passed as a build argument and change the image name", () => {
-    const settings = settingsOf({ image: { build } }).image.build;
+    const settings = resolveTestSettings({ image: { build } }).image.build;
     const plans = [[], ["oneform", "oneks"]].map(
       (roles) => settings && planImage("7.4.0", settings, context, roles),
     );

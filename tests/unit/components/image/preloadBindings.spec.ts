@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { outputOf } from "../../../support/command";
-import { projectFolder } from "../../../support/projectFiles";
-import { scratchForEach } from "../../../support/scratch";
+import { runForOutput } from "../../../support/command";
+import { projectRoot } from "../../../support/projectFiles";
+import { useTempDir } from "../../../support/scratch";
 import { skipWithout } from "../../../support/skip";
 
 describe("the build's check of preloaded libraries", () => {
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   skipWithout("bash", "cc", "ldd");
 
   it("reports a function that the program has linked statically", async () => {
@@ -20,8 +20,8 @@ describe("the build's check of preloaded libraries", () => {
       cc -shared -fPIC -o original.so library.c && cp original.so preload.so
       cc -o program program.c "$PWD/original.so"
       verify_binding "$PWD/program" "$PWD/preload.so" shared embedded`;
-    const preloads = join(projectFolder, "docker", "verify", "preloads.sh");
-    const output = await outputOf("bash", [
+    const preloads = join(projectRoot, "docker", "verify", "preloads.sh");
+    const output = await runForOutput("bash", [
       "-euo",
       "pipefail",
       "-c",

@@ -4,23 +4,23 @@ import { expect } from "chai";
 import { KubeApi } from "../../../../cli/lib/kubernetes/client";
 import { type JsonObject, getObject, getValue } from "../../../../cli/lib/util/json";
 import { resolveKubeContext } from "../../../../components/kubeClient/kubeconfig";
-import { ApiStub } from "../../../support/apiStub";
+import { FakeApiServer } from "../../../support/apiStub";
 import { expectRejection } from "../../../support/errors";
-import { scratchForEach } from "../../../support/scratch";
+import { useTempDir } from "../../../support/scratch";
 
 /** An API server stub that accepts only one token. */
-class AuthenticatingApiStub extends ApiStub {
+class AuthenticatingApiStub extends FakeApiServer {
   token = "1";
   groups: unknown;
 
-  protected override answer(
+  protected override handle(
     request: IncomingMessage,
     response: ServerResponse,
     body: string,
   ): void {
     this.groups = request.headers["impersonate-group"];
     if (request.headers.authorization === `Bearer ${this.token}`) {
-      super.answer(request, response, body);
+      super.handle(request, response, body);
       return;
     }
     response.writeHead(401, { "content-type": "application/json" });
@@ -29,7 +29,7 @@ class AuthenticatingApiStub extends ApiStub {
 }
 
 describe("kubeconfig user authentication", () => {
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   const cluster = new AuthenticatingApiStub();
   beforeEach(async () => {
     cluster.token = "1";
@@ -58,7 +58,7 @@ describe("kubeconfig user authentication", () => {
     return "    exec: { command: bin/plugin, apiVersion: client.authentication.k8s.io/v1 }\n";
   }
 
-  const countRuns = (): number => readFileSync(scratch.at("logins/bin/starts"), "utf8").length;
+  const countRuns = (): number => readFileSync(scratch.resolve("logins/bin/starts"), "utf8").length;
   const sendManyRequests = (api: KubeApi) =>
     Promise.all(Array.from({ length: 15 }, () => api.list("v1", "Pod", "one")));
 
@@ -91,7 +91,7 @@ describe("kubeconfig user authentication", () => {
   it("skips the plugin if the user has a static token", async () => {
     const api = await open(`    token: "1"\n${writePlugin()}`);
     expect(await api.version()).to.equal("v1.34.1");
-    expect(existsSync(scratch.at("logins/bin/starts"))).to.equal(false);
+    expect(existsSync(scratch.resolve("logins/bin/starts"))).to.equal(false);
   });
 
   it("passes the cluster information and the exec extension to the plugin", async () => {
@@ -107,7 +107,7 @@ describe("kubeconfig user authentication", () => {
       0o755,
     );
     await open(user, more);
-    const info = JSON.parse(readFileSync(scratch.at("logins/bin/info"), "utf8")) as JsonObject;
+    const info = JSON.parse(readFileSync(scratch.resolve("logins/bin/info"), "utf8")) as JsonObject;
     const clusterInfo = getObject(info, "spec", "cluster");
     expect(clusterInfo["config"]).to.deep.equal({ audience: "one" });
     expect(clusterInfo["certificate-authority-data"]).to.equal(

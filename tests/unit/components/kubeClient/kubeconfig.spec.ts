@@ -7,12 +7,12 @@ import {
   type ProviderSettings,
 } from "../../../../components/kubeClient/kubeconfig";
 import { expectError } from "../../../support/errors";
-import { kubeconfigOf, Operation } from "../../../support/operation";
+import { buildKubeconfig, CliHarness } from "../../../support/operation";
 
-const secondConfig = kubeconfigOf("https://two", "two");
+const secondConfig = buildKubeconfig("https://two", "two");
 
 describe("kubeconfig context resolution", () => {
-  const operation = new Operation();
+  const operation = new CliHarness();
 
   before(() => {
     operation.writeKubeconfig("https://one", "one");
@@ -26,10 +26,10 @@ describe("kubeconfig context resolution", () => {
     settings: ProviderSettings,
     files: readonly string[] = ["kubeconfig"],
   ): string {
-    const KUBECONFIG = files.map((file) => join(operation.folder, file)).join(delimiter);
+    const KUBECONFIG = files.map((file) => join(operation.directory, file)).join(delimiter);
     const env = { HOME: operation.home, KUBECONFIG };
     return formatKubeContext(
-      resolveKubeContext(settings, { cwd: join(operation.folder, "program"), env }),
+      resolveKubeContext(settings, { cwd: join(operation.directory, "program"), env }),
     );
   }
 
@@ -55,11 +55,11 @@ describe("kubeconfig context resolution", () => {
   });
 
   it("accepts kubeconfig content, or a path relative to the program or the home directory", () => {
-    const home = join(relative(userInfo().homedir, operation.folder), "program", "own");
+    const home = join(relative(userInfo().homedir, operation.directory), "program", "own");
     for (const kubeconfig of [
       secondConfig,
       "own",
-      join(operation.folder, "program/own"),
+      join(operation.directory, "program/own"),
       `~/${home}`,
     ]) {
       expect(resolveContext({ kubeconfig }), kubeconfig).to.equal(

@@ -4,9 +4,9 @@ import { expect } from "chai";
 import { KubeApi } from "../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../cli/lib/util/json";
 import { getProxyUrl } from "../../../../components/kubeClient/proxy";
-import { clusterForEach } from "../../../support/apiStub";
-import { listen, shut } from "../../../support/listen";
-import { kubeconfigOf } from "../../../support/operation";
+import { useFakeApiServer } from "../../../support/apiStub";
+import { listen, closeServer } from "../../../support/listen";
+import { buildKubeconfig } from "../../../support/operation";
 
 const server = "https://api.cloud.example:6443";
 const proxyAddress = "http://proxy.example:3128";
@@ -45,11 +45,11 @@ describe("API server proxy", () => {
     });
   }
 
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
 
   it("connects directly to a server URL in uppercase or without a scheme", async () => {
     for (const address of [cluster.address.toUpperCase(), cluster.address.slice(7)]) {
-      const kubeconfig = JSON.parse(kubeconfigOf(address)) as JsonObject;
+      const kubeconfig = JSON.parse(buildKubeconfig(address)) as JsonObject;
       const api = await KubeApi.open({ kubeconfig, context: "sample", server: address });
       expect(await api.version(), address).to.equal("v1.34.1");
     }
@@ -65,7 +65,7 @@ describe("API server proxy", () => {
       });
     });
     const address = await listen(proxy);
-    const text = kubeconfigOf("http://api.cloud.example:6443").replace(
+    const text = buildKubeconfig("http://api.cloud.example:6443").replace(
       '"server"',
       `"proxy-url":"http://${address}","server"`,
     );
@@ -73,6 +73,6 @@ describe("API server proxy", () => {
     const api = await KubeApi.open({ kubeconfig, context: "sample", server });
     expect(await api.version()).to.equal("v1.34.1");
     expect(targets).to.deep.equal(["api.cloud.example:6443"]);
-    shut(proxy);
+    closeServer(proxy);
   });
 });

@@ -5,7 +5,7 @@ import {
   spreadSchedule,
 } from "../../../../components/kubernetes/cronSchedule";
 import { describeRule } from "../../../support/ruleTable";
-import { valueOf } from "../../../support/settle";
+import { resolveOutput } from "../../../support/settle";
 
 const [minute, hour, day] = [60, 3600, 86_400];
 
@@ -82,14 +82,14 @@ describe("the default schedule", () => {
   ] as const) {
     it(`${schedule} gets its minute from a hash of the front-end's name`, async () => {
       const results = await Promise.all(
-        names.map((name) => valueOf(spreadSchedule(schedule, name))),
+        names.map((name) => resolveOutput(spreadSchedule(schedule, name))),
       );
       for (const result of results) expect(result).to.match(minutes);
       for (const result of [schedule, ...new Set(results)].slice(0, 4)) {
         expect(getMaxIntervalSeconds(result)).to.equal(seconds);
       }
       expect(new Set(results).size).to.be.greaterThan(3);
-      expect(await valueOf(spreadSchedule(schedule, names[0] ?? ""))).to.equal(results[0]);
+      expect(await resolveOutput(spreadSchedule(schedule, names[0] ?? ""))).to.equal(results[0]);
     });
   }
 

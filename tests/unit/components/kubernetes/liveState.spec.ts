@@ -10,13 +10,13 @@ import {
   unusedClaimsVariable,
 } from "../../../../components/kubernetes";
 import { rejectsBarePods } from "../../../../components/kubernetes/liveState/barePods";
-import { clusterForEach } from "../../../support/apiStub";
-import { frontEndOf, objectOf } from "../../../support/declaredStack";
-import { connectToStub, frontEndIn, runGuard } from "../../../support/liveFrontEnd";
+import { useFakeApiServer } from "../../../support/apiStub";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../support/declaredStack";
+import { connectToFakeApiServer, buildLiveFrontEnd, runGuard } from "../../../support/liveFrontEnd";
 
 describe("the live state that the component reads", () => {
-  const stub = clusterForEach();
-  const frontEnd = frontEndIn(stub);
+  const stub = useFakeApiServer();
+  const frontEnd = buildLiveFrontEnd(stub);
   const offline = { ...frontEnd, cluster: () => Promise.resolve(undefined) };
 
   afterEach(() => {
@@ -28,21 +28,21 @@ describe("the live state that the component reads", () => {
   it("distinguishes a missing object from one that can't be read", async () => {
     const lookUp = async (from = frontEnd) => (await findLive(from, "StatefulSet", "one")).status;
     expect(await lookUp()).to.equal("missing");
-    stub.objects.push(frontEndOf());
+    stub.objects.push(buildFrontEndStatefulSet());
     expect(await lookUp()).to.equal("found");
     expect(await lookUp(offline)).to.equal("unknown");
-    stub.refuses = () => ({ code: 403, message: "forbidden" });
+    stub.rejects = () => ({ code: 403, message: "forbidden" });
     expect(await lookUp()).to.equal("unknown");
   });
 
   it("shows whether a policy rejects only pods without a controller", async () => {
     const denied = 'admission webhook "a" denied the request: ';
     const rejects = async (getMessage: (body: string) => string | undefined) => {
-      stub.refuses = (request) => {
+      stub.rejects = (request) => {
         const message = request.startsWith("POST") && getMessage(stub.bodies.at(-1) ?? "");
         return message ? { code: 403, message } : undefined;
       };
-      return rejectsBarePods(await connectToStub(stub), "one");
+      return rejectsBarePods(await connectToFakeApiServer(stub), "one");
     };
     expect(await rejects(() => `${denied}Bare Pods are not allowed`)).to.equal(true);
     expect(await rejects((body) => (body.includes("ownerRef") ? undefined : denied))).to.equal(
@@ -65,7 +65,7 @@ describe("the live state that the component reads", () => {
       return result !== undefined;
     };
     expect(await hasTemplates(true)).to.equal(true);
-    const set = frontEndOf();
+    const set = buildFrontEndStatefulSet();
     stub.objects.push(set);
     expect([await hasTemplates(true), await hasTemplates(false)]).to.deep.equal([false, true]);
     stub.objects[0] = {
@@ -79,13 +79,13 @@ describe("the live state that the component reads", () => {
 
   it("sets the default ServiceAccount only if the previous one is deleted or the default is already set", async () => {
     const getName = async (serviceAccountName: string) => {
-      stub.objects[0] = frontEndOf({ serviceAccountName });
+      stub.objects[0] = buildFrontEndStatefulSet({ serviceAccountName });
       return getDefaultAccountFields(frontEnd).serviceAccountName;
     };
     expect(await getName("one-raft")).to.equal("default");
     expect(await getName("default")).to.equal("default");
     expect(await getName("")).to.equal(undefined);
-    stub.objects.push(objectOf("ServiceAccount", "one-raft"));
+    stub.objects.push(buildKubeObject("ServiceAccount", "one-raft"));
     expect(await getName("one-raft")).to.equal(undefined);
     expect(await getDefaultAccountFields(frontEnd).serviceAccount).to.equal("");
     process.env[namesAccountVariable] = "two one";
@@ -94,7 +94,7 @@ describe("the live state that the component reads", () => {
 
   it("lists PVCs that were never bound, and trusts the variable only without a cluster", async () => {
     const claim = (name: string, phase: string) => ({
-      ...objectOf("PersistentVolumeClaim", name),
+      ...buildKubeObject("PersistentVolumeClaim", name),
       status: { phase },
     });
     stub.objects.push(claim("pending", "Pending"), claim("bound", "Bound"));

@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import { getCommonLabels } from "../../../../components/kubernetes/metadata";
-import { settingsOf } from "../../../support/podParts";
+import { resolveTestSettings } from "../../../support/podParts";
 
 describe("the common labels", () => {
   it("include Kubernetes' recommended labels, which user labels can't override", () => {
     const labels = { team: "cloud", "app.kubernetes.io/instance": "other" };
-    expect(getCommonLabels({ ...settingsOf(), labels })).to.deep.equal({
+    expect(getCommonLabels({ ...resolveTestSettings(), labels })).to.deep.equal({
       "app.kubernetes.io/name": "opennebula",
       "app.kubernetes.io/instance": "one",
       "app.kubernetes.io/component": "front-end",

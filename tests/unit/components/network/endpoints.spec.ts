@@ -6,11 +6,11 @@ import {
   listLoopbackDaemons,
 } from "../../../../components/network/service/externalPorts";
 import type { OpenNebulaArgs } from "../../../../index";
-import { settingsOf } from "../../../support/podParts";
-import { valueOf } from "../../../support/settle";
+import { resolveTestSettings } from "../../../support/podParts";
+import { resolveOutput } from "../../../support/settle";
 
 const getEndpoints = (args: Partial<OpenNebulaArgs>, address = "192.0.2.1") =>
-  valueOf(buildEndpoints(settingsOf(args), pulumi.output(address)));
+  resolveOutput(buildEndpoints(resolveTestSettings(args), pulumi.output(address)));
 
 const tls = { selfSigned: {} };
 const tproxy = { enabled: true, onegateRemoteAddr: "192.0.2.1" };
@@ -52,7 +52,7 @@ describe("the endpoints output", () => {
 });
 
 function listPorts(args: Partial<OpenNebulaArgs>): string[] {
-  return listExternalPorts(settingsOf(args)).map(
+  return listExternalPorts(resolveTestSettings(args)).map(
     ({ name, number, target }) => `${name} ${number} ${target}`,
   );
 }
@@ -86,7 +86,7 @@ describe("the loopback-only daemons", () => {
   it("are those behind the TLS proxy, unless the transparent proxy or other replicas connect to them", () => {
     const storage = { datastores: { accessMode: "ReadWriteMany" } } as const;
     const listDaemons = (args: Partial<OpenNebulaArgs>) =>
-      listLoopbackDaemons(settingsOf(args)).join(" ");
+      listLoopbackDaemons(resolveTestSettings(args)).join(" ");
     expect(listDaemons({})).to.equal("");
     expect(listDaemons({ tls })).to.equal("oned fireedge oneflow onegate");
     expect(listDaemons({ tls, tproxy })).to.equal("oned fireedge oneflow");

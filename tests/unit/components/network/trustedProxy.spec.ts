@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { buildNetworkPolicySpec } from "../../../../components/network/policy/networkPolicy";
 import { buildExternalServiceSpec } from "../../../../components/network/service/services";
-import { settingsOf } from "../../../support/podParts";
+import { resolveTestSettings } from "../../../support/podParts";
 import { describeValidation } from "../../../support/validation";
 
 const withAuth = (value: string) => ({
@@ -37,7 +37,11 @@ describe("Sunstone's port", () => {
     ["opennebula", true],
   ] as const) {
     it(`is ${isOpen ? "open to clients" : "open only to the reverse proxy"} with auth "${value}"`, () => {
-      const settings = settingsOf({ access: { proxies }, ...withIngress, ...withAuth(value) });
+      const settings = resolveTestSettings({
+        access: { proxies },
+        ...withIngress,
+        ...withAuth(value),
+      });
       const { ingress } = buildNetworkPolicySpec(settings);
       for (const ports of [buildExternalServiceSpec(settings).ports, (ingress as unknown[])[1]]) {
         expect(JSON.stringify(ports)).to.contain('"port":2633');

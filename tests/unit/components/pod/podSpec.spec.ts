@@ -1,7 +1,12 @@
 import { expect } from "chai";
 import { buildHostAliases } from "../../../../components/pod/podSpec";
 import type { OpenNebulaArgs } from "../../../../index";
-import { containerOf, containersOf, type PlainPod, podOf } from "../../../support/podParts";
+import {
+  getPodContainer,
+  listPodContainers,
+  type PlainPod,
+  deployPodSpec,
+} from "../../../support/podParts";
 import { scenarios } from "../../../support/scenarios";
 
 const off = { enabled: false };
@@ -12,8 +17,8 @@ describe("the front-end pod", () => {
   let fullPod: PlainPod;
 
   before(async () => {
-    defaultPod = await podOf();
-    fullPod = await podOf(scenarios["everything"]);
+    defaultPod = await deployPodSpec();
+    fullPod = await deployPodSpec(scenarios["everything"]);
   });
 
   it("runs `prepare` first, and sshd as a sidecar that outlives oned", () => {
@@ -26,7 +31,7 @@ describe("the front-end pod", () => {
   });
 
   it("sets no sysctl with hostNetwork, which doesn't allow it", async () => {
-    const onNode = await podOf({ hostname: "node1", expose: { hostNetwork: true } });
+    const onNode = await deployPodSpec({ hostname: "node1", expose: { hostNetwork: true } });
     expect(onNode).to.include({ hostNetwork: true, dnsPolicy: "ClusterFirstWithHostNet" });
     expect(onNode.securityContext).to.include({ runAsNonRoot: true });
     expect(onNode.securityContext).not.to.have.property("sysctls");
@@ -35,12 +40,12 @@ describe("the front-end pod", () => {
   it("runs only enabled daemons, with the user's resources or default requests", async () => {
     const services = { hem: off, fireedge: off, guacd: off, oneflow: off, onegate: off };
     const limited = { oned: { resources }, sshd: { resources } };
-    const pod = await podOf({ services: { ...services, ...limited } });
+    const pod = await deployPodSpec({ services: { ...services, ...limited } });
     expect(pod.containers.map(({ name }) => name)).to.deep.equal(["oned"]);
     for (const name of ["oned", "sshd"]) {
-      expect(containerOf(pod, name).resources).to.deep.equal(resources);
+      expect(getPodContainer(pod, name).resources).to.deep.equal(resources);
     }
-    for (const container of containersOf(defaultPod)) {
+    for (const container of listPodContainers(defaultPod)) {
       expect(container.resources?.requests).to.have.all.keys("cpu", "memory");
     }
   });
@@ -48,16 +53,16 @@ describe("the front-end pod", () => {
   it("has only a non-fatal liveness probe for daemons with `onFailure: warn`", async () => {
     const daemons = ["hem", "fireedge", "guacd", "oneflow", "onegate"];
     const services = Object.fromEntries(daemons.map((daemon) => [daemon, { onFailure: "warn" }]));
-    const pod = await podOf({ services });
+    const pod = await deployPodSpec({ services });
     for (const daemon of daemons) {
-      const container = containerOf(pod, daemon);
+      const container = getPodContainer(pod, daemon);
       expect(container).not.to.have.any.keys("startupProbe", "readinessProbe");
       expect(container.livenessProbe).to.deep.include({
         exec: { command: ["/usr/local/bin/healthy", daemon] },
         failureThreshold: 2_147_483_647,
       });
       expect(container.env).to.deep.equal([{ name: "OPENNEBULA_ON_FAILURE", value: "warn" }]);
-      expect(containerOf(defaultPod, daemon)).not.to.have.property("env");
+      expect(getPodContainer(defaultPod, daemon)).not.to.have.property("env");
     }
   });
 
@@ -65,14 +70,15 @@ describe("the front-end pod", () => {
     expect(defaultPod).not.to.have.any.keys("imagePullSecrets", "affinity", "nodeSelector");
     const { scheduling = {} } = scenarios["everything"] ?? {};
     const image = { reference: "a:1", pullPolicy: "Always", pullSecrets: ["login"] } as const;
-    const pod = await podOf({ image: { ...image, pullSecrets: ["login"] }, scheduling });
+    const pod = await deployPodSpec({ image: { ...image, pullSecrets: ["login"] }, scheduling });
     expect(pod).to.deep.include({ imagePullSecrets: [{ name: "login" }], ...scheduling });
-    for (const { imagePullPolicy } of containersOf(pod)) expect(imagePullPolicy).to.equal("Always");
+    for (const { imagePullPolicy } of listPodContainers(pod))
+      expect(imagePullPolicy).to.equal("Always");
   });
 
   it("selects nodes with the built image's architecture, unless the user sets one", async () => {
     const getArchitecture = async (args: Partial<OpenNebulaArgs>) =>
-      (await podOf(args)).nodeSelector?.["kubernetes.io/arch"];
+      (await deployPodSpec(args)).nodeSelector?.["kubernetes.io/arch"];
     const arm = { "kubernetes.io/arch": "arm64" };
     const image = { build: { skipPush: true } };
     const onArm = { build: { skipPush: true, platform: "linux/arm64/v8" } };
@@ -90,7 +96,9 @@ describe("the front-end pod", () => {
   });
 
   it("sets environment variables only where needed, and none contains a secret", () => {
-    const counts = containersOf(fullPod).map(({ name, env = [] }) => [name, env.length] as const);
+    const counts = listPodContainers(fullPod).map(
+      ({ name, env = [] }) => [name, env.length] as const,
+    );
     const { prepare = 0, ...others } = Object.fromEntries(counts.filter(([, count]) => count > 0));
     expect(prepare).to.be.above(5);
     expect(others).to.deep.equal({ oned: 6, onegate: 1 });
@@ -100,7 +108,7 @@ describe("the front-end pod", () => {
   it("mounts Secrets read-only, and only in the containers that need them", () => {
     const secrets = (fullPod.volumes ?? []).filter(({ secret }) => secret !== undefined);
     const listContainersMounting = (volume: string): string[] =>
-      containersOf(fullPod)
+      listPodContainers(fullPod)
         .filter(({ volumeMounts = [] }) =>
           volumeMounts.some(({ name, readOnly }) => name === volume && readOnly === true),
         )
@@ -118,7 +126,7 @@ describe("the front-end pod", () => {
   });
 
   it("mounts the volume roots in `prepare`, and OpenNebula's paths in each daemon", async () => {
-    const pod = await podOf({ storage: { datastores: {} } });
+    const pod = await deployPodSpec({ storage: { datastores: {} } });
     const home = [
       "data /var/lib/one home",
       "data /var/log/one log",
@@ -129,7 +137,7 @@ describe("the front-end pod", () => {
       "tmp /tmp",
       "var-tmp /var/tmp",
     ];
-    for (const { name, volumeMounts = [] } of containersOf(pod)) {
+    for (const { name, volumeMounts = [] } of listPodContainers(pod)) {
       const mounts = volumeMounts.map((mount) =>
         [mount.name, mount.mountPath, mount.subPath].join(" ").trim(),
       );
@@ -140,14 +148,14 @@ describe("the front-end pod", () => {
     }
     // Enrollment adds hypervisor names while guacd is running.
     const hosts = { name: "run", subPath: "one/hosts", mountPath: "/etc/hosts", readOnly: true };
-    expect(containerOf(pod, "guacd").volumeMounts).to.deep.include(hosts);
+    expect(getPodContainer(pod, "guacd").volumeMounts).to.deep.include(hosts);
   });
 });
 
 describe("the pod's host aliases", () => {
   it("resolve an external hostname to loopback, for load balancers without hairpin support", async () => {
     const alias = [{ ip: "127.0.0.1", hostnames: ["one.example.net"] }];
-    expect((await podOf({ hostname: "one.example.net" })).hostAliases).to.deep.equal(alias);
+    expect((await deployPodSpec({ hostname: "one.example.net" })).hostAliases).to.deep.equal(alias);
     for (const hostname of ["auto", "192.0.2.1", "one-0.one-headless.one.svc.cluster.local"]) {
       expect(buildHostAliases(hostname), hostname).to.deep.equal([]);
     }

@@ -2,12 +2,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { retainVolumes } from "../../../../components/storage";
 import { checkExpansion, checkNewClaim } from "../../../../components/storage/claimChecks";
-import { clusterForEach } from "../../../support/apiStub";
-import { frontEndOf, objectOf } from "../../../support/declaredStack";
-import { frontEndIn, runGuard } from "../../../support/liveFrontEnd";
+import { useFakeApiServer } from "../../../support/apiStub";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../support/declaredStack";
+import { buildLiveFrontEnd, runGuard } from "../../../support/liveFrontEnd";
 
 const buildClaim = (storage = "20Gi", spec = {}) => ({
-  ...objectOf("PersistentVolumeClaim", "data-one-0"),
+  ...buildKubeObject("PersistentVolumeClaim", "data-one-0"),
   spec: { storageClassName: "fast", resources: { requests: { storage } }, ...spec },
 });
 const buildStorageClass = (name: string, fields = {}) => ({
@@ -27,8 +27,8 @@ const buildVolume = (spec: object, annotations = {}) => ({
 });
 
 describe("checks of a PVC against the cluster", () => {
-  const stub = clusterForEach();
-  const frontEnd = frontEndIn(stub);
+  const stub = useFakeApiServer();
+  const frontEnd = buildLiveFrontEnd(stub);
   const passed = { error: "", warnings: [] };
 
   it("reject an expansion that the StorageClass doesn't allow, and warn in the preview", async () => {
@@ -51,7 +51,7 @@ describe("checks of a PVC against the cluster", () => {
     const { error, warnings } = await create();
     expect(error).to.equal("");
     expect(warnings.join()).to.contain("no StorageClass fast (available: standard)");
-    stub.objects.push(frontEndOf());
+    stub.objects.push(buildFrontEndStatefulSet());
     expect(await create(true)).to.deep.equal({ error: "", warnings });
     expect(await create()).to.deep.equal({ error: warnings[0], warnings: [] });
   });
@@ -62,7 +62,7 @@ describe("checks of a PVC against the cluster", () => {
       buildVolume({ storageClassName: "fast" }),
       buildClaim(),
     ]) {
-      stub.objects.splice(0, 2, frontEndOf(), object);
+      stub.objects.splice(0, 2, buildFrontEndStatefulSet(), object);
       expect(await create()).to.deep.equal(passed);
     }
   });
@@ -78,13 +78,13 @@ describe("checks of a PVC against the cluster", () => {
 });
 
 describe("the reclaim policy of a volume", () => {
-  const stub = clusterForEach();
+  const stub = useFakeApiServer();
   const annotation = "opennebula-kubernetes/previous-reclaim-policy";
   const bound = buildClaim("20Gi", { volumeName: "pv-1" });
   const apply = async (retain: boolean, preview = false, consumer?: object) => {
     const name = pulumi.output("data-one-0");
     const scope = {
-      ...frontEndIn(stub),
+      ...buildLiveFrontEnd(stub),
       opts: {},
       claims: [{ name, uid: name, id: name, retain, consumer }],
     };
@@ -122,7 +122,7 @@ describe("the reclaim policy of a volume", () => {
     stub.objects.push(buildClaim());
     expect((await apply(true)).warnings.join()).to.contain("has no volume yet");
     stub.objects[0] = bound;
-    stub.refuses = (request) =>
+    stub.rejects = (request) =>
       request.startsWith("PATCH") ? { code: 400, message: "denied" } : undefined;
     expect((await apply(true)).warnings.join()).to.contain(
       "failed (denied). Run: kubectl patch pv",
@@ -135,7 +135,7 @@ describe("the reclaim policy of a volume", () => {
 
     beforeEach(() => {
       stub.objects.push(buildClaim(), buildVolume({ persistentVolumeReclaimPolicy: "Delete" }));
-      stub.grows = (job) => {
+      stub.onCreate = (job) => {
         stub.objects[0] = bound;
         return job;
       };
@@ -158,7 +158,7 @@ describe("the reclaim policy of a volume", () => {
     });
 
     it("causes a warning at once if the cluster rejects the Job", async () => {
-      stub.refuses = (request) =>
+      stub.rejects = (request) =>
         request.endsWith("/jobs") ? { code: 403, message: "denied" } : undefined;
       expect((await apply(true, false, consumer)).warnings.join()).to.contain("has no volume yet");
     });

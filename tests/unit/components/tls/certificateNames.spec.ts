@@ -6,16 +6,16 @@ import {
 } from "../../../../components/network/clientHost";
 import { getCertificateNames } from "../../../../components/tls/certificateNames";
 import type { OpenNebulaArgs } from "../../../../index";
-import { settingsOf } from "../../../support/podParts";
-import { valueOf } from "../../../support/settle";
+import { resolveTestSettings } from "../../../support/podParts";
+import { resolveOutput } from "../../../support/settle";
 
 async function getNames(args: Partial<OpenNebulaArgs>, hostname: string, clientAddress: string) {
-  const settings = settingsOf({ tls: { selfSigned: {} }, ...args });
+  const settings = resolveTestSettings({ tls: { selfSigned: {} }, ...args });
   const { dnsNames, ipAddresses } = getCertificateNames(settings, {
     hostname: pulumi.output(hostname),
     clientAddress: pulumi.output(clientAddress),
   });
-  return { dns: await valueOf(dnsNames), ip: await valueOf(ipAddresses) };
+  return { dns: await resolveOutput(dnsNames), ip: await resolveOutput(ipAddresses) };
 }
 
 const inCluster = [
@@ -47,8 +47,10 @@ describe("the host in the endpoints output with TLS", () => {
     ];
   for (const [args, expected, warns = false] of cases) {
     it(`is ${expected} with ${Object.keys(args).join()} (${JSON.stringify(args.tls)})`, async () => {
-      const settings = settingsOf(args);
-      expect(await valueOf(getClientHost(settings, pulumi.output("192.0.2.1")))).to.equal(expected);
+      const settings = resolveTestSettings(args);
+      expect(await resolveOutput(getClientHost(settings, pulumi.output("192.0.2.1")))).to.equal(
+        expected,
+      );
       expect(listCertificateNameWarnings(settings)).to.have.length(warns ? 1 : 0);
     });
   }

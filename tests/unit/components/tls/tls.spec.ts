@@ -8,7 +8,7 @@ import { certificateNameRule, resolveTls } from "../../../../components/tls/sett
 import { Problems } from "../../../../components/validation/problems";
 import type { Issuer } from "../../../../index";
 import { describeRule } from "../../../support/ruleTable";
-import { valueOf } from "../../../support/settle";
+import { resolveOutput } from "../../../support/settle";
 import { describeValidation } from "../../../support/validation";
 
 describeValidation("tls", (tls) => ({ tls }), {
@@ -59,7 +59,7 @@ async function getRequest(issuer: Pick<Issuer, "keyAlgorithm" | "commonName">, d
     names,
     timeoutSeconds: 60,
   });
-  const { privateKey, commonName } = await valueOf(pulumi.output(spec));
+  const { privateKey, commonName } = await resolveOutput(pulumi.output(spec));
   return { ...privateKey, commonName };
 }
 

@@ -13,9 +13,9 @@ import {
   rejectTerminatingClaims,
 } from "../../../../components/updateGuards/volumeLoss";
 import { GuardError, packageName } from "../../../../components/util";
-import { clusterForEach } from "../../../support/apiStub";
-import { frontEndOf, objectOf } from "../../../support/declaredStack";
-import { frontEndIn, runGuard } from "../../../support/liveFrontEnd";
+import { useFakeApiServer } from "../../../support/apiStub";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../support/declaredStack";
+import { buildLiveFrontEnd, runGuard } from "../../../support/liveFrontEnd";
 
 /** Runs a guard. Returns "Code: message" if it throws a `GuardError`, or "" if it passes. */
 async function getError(guard: () => unknown): Promise<string> {
@@ -30,10 +30,10 @@ async function getError(guard: () => unknown): Promise<string> {
 }
 
 describe("guards that read the cluster", () => {
-  const stub = clusterForEach();
-  const frontEnd = frontEndIn(stub);
+  const stub = useFakeApiServer();
+  const frontEnd = buildLiveFrontEnd(stub);
   const running = (metadata = {}) => ({
-    ...frontEndOf(),
+    ...buildFrontEndStatefulSet(),
     metadata: {
       name: "one",
       namespace: "one",
@@ -53,18 +53,18 @@ describe("guards that read the cluster", () => {
   });
 
   it("reject recreating the objects of a running front-end", async () => {
-    const service = objectOf("Service", "one-headless");
+    const service = buildKubeObject("Service", "one-headless");
     const check = (inputs = service) => getError(() => rejectRecreation(frontEnd, inputs));
     stub.objects.push(running());
     expect(await check()).to.equal("");
-    stub.objects.push(service, objectOf("Service", "one"));
+    stub.objects.push(service, buildKubeObject("Service", "one"));
     expect(await check()).to.match(/^FrontEndRecreated: .*clusterIdentifier/);
-    expect(await check(objectOf("Service", "one"))).to.equal("");
+    expect(await check(buildKubeObject("Service", "one"))).to.equal("");
   });
 
   it("reject a state that doesn't know the credentials of the pods", async () => {
     const using = (secretName: string) =>
-      frontEndOf({ volumes: [{ name: "credentials", secret: { secretName } }] });
+      buildFrontEndStatefulSet({ volumes: [{ name: "credentials", secret: { secretName } }] });
     const check = (recorded: string, next: string) =>
       getError(() =>
         rejectOutdatedState(frontEnd, { oldInputs: using(recorded), newInputs: using(next) }),

@@ -1,19 +1,19 @@
 import { expect } from "chai";
 import { packageName, packageRoot } from "../../../../components/util";
-import { projectFolder } from "../../../support/projectFiles";
-import { scratchForEach } from "../../../support/scratch";
+import { projectRoot } from "../../../support/projectFiles";
+import { useTempDir } from "../../../support/scratch";
 
 describe("packageRoot", () => {
-  const directory = scratchForEach();
+  const directory = useTempDir();
 
   it("finds the root from the source files", () => {
-    expect(packageRoot()).to.equal(projectFolder);
+    expect(packageRoot()).to.equal(projectRoot);
   });
 
   it("finds the root from the compiled files, and skips other packages", () => {
     directory.write("package.json", JSON.stringify({ name: packageName }));
     directory.write("bin/package.json", JSON.stringify({ name: "other" }));
-    expect(packageRoot(directory.at("bin", "components"))).to.equal(directory.path);
+    expect(packageRoot(directory.resolve("bin", "components"))).to.equal(directory.path);
   });
 
   it("throws if there is no package root", () => {

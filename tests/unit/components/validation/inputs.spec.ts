@@ -3,7 +3,7 @@ import { expect } from "chai";
 import { isDeferred } from "../../../../components/validation/deferred";
 import { checkInput } from "../../../../components/validation/inputs";
 import { Problems, type Rule } from "../../../../components/validation/problems";
-import { isKnown, unknownUntilUpdate, valueOf } from "../../../support/settle";
+import { isKnown, createUnknownOutput, resolveOutput } from "../../../support/settle";
 
 const maxLengthRule: Rule<string> = (value) =>
   value.length > 3 ? "is too long; shorten it." : undefined;
@@ -14,7 +14,7 @@ const withoutValue = "p: the value (not shown) is too long; shorten it.";
 async function runCheck(input: pulumi.Input<string>, isSecret?: boolean): Promise<unknown[]> {
   const problems = new Problems();
   const checked = checkInput(problems, "p", input, { rule: maxLengthRule, isSecret });
-  const found = await valueOf(checked).catch((error: unknown) =>
+  const found = await resolveOutput(checked).catch((error: unknown) =>
     error instanceof Error ? error.message : "",
   );
   const isFailed = found === withValue || found === withoutValue;
@@ -51,7 +51,7 @@ describe("checkInput", () => {
 
   it("reports nothing for a value that is unknown in a preview", async () => {
     const problems = new Problems();
-    const gated = checkInput(problems, "p", unknownUntilUpdate(), maxLengthRule);
+    const gated = checkInput(problems, "p", createUnknownOutput(), maxLengthRule);
     expect(await isKnown(pulumi.output(gated))).to.equal(false);
     expect(problems.all).to.deep.equal([]);
   });
@@ -59,9 +59,9 @@ describe("checkInput", () => {
   it("rejects an Output that doesn't resolve to a string", async () => {
     for (const value of [5, undefined, null, { a: 1 }]) {
       const input = pulumi.output<unknown>(value) as pulumi.Output<string>;
-      const failure = await valueOf(checkInput(new Problems(), "p", input, maxLengthRule)).catch(
-        String,
-      );
+      const failure = await resolveOutput(
+        checkInput(new Problems(), "p", input, maxLengthRule),
+      ).catch(String);
       expect(failure).to.match(/p: .*must be a string/);
     }
   });

@@ -22,7 +22,7 @@ import {
   unwrapProperties,
   valueAt,
 } from "../../../../components/validation/resourceHooks";
-import { withOwnState } from "../../../support/settle";
+import { withIsolatedSdkState } from "../../../support/settle";
 import type { JsonObject } from "../../../support/wire";
 
 /** Declares a hook with the SDK set up as in a plugin, and returns the callback that the engine would invoke. */
@@ -60,7 +60,7 @@ describe("resource hooks", () => {
     const seen: HookInputs[] = [];
     const guard = (inputs: HookInputs): unknown => seen.push(inputs);
     const inputs = { credentials: { oneadminPassword: markSecret("canary") }, version: "7.4.0" };
-    await withOwnState(() => runHook(() => beforeUpdate("look", guard), inputs));
+    await withIsolatedSdkState(() => runHook(() => beforeUpdate("look", guard), inputs));
     const oldInputs = { credentials: { oneadminPassword: "canary" }, version: "7.4.0" };
     expect(seen).to.deep.equal([{ name: "", oldInputs, newInputs: {}, oldOutputs: {} }]);
   });

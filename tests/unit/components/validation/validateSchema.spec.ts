@@ -3,11 +3,11 @@ import { expect } from "chai";
 import { Problems } from "../../../../components/validation/problems";
 import { validateSchema } from "../../../../components/validation/validateSchema";
 import { minimal } from "../../../support/scenarios";
-import { unknownUntilUpdate } from "../../../support/settle";
+import { createUnknownOutput } from "../../../support/settle";
 import { describeValidation, expectProblems, validate } from "../../../support/validation";
 
 const output = pulumi.output("x");
-const unknown = unknownUntilUpdate();
+const unknown = createUnknownOutput();
 const { image } = minimal;
 
 describeValidation("input names and types", (args) => args, {

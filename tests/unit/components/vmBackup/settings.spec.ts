@@ -1,4 +1,4 @@
-import { forMembers } from "../../../support/members";
+import { replicaTestArgs } from "../../../support/members";
 import { describeValidation } from "../../../support/validation";
 
 const s3 = { bucket: "machines", accessKeyId: "id", secretAccessKey: "key" };
@@ -23,7 +23,7 @@ describeValidation("vmBackup with related settings", (args) => args, {
       "vmBackup.repository.s3",
     ],
     [
-      { ...forMembers, replicas: 3, vmBackup: { keepLast: 1 } },
+      { ...replicaTestArgs, replicas: 3, vmBackup: { keepLast: 1 } },
       "Conflict",
       "vmBackup.repository.volume.accessMode",
     ],

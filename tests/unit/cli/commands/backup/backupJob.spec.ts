@@ -3,33 +3,33 @@ import { backUpFrontEnds, type BackupRun } from "../../../../../cli/commands/bac
 import { buildJobFromCronJob } from "../../../../../cli/lib/frontend/jobs";
 import { getName } from "../../../../../cli/lib/kubernetes/objectMeta";
 import { type JsonObject, getObject } from "../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../support/apiStub";
-import { objectOf, stackOf } from "../../../../support/declaredStack";
+import { useFakeApiServer } from "../../../../support/apiStub";
+import { buildKubeObject, createDesiredState } from "../../../../support/declaredStack";
 import { expectRejection } from "../../../../support/errors";
 
 const labels = { "app.kubernetes.io/instance": "one" };
 const spec = { template: { spec: { containers: [{ name: "backup" }] } } };
-const cronJob = objectOf("CronJob", "one-backup", {
+const cronJob = buildKubeObject("CronJob", "one-backup", {
   metadata: { labels, uid: "the-uid" },
   spec: { schedule: "@hourly", jobTemplate: { spec } },
 });
-const verifyCronJob = objectOf("CronJob", "one-backup-verify", { metadata: { labels } });
+const verifyCronJob = buildKubeObject("CronJob", "one-backup-verify", { metadata: { labels } });
 const buildResult = (backup: object): JsonObject => {
   const data = { backup: JSON.stringify(backup) };
-  return objectOf("ConfigMap", "one-backup-result", { metadata: { labels }, data });
+  return buildKubeObject("ConfigMap", "one-backup-result", { metadata: { labels }, data });
 };
 const buildJobStatus = (type: string, more: object = {}) => ({
   status: { conditions: [{ type, status: "True", ...more }] },
 });
 
 describe("on-demand backup", () => {
-  const stub = clusterForEach();
+  const stub = useFakeApiServer();
   let pauses = 0;
 
   async function runBackup(): Promise<BackupRun[]> {
     pauses = 0;
     const job = (): JsonObject | undefined => stub.objects.find(({ kind }) => kind === "Job");
-    const stack = stackOf(cronJob, verifyCronJob, buildResult({}));
+    const stack = createDesiredState(cronJob, verifyCronJob, buildResult({}));
     return backUpFrontEnds(await stub.api(), stack, () => {
       pauses += 1;
       Object.assign(job() ?? {}, buildJobStatus("Complete"));
@@ -67,10 +67,14 @@ describe("on-demand backup", () => {
     const getReason = async (after: object): Promise<string | undefined> => {
       stub.objects.splice(0, stub.objects.length, cronJob, buildResult(old));
       const cluster = await stub.api();
-      const [first] = await backUpFrontEnds(cluster, stackOf(cronJob, buildResult({})), () => {
-        stub.objects.splice(0, stub.objects.length, cronJob, buildResult(after));
-        return Promise.resolve();
-      });
+      const [first] = await backUpFrontEnds(
+        cluster,
+        createDesiredState(cronJob, buildResult({})),
+        () => {
+          stub.objects.splice(0, stub.objects.length, cronJob, buildResult(after));
+          return Promise.resolve();
+        },
+      );
       return first?.reason;
     };
     expect(await getReason(written)).to.equal(undefined);
@@ -82,14 +86,14 @@ describe("on-demand backup", () => {
   it("retries transient API server errors a limited number of times, but not a 403", async () => {
     stub.objects.push(cronJob, buildResult({ snapshot: "0a1b2c3d" }));
     let missing = 3;
-    stub.refuses = (request) =>
+    stub.rejects = (request) =>
       /^GET .*\/jobs\//.test(request) && missing-- > 0
         ? { code: 503, message: "the server is starting" }
         : undefined;
     expect((await runBackup())[0]?.reason).to.equal(undefined);
     missing = 1000;
     expect(await runBackup().catch(String)).to.contain("the server is starting");
-    stub.refuses = (request) =>
+    stub.rejects = (request) =>
       /^GET .*\/jobs\//.test(request) ? { code: 403, message: "you may not" } : undefined;
     expect(await runBackup().catch(String)).to.contain("you may not");
     expect(pauses).to.equal(0);
@@ -97,14 +101,17 @@ describe("on-demand backup", () => {
 
   it("reports the stored error, or the Job's failure message", async () => {
     stub.objects.push(cronJob, buildResult({ error: "the repository is full." }));
-    stub.grows = (job) => ({ ...job, ...buildJobStatus("Failed", { message: "it has failed" }) });
+    stub.onCreate = (job) => ({
+      ...job,
+      ...buildJobStatus("Failed", { message: "it has failed" }),
+    });
     expect((await runBackup())[0]?.reason).to.equal("the repository is full.");
     stub.objects.splice(0, stub.objects.length, cronJob);
     expect((await runBackup())[0]?.reason).to.equal("it has failed");
   });
 
   it("requires a deployed stack with backups configured", async () => {
-    const unconfigured = backUpFrontEnds(await stub.api(), stackOf(verifyCronJob), () =>
+    const unconfigured = backUpFrontEnds(await stub.api(), createDesiredState(verifyCronJob), () =>
       Promise.resolve(),
     );
     await expectRejection(unconfigured, "BackupNotConfigured");

@@ -1,13 +1,18 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { bundle } from "../../../../../cli/commands/bundle/command";
+import { runBundle } from "../../../../../cli/commands/bundle/command";
 import { listUsedImages } from "../../../../../cli/commands/bundle/images";
 import { type CommandResult, toErrorResult } from "../../../../../cli/lib/pulumi/commandContext";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { runCommand } from "../../../../support/command";
-import { buildOf, frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
-import { PulumiStub } from "../../../../support/pulumiStub";
-import { scratchForEach } from "../../../../support/scratch";
+import {
+  buildImageBuild,
+  buildFrontEndStatefulSet,
+  buildKubeObject,
+  createDesiredState,
+} from "../../../../support/declaredStack";
+import { FakePulumiCli } from "../../../../support/pulumiStub";
+import { useTempDir } from "../../../../support/scratch";
 
 const digest = `sha256:${"0123456789abcdef".repeat(4)}`;
 const reference = `registry.example.net:5000/cloud/opennebula@${digest}`;
@@ -18,13 +23,13 @@ const containers = (image: string, more: JsonObject = {}): JsonObject => ({
 it("a bundle lists each image once, by tag", () => {
   const job = { jobTemplate: { spec: { template: { spec: containers(reference) } } } };
   const stack = {
-    ...stackOf(
-      frontEndOf(containers(reference)),
-      frontEndOf(containers("docker.io/library/mariadb:11.4", { name: "server" })),
-      frontEndOf(containers("r:5000/one", { imagePullPolicy: "Never" })),
-      objectOf("CronJob", "one-backup", { spec: job }),
+    ...createDesiredState(
+      buildFrontEndStatefulSet(containers(reference)),
+      buildFrontEndStatefulSet(containers("docker.io/library/mariadb:11.4", { name: "server" })),
+      buildFrontEndStatefulSet(containers("r:5000/one", { imagePullPolicy: "Never" })),
+      buildKubeObject("CronJob", "one-backup", { spec: job }),
     ),
-    images: [buildOf("r:5000/one")],
+    images: [buildImageBuild("r:5000/one")],
   };
   const found = listUsedImages(stack).map(
     ({ name, setting, build, isLocal }) => [name, setting, build !== undefined, isLocal] as const,
@@ -37,7 +42,7 @@ it("a bundle lists each image once, by tag", () => {
 });
 
 describe("bundle, with a stub for Docker", () => {
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   const docker = `case $1 in
 save) echo layers; exit "\${BROKEN:-0}" ;;
 image) echo "linux/arm64" ;;
@@ -62,35 +67,43 @@ echo "$@" >>"$CALLS"`;
     scratch.write("node_modules/@pulumi/random/package.json", JSON.stringify(provider));
     scratch.write("node_modules/croner/package.json", "{}");
     scratch.write("node_modules/pulumi/package.json", '{"version":"3.9.0"}');
-    process.env["PATH"] = `${scratch.at("bin")}:${process.env["PATH"] ?? ""}`;
-    Object.assign(process.env, { CALLS: scratch.at("calls"), HOME: scratch.at("home") });
+    process.env["PATH"] = `${scratch.resolve("bin")}:${process.env["PATH"] ?? ""}`;
+    Object.assign(process.env, { CALLS: scratch.resolve("calls"), HOME: scratch.resolve("home") });
   });
 
   function write(): Promise<CommandResult> {
     const place = { cwd: scratch.path, env: process.env };
-    const rehearse = () => Promise.resolve(stackOf(frontEndOf(containers("r:5000/one:7.4.0"))));
+    const rehearse = () =>
+      Promise.resolve(createDesiredState(buildFrontEndStatefulSet(containers("r:5000/one:7.4.0"))));
     const tools = {
       execOptions: place,
-      pulumi: new PulumiStub(),
+      pulumi: new FakePulumiCli(),
       evaluate: rehearse,
       log: () => undefined,
     };
-    return bundle([], tools).catch(toErrorResult);
+    return runBundle([], tools).catch(toErrorResult);
   }
 
   it("writes a bundle that `install` unpacks, and rejects a corrupted one", async () => {
     expect((await write()).text).to.contain("Wrote the bundle to ");
-    expect(readFileSync(scratch.at("bundle/dev/contents"), "utf8")).to.match(
+    expect(readFileSync(scratch.resolve("bundle/dev/contents"), "utf8")).to.match(
       /^stack dev\nplatform .+\nplugin random 4\.1\.0\nimage one:7\.4\.0 image\.reference linux\/arm64\n$/,
     );
     const install = (project: string): ReturnType<typeof runCommand> =>
-      runCommand("bash", [scratch.at("bundle/dev/install"), "registry", scratch.at(project)]);
+      runCommand("bash", [
+        scratch.resolve("bundle/dev/install"),
+        "registry",
+        scratch.resolve(project),
+      ]);
     const { code, stdout, stderr } = await install("new/project");
     expect(code, stderr).to.equal(0);
     expect(stdout).to.contain(`image.reference: registry/one@${digest}`);
-    expect(readdirSync(scratch.at("new/project"))).to.deep.equal(["node_modules", "package.json"]);
-    expect(readdirSync(scratch.at("home/.pulumi/versions/3.9.0/bin"))).to.include("pulumi");
-    expect(readFileSync(scratch.at("calls"), "utf8"))
+    expect(readdirSync(scratch.resolve("new/project"))).to.deep.equal([
+      "node_modules",
+      "package.json",
+    ]);
+    expect(readdirSync(scratch.resolve("home/.pulumi/versions/3.9.0/bin"))).to.include("pulumi");
+    expect(readFileSync(scratch.resolve("calls"), "utf8"))
       .to.contain(
         "push --quiet registry/one:7.4.0\npull --platform linux/arm64 registry/one:7.4.0\n",
       )
@@ -107,8 +120,8 @@ echo "$@" >>"$CALLS"`;
       code: 1,
       text: "docker save failed: exit code 3\n",
     });
-    expect(readdirSync(scratch.at("bundle"))).to.deep.equal(["dev"]);
-    expect(existsSync(scratch.at("bundle/dev/SHA256SUMS"))).to.equal(true);
+    expect(readdirSync(scratch.resolve("bundle"))).to.deep.equal(["dev"]);
+    expect(existsSync(scratch.resolve("bundle/dev/SHA256SUMS"))).to.equal(true);
     scratch.write("bundle/dev/notes", "");
     expect(await write()).to.have.property("code", 2);
   });

@@ -4,7 +4,7 @@ import { expect } from "chai";
 import { runSmokeTest } from "../../../../../cli/commands/check/smokeTest";
 import { parseCheckResult } from "../../../../../cli/lib/frontend/checkFindings";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { temporaryFolder } from "../../../../support/scratch";
+import { createTempDir } from "../../../../support/scratch";
 
 const consistent = { machines: 12, hypervisors: 2, findings: [], notCompared: [] };
 const buildResponse = (...results: JsonObject[]): JsonObject => ({
@@ -25,7 +25,7 @@ const skipped = { subject: null, state: "impossible", text: "no backups", second
 
 describe("smoke test report", () => {
   async function writeReport(check: JsonObject, ...results: JsonObject[]) {
-    const directory = temporaryFolder();
+    const directory = createTempDir();
     const logged: string[] = [];
     const log = (text: string): void => void logged.push(text);
     const run = (): Promise<JsonObject> => Promise.resolve(buildResponse(...results));
@@ -33,7 +33,7 @@ describe("smoke test report", () => {
     const { passed } = await runSmokeTest(run, "one", parseCheckResult(check), directory, outputs);
     const text = readFileSync(join(directory, "one-works-2026-01-02.md"), "utf8");
     const json = readFileSync(join(directory, "one-works-2026-01-02.json"), "utf8");
-    return { text, json: JSON.parse(json) as JsonObject, passed: passed, output: logged.join("") };
+    return { text, json: JSON.parse(json) as JsonObject, passed, output: logged.join("") };
   }
 
   it("lists passed and skipped tests", async () => {

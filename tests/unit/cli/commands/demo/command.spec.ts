@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect } from "chai";
-import { demo } from "../../../../../cli/commands/demo/command";
+import { runDemo } from "../../../../../cli/commands/demo/command";
 import { DemoFrontEnd } from "../../../../../cli/commands/demo/frontEnd";
 import { DemoClusterStore } from "../../../../../cli/commands/demo/localCluster";
 import {
@@ -14,10 +14,10 @@ import {
   getObjects,
   getString,
 } from "../../../../../cli/lib/util/json";
-import { operationOnCluster } from "../../../../support/apiStub";
-import { evaluating } from "../../../../support/inProcess";
-import { kubeconfigOf } from "../../../../support/operation";
-import { temporaryFolder } from "../../../../support/scratch";
+import { useCliWithFakeCluster } from "../../../../support/apiStub";
+import { createInProcessRunner } from "../../../../support/inProcess";
+import { buildKubeconfig } from "../../../../support/operation";
+import { createTempDir } from "../../../../support/scratch";
 
 const buildNamespace = (labels: JsonObject): JsonObject => ({
   apiVersion: "v1",
@@ -26,13 +26,13 @@ const buildNamespace = (labels: JsonObject): JsonObject => ({
 });
 
 describe("demo", () => {
-  const { operation, cluster } = operationOnCluster();
+  const { operation, cluster } = useCliWithFakeCluster();
 
   it("rejects a namespace that it didn't create", async () => {
     cluster.objects.push(buildNamespace({}));
     for (const line of ["demo --image cloud/one:1", "demo --delete"]) {
-      const { said } = await operation.run(line);
-      expect(said).to.match(/opennebula-demo already exists, and the demo didn't create it/);
+      const { log } = await operation.run(line);
+      expect(log).to.match(/opennebula-demo already exists, and the demo didn't create it/);
     }
     expect(cluster.requests.filter((request) => !request.startsWith("GET "))).to.deep.equal([]);
   });
@@ -50,8 +50,8 @@ describe("demo", () => {
         labels,
       },
     });
-    const { said } = await operation.run("demo --opennebula 7.2");
-    expect(said).to.match(/OpenNebula 7\.4 .* first run .* demo --delete/);
+    const { log } = await operation.run("demo --opennebula 7.2");
+    expect(log).to.match(/OpenNebula 7\.4 .* first run .* demo --delete/);
   });
 
   it("prints one line with the reason why the pod doesn't start", async () => {
@@ -91,7 +91,7 @@ describe("demo", () => {
     cluster.objects.push(buildNamespace({ "opennebula-kubernetes/demo": "yes" }));
     const metadata = { name: "shop", namespace: "opennebula-demo" };
     cluster.objects.push({ apiVersion: "apps/v1", kind: "Deployment", metadata });
-    expect((await operation.run("demo --delete")).said).to.contain(
+    expect((await operation.run("demo --delete")).log).to.contain(
       "also has Deployment shop, which",
     );
     expect(cluster.requests.some((request) => request.startsWith("DELETE"))).to.equal(false);
@@ -114,7 +114,7 @@ describe("a simulated front-end", () => {
         ...generateSshKeys(),
       },
     };
-    const objects = await renderEphemeralSimulation("one", args, evaluating());
+    const objects = await renderEphemeralSimulation("one", args, createInProcessRunner());
     expect(JSON.stringify(objects)).not.to.match(/placeholder-for|PersistentVolumeClaim/);
     const statefulSet = objects.at(-1);
     expect(statefulSet).to.include({ kind: "StatefulSet" });
@@ -129,16 +129,16 @@ describe("a simulated front-end", () => {
 });
 
 describe("the demo's local cluster", () => {
-  const { cluster, operation } = operationOnCluster();
+  const { cluster, operation } = useCliWithFakeCluster();
   let [home, store, calls] = ["", new DemoClusterStore({}), (): string[] => []];
   const path = process.env["PATH"] ?? "";
   const deleteDemo = () =>
-    operation.look(demo, { provider: {}, resources: [], images: [] }, "--delete");
+    operation.runWithState(runDemo, { provider: {}, resources: [], images: [] }, "--delete");
 
   // The fake kind stores cluster names in a file, and writes the kubeconfig of the stub API server.
   beforeEach(() => {
-    const bin = temporaryFolder();
-    home = temporaryFolder();
+    const bin = createTempDir();
+    home = createTempDir();
     const kind = join(bin, "kind");
     const script = `#!/bin/bash
 cd "${bin}" && echo "$1" >>calls && touch clusters
@@ -152,7 +152,7 @@ case $1 in
 esac
 `;
     writeFileSync(kind, script, { mode: 0o755 });
-    writeFileSync(join(bin, "login"), kubeconfigOf(cluster.address));
+    writeFileSync(join(bin, "login"), buildKubeconfig(cluster.address));
     process.env["PATH"] = [bin, path].join(delimiter);
     operation.env["XDG_CONFIG_HOME"] = home;
     store = new DemoClusterStore({ ...process.env, XDG_CONFIG_HOME: home });
@@ -221,16 +221,14 @@ esac
 
   it("isn't created if the kubeconfig is unreadable", async () => {
     operation.write("kubeconfig", "users: [");
-    const { said } = await operation.run("demo");
-    expect(said).to.match(/Kubeconfig .* can't be parsed/);
+    const { log } = await operation.run("demo");
+    expect(log).to.match(/Kubeconfig .* can't be parsed/);
   });
 
   it("needs kind, k3d or minikube", async () => {
     process.env["PATH"] = home;
     operation.env["KUBECONFIG"] = "/nowhere";
-    expect((await operation.run("demo")).said).to.contain(
-      "Install kind (https://kind.sigs.k8s.io)",
-    );
+    expect((await operation.run("demo")).log).to.contain("Install kind (https://kind.sigs.k8s.io)");
   });
 
   it("is kept if it is unreachable, and the error has the delete command", async () => {

@@ -9,8 +9,8 @@ import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodeAddresses
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
 import { provideFrontEndImage } from "../../../../../cli/lib/simulation/frontEndImage";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { evaluating } from "../../../../support/inProcess";
-import { recordedCommands } from "../../../../support/recordedCommands";
+import { createInProcessRunner } from "../../../../support/inProcess";
+import { createFakeContainerTools } from "../../../../support/recordedCommands";
 
 function buildNode(architecture: string, runtime = "containerd://2.1.4"): JsonObject {
   return { status: { nodeInfo: { architecture, containerRuntimeVersion: runtime } } };
@@ -81,30 +81,29 @@ describe("the demo's image", () => {
   });
 
   it("is built through the proxy of the shell", async () => {
-    const { env, calls } = recordedCommands();
+    const { env, calls } = createFakeContainerTools();
     const place = { env: { ...env, HTTPS_PROXY: "proxy.example.net:3128" }, cwd: "" };
     const to = { login: buildLogin("kind-lab"), nodes: [buildNode("amd64")], registry: undefined };
     await provideFrontEndImage(
       "7.4",
       to,
       { execOptions: place, log: () => undefined },
-      evaluating(),
+      createInProcessRunner(),
     );
     expect(calls().join()).to.contain("--build-arg https_proxy=http://proxy.example.net:3128");
   });
 
   it("is built once, and loaded into the cluster on every run", async () => {
-    const { env, calls } = recordedCommands();
+    const { env, calls } = createFakeContainerTools();
     const logged: string[] = [];
     const tools = { execOptions: { env, cwd: "" }, log: (text: string) => logged.push(text) };
     const to = { login: buildLogin("kind-lab"), nodes: [buildNode("amd64")], registry: undefined };
-    const { image } = await provideFrontEndImage("7.4", to, tools, evaluating());
+    const { image } = await provideFrontEndImage("7.4", to, tools, createInProcessRunner());
     const name: unknown = image?.reference;
     expect(name).to.match(/^opennebula:7\.4-[0-9a-f]{12}$/);
-    expect(await provideFrontEndImage("7.4", to, tools, evaluating())).to.have.nested.property(
-      "image.reference",
-      name,
-    );
+    expect(
+      await provideFrontEndImage("7.4", to, tools, createInProcessRunner()),
+    ).to.have.nested.property("image.reference", name);
     const commands = calls()
       .filter((call) => !call.startsWith("docker version"))
       .map((call) => call.split(" ").slice(0, 3).join(" "));
@@ -114,12 +113,13 @@ describe("the demo's image", () => {
   });
 
   it("is built for ARM if the cluster has only ARM nodes", async () => {
-    const { env, calls } = recordedCommands();
+    const { env, calls } = createFakeContainerTools();
     const tools = { execOptions: { env, cwd: "" }, log: () => undefined };
     const selected = async (...kinds: string[]) => {
       const nodes = kinds.map((kind) => buildNode(kind));
       const to = { login: buildLogin("kind-lab"), nodes, registry: undefined };
-      return (await provideFrontEndImage("7.4", to, tools, evaluating())).scheduling?.nodeSelector;
+      return (await provideFrontEndImage("7.4", to, tools, createInProcessRunner())).scheduling
+        ?.nodeSelector;
     };
     expect(await selected("arm64")).to.deep.equal({ "kubernetes.io/arch": "arm64" });
     expect(calls().find((call) => call.startsWith("docker build"))).to.contain("linux/arm64");
@@ -127,14 +127,14 @@ describe("the demo's image", () => {
   });
 
   it("is rejected before the build if it can't run or be delivered", async () => {
-    const { env, calls } = recordedCommands();
+    const { env, calls } = createFakeContainerTools();
     const tools = { execOptions: { env, cwd: "" }, log: () => undefined };
     const outcome = (context: string, nodes: JsonObject[]) =>
       provideFrontEndImage(
         "7.4",
         { login: buildLogin(context), nodes, registry: undefined },
         tools,
-        evaluating(),
+        createInProcessRunner(),
       ).catch(String);
     expect(await outcome("kind-lab", [buildNode("s390x"), buildNode("s390x")])).to.match(
       /are s390x, for which OpenNebula has no packages/,

@@ -10,13 +10,13 @@ import { renderPlanText } from "../../../../../cli/commands/diff/renderText";
 import { type StackPlan, computePlan } from "../../../../../cli/lib/plan/plan";
 import { renderPlanMarkdown } from "../../../../../cli/lib/plan/render/markdown";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { frontEnd, sideOf } from "../../../../support/sides";
+import { frontEndResource, buildStackSnapshot } from "../../../../support/sides";
 
 /** Returns the plan for a change to a front-end's inputs. */
 function planFrom(before: JsonObject, after: JsonObject): StackPlan {
   const [base, head] = [
-    sideOf({ ...frontEnd, inputs: before }),
-    sideOf({ ...frontEnd, inputs: after }),
+    buildStackSnapshot({ ...frontEndResource, inputs: before }),
+    buildStackSnapshot({ ...frontEndResource, inputs: after }),
   ];
   return computePlan(base, head);
 }
@@ -92,7 +92,12 @@ describe("the live checks of diff", () => {
     calls.length = 0;
     expect(await testUpgradeOnClone(planFrom({ timeZone: "UTC" }, { timeZone: "CET" }), run)).to.be
       .empty;
-    expect(await testUpgradeOnClone(computePlan(sideOf(), sideOf(frontEnd)), run)).to.be.empty;
+    expect(
+      await testUpgradeOnClone(
+        computePlan(buildStackSnapshot(), buildStackSnapshot(frontEndResource)),
+        run,
+      ),
+    ).to.be.empty;
     expect(calls).to.be.empty;
     outputs["twin"] = "";
     expect((await testUpgradeOnClone(upgrade, run)).twin)

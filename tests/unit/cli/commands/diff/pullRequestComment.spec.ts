@@ -8,13 +8,13 @@ import { getCommentMarker } from "../../../../../cli/lib/plan/render/markdown";
 import { getRequestErrorMessage } from "../../../../../cli/lib/util/errors";
 import { expectError, expectRejection } from "../../../../support/errors";
 import { buildAuthor, FakePullRequestApi } from "../../../../support/fakePullRequestApi";
-import { scratchForEach } from "../../../../support/scratch";
+import { useTempDir } from "../../../../support/scratch";
 
 const issue = "/repos/cloud/infrastructure/issues";
 const [first, second] = [`${getCommentMarker()}\none`, `${getCommentMarker()}\ntwo`];
 
 describe("postComment", () => {
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   let platform: FakePullRequestApi;
 
   beforeEach(async () => {

@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { patchHosts } from "../../../../../cli/commands/hypervisors/patch";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../support/apiStub";
+import { useFakeApiServer } from "../../../../support/apiStub";
 import { expectRejection } from "../../../../support/errors";
-import { at } from "../../../../support/wire";
+import { getAt } from "../../../../support/wire";
 
 const cronJob: JsonObject = {
   apiVersion: "batch/v1",
@@ -21,11 +21,11 @@ const cronJob: JsonObject = {
 };
 
 describe("patchHosts", () => {
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
 
   async function run(condition: string, objects: readonly JsonObject[] = [cronJob]) {
     cluster.objects.push(...objects);
-    cluster.grows = (job) => ({
+    cluster.onCreate = (job) => ({
       ...job,
       status: { conditions: [{ type: condition, status: "True", message: "it ended." }] },
     });
@@ -46,7 +46,7 @@ describe("patchHosts", () => {
     expect(isDone).to.equal(true);
     expect(printed).to.match(/kubectl -n cloud delete job one-patch-[0-9a-f]{8}\./);
     const job = cluster.objects.at(-1);
-    expect(at(job, "spec.template.spec.containers.0.env")).to.deep.equal([
+    expect(getAt(job, "spec.template.spec.containers.0.env")).to.deep.equal([
       { name: "OPENNEBULA_HOSTS", value: "kvm1 kvm2" },
     ]);
   });

@@ -4,19 +4,23 @@ import { verifyLogins } from "../../../../../cli/commands/login/verifyPassword";
 import { ApiError } from "../../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../components/util";
-import { operationOnCluster } from "../../../../support/apiStub";
-import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
+import { useCliWithFakeCluster } from "../../../../support/apiStub";
+import {
+  buildFrontEndStatefulSet,
+  buildKubeObject,
+  createDesiredState,
+} from "../../../../support/declaredStack";
 
 const placeholder = "http://one.load-balancer.invalid:2616/fireedge/sunstone";
 
 /** Builds a front-end whose pods mount the named credentials Secret. */
 const buildFrontEnd = (name: string, secretName = "one-credentials-0a1b2c3d"): JsonObject =>
-  frontEndOf({ volumes: [{ name: "credentials", secret: { secretName } }] }, name);
+  buildFrontEndStatefulSet({ volumes: [{ name: "credentials", secret: { secretName } }] }, name);
 
 const ready = { type: "Ready", status: "True" };
 
 describe("login", () => {
-  const { operation, cluster } = operationOnCluster();
+  const { operation, cluster } = useCliWithFakeCluster();
   const buildStateResource = (name: string, outputs?: JsonObject) => ({
     type: componentType,
     urn: `urn:pulumi:dev::sample::${componentType}::${name}`,
@@ -28,8 +32,11 @@ describe("login", () => {
 
   function runWithState(resources: readonly JsonObject[], line = ""): ReturnType<typeof runLogin> {
     operation.pulumi.backends["https://cloud"] = { dev: { resources } };
-    const stack = { ...stackOf(buildFrontEnd("one", "")), sunstones: { one: placeholder } };
-    return operation.look(runLogin, stack, line);
+    const stack = {
+      ...createDesiredState(buildFrontEnd("one", "")),
+      sunstones: { one: placeholder },
+    };
+    return operation.runWithState(runLogin, stack, line);
   }
 
   /** Adds a running front-end with a password and a load balancer address to the cluster. */
@@ -38,8 +45,8 @@ describe("login", () => {
     const status = { loadBalancer: { ingress: [{ ip: "192.0.2.50" }] } };
     cluster.objects.push(
       buildFrontEnd("one"),
-      objectOf("Secret", "one-credentials-0a1b2c3d", { data }),
-      objectOf("Service", "one", { status }),
+      buildKubeObject("Secret", "one-credentials-0a1b2c3d", { data }),
+      buildKubeObject("Service", "one", { status }),
     );
   }
 
@@ -67,17 +74,17 @@ describe("login", () => {
       code: 0,
     });
     expect(await runWithState([])).to.deep.equal({ text: expected, code: 0 });
-    operation.pulumi.answer = { code: 1, stdout: "", stderr: "error: incorrect passphrase" };
+    operation.pulumi.queryResult = { code: 1, stdout: "", stderr: "error: incorrect passphrase" };
     expect(await runWithState([buildStateResource("one")])).to.deep.equal({
       text: expected,
       code: 0,
     });
-    operation.pulumi.answer = undefined;
+    operation.pulumi.queryResult = undefined;
   });
 
   it("names the Secret if the user isn't allowed to read it", async () => {
     deploy();
-    cluster.refuses = (request) =>
+    cluster.rejects = (request) =>
       request.includes("/secrets/") ? { code: 403, message: "secrets is forbidden" } : undefined;
     const { text, code } = await runWithState([]);
     expect(code).to.equal(1);

@@ -8,8 +8,8 @@ import type { Evaluation } from "../../../../../cli/lib/evaluate/evaluate";
 import type { ManifestFile } from "../../../../../cli/lib/evaluate/manifests/files";
 import type { ImageBuild } from "../../../../../cli/lib/evaluate/resources/imageBuilds";
 import { OpenNebula } from "../../../../../index";
-import { rehearseFunction } from "../../../../support/inProcess";
-import { registrationOf, rehearsalOf } from "../../../../support/resources";
+import { evaluateFunction } from "../../../../support/inProcess";
+import { buildRegistration, buildEvaluation } from "../../../../support/resources";
 import { minimal } from "../../../../support/scenarios";
 
 const image: ImageBuild = {
@@ -32,7 +32,7 @@ const file = (value: string, confidential: boolean): ManifestFile => ({
 
 describe("the summary of a rehearsal", () => {
   const textOf = (found: Partial<Evaluation>): string =>
-    formatEvaluation(rehearsalOf(found), "out");
+    formatEvaluation(buildEvaluation(found), "out");
 
   it("has no section for what isn't there", () => {
     expect(textOf({})).to.equal(
@@ -42,11 +42,11 @@ describe("the summary of a rehearsal", () => {
 
   it("has each resource below its parent, those without children first, in one order", () => {
     const resources = [
-      registrationOf("pulumi:pulumi:Stack", "stack"),
-      registrationOf("a:index:Front", "front", { parent: "stack" }),
-      registrationOf("cloud:index:Bucket", "b", { parent: "stack" }),
-      registrationOf("cloud:index:Bucket", "a", { parent: "stack" }),
-      registrationOf("kubernetes:core/v1:Secret", "found", { parent: "front", existing: true }),
+      buildRegistration("pulumi:pulumi:Stack", "stack"),
+      buildRegistration("a:index:Front", "front", { parent: "stack" }),
+      buildRegistration("cloud:index:Bucket", "b", { parent: "stack" }),
+      buildRegistration("cloud:index:Bucket", "a", { parent: "stack" }),
+      buildRegistration("kubernetes:core/v1:Secret", "found", { parent: "front", existing: true }),
     ];
     for (const order of [resources, [...resources].reverse()]) {
       expect(textOf({ resources: order })).to.contain(
@@ -94,7 +94,7 @@ describe("the summary of a rehearsal", () => {
 
   it("is a document for programs, with what may be shown in any case", () => {
     const text = formatEvaluationJson(
-      rehearsalOf({ images: [image], files: [file("canary", true)] }),
+      buildEvaluation({ images: [image], files: [file("canary", true)] }),
       "out",
     );
     expect(text).not.to.contain("canary");
@@ -110,7 +110,7 @@ describe("the summary of a rehearsal", () => {
 
 describe("what start prints", () => {
   it("is what somebody gets, what is missing and what to type next, in 15 lines", async () => {
-    const found = await rehearseFunction(() => new OpenNebula("one", minimal));
+    const found = await evaluateFunction(() => new OpenNebula("one", minimal));
     const text = formatOverview(found, "out");
     expect(text).to.match(/OpenNebula +7\.4\.0, one in namespace one, 1 pod\n/);
     expect(text).to.contain("Volumes      data-one-0 (20Gi)\n");
@@ -122,7 +122,7 @@ describe("what start prints", () => {
   it("says which address a load balancer gives, and leaves out what isn't missing", async () => {
     const expose = { type: "LoadBalancer" } as const;
     const args = { ...minimal, expose, backup: {}, hypervisors: [{ name: "kvm1" }] };
-    const text = formatOverview(await rehearseFunction(() => new OpenNebula("one", args)), "out");
+    const text = formatOverview(await evaluateFunction(() => new OpenNebula("one", args)), "out");
     expect(text).to.contain("port 2616 of the address that the cluster gives to Service one");
     expect(text)
       .to.match(/Hypervisors +kvm1\n/)
@@ -131,7 +131,7 @@ describe("what start prints", () => {
 
   it("has warnings last, and names the stack in what to type", () => {
     const text = formatOverview(
-      rehearsalOf({ stack: "live", warnings: ["the port is open."] }),
+      buildEvaluation({ stack: "live", warnings: ["the port is open."] }),
       "out",
     );
     expect(text)

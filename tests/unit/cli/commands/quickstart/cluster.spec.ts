@@ -12,9 +12,9 @@ import {
 } from "../../../../../cli/commands/quickstart/settings";
 import { findLocalNode } from "../../../../../cli/lib/kubernetes/hostIdentity";
 import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodeAddresses";
-import { operationOnCluster } from "../../../../support/apiStub";
+import { useCliWithFakeCluster } from "../../../../support/apiStub";
 import { expectRejection } from "../../../../support/errors";
-import { projectFolder } from "../../../../support/projectFiles";
+import { projectRoot } from "../../../../support/projectFiles";
 
 const buildNode = (address: string) => ({
   apiVersion: "v1",
@@ -31,8 +31,8 @@ const buildNode = (address: string) => ({
 });
 
 describe("quickstart's cluster and stack settings", () => {
-  const { operation, cluster } = operationOnCluster();
-  const getExecOptions = () => ({ cwd: operation.folder, env: operation.env });
+  const { operation, cluster } = useCliWithFakeCluster();
+  const getExecOptions = () => ({ cwd: operation.directory, env: operation.env });
 
   it("accepts a cluster only if this host is one of its nodes", async () => {
     expect(await findCluster(getExecOptions()).catch(String)).to.match(/has no nodes yet/);
@@ -50,7 +50,7 @@ describe("quickstart's cluster and stack settings", () => {
     const host = {
       runAsRoot: () => Promise.resolve(""),
       exists: () => false,
-      isListening: isListening,
+      isListening,
     };
     const server = createServer().listen(0, "127.0.0.1");
     await once(server, "listening");
@@ -111,9 +111,9 @@ describe("quickstart's cluster and stack settings", () => {
   });
 
   it("builds and installs the version that the stack deploys", () => {
-    expect(readVersion(projectFolder, "no-such-stack")).to.match(/^7\.\d+\.\d+$/);
+    expect(readVersion(projectRoot, "no-such-stack")).to.match(/^7\.\d+\.\d+$/);
     operation.write("Pulumi.quick.yaml", "config:\n  version: 7.2.1\n");
-    expect(readVersion(operation.folder, "quick")).to.equal("7.2.1");
+    expect(readVersion(operation.directory, "quick")).to.equal("7.2.1");
   });
 
   it("derives a valid hypervisor name from any hostname", () => {

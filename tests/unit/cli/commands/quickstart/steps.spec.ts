@@ -23,9 +23,9 @@ import { waitForNamespaceDeletion } from "../../../../../cli/commands/quickstart
 import { removeMonitoringProbes } from "../../../../../cli/commands/quickstart/teardown/teardown";
 import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodeAddresses";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
-import { operationOnCluster } from "../../../../support/apiStub";
+import { useCliWithFakeCluster } from "../../../../support/apiStub";
 import { expectRejection } from "../../../../support/errors";
-import { temporaryFolder } from "../../../../support/scratch";
+import { createTempDir } from "../../../../support/scratch";
 
 const buildNode = (address: string) => ({
   apiVersion: "v1",
@@ -42,8 +42,8 @@ const buildNode = (address: string) => ({
 });
 
 describe("quickstart steps", () => {
-  const { operation, cluster } = operationOnCluster();
-  const getExecOptions = () => ({ cwd: operation.folder, env: operation.env });
+  const { operation, cluster } = useCliWithFakeCluster();
+  const getExecOptions = () => ({ cwd: operation.directory, env: operation.env });
 
   it("computes the missing disk space, including the 5% that k3s keeps free", () => {
     const disk = (free: number, size: number) => () => ({
@@ -98,7 +98,7 @@ describe("quickstart steps", () => {
   });
 
   it("adds and removes only the enrollment key in authorized_keys", async () => {
-    const file = join(temporaryFolder(), ".ssh", "authorized_keys");
+    const file = join(createTempDir(), ".ssh", "authorized_keys");
     const host = new Host(new ProcessRunner({ cwd: ".", env: process.env }));
     const [enrollmentKey, other] = [
       "ssh-ed25519 AAAA+b/c opennebula-kubernetes",
@@ -117,7 +117,7 @@ describe("quickstart steps", () => {
   });
 
   it("deletes OpenNebula's probes and their database, unless another front-end uses them", async () => {
-    const directory = temporaryFolder();
+    const directory = createTempDir();
     for (const name of ["one", "one_db", "mine"]) {
       mkdirSync(join(directory, name));
     }
@@ -205,7 +205,7 @@ describe("quickstart steps", () => {
   });
 
   it("waits for a running `up`, and releases the lock of a killed one", async () => {
-    const [directory, logged] = [temporaryFolder(), [] as string[]];
+    const [directory, logged] = [createTempDir(), [] as string[]];
     const locks = join(directory, ".pulumi", "locks", "organization", "cloud", "quick");
     const writeLock = (pid: number | undefined) => {
       writeFileSync(join(locks, "1.json"), JSON.stringify({ pid, hostname: hostname() }));
@@ -262,7 +262,7 @@ describe("quickstart steps", () => {
     const api = await cluster.api();
     const settingsWith = async (image: string) => {
       const config = `quickstart:cluster: ${system.uid}\n  opennebula-kubernetes:image: { reference: "${image}" }\n`;
-      writeFileSync(join(operation.folder, "Pulumi.quick.yaml"), `config:\n  ${config}`);
+      writeFileSync(join(operation.directory, "Pulumi.quick.yaml"), `config:\n  ${config}`);
       return StackSettings.find("quick", { api }, tools);
     };
     const settings = await settingsWith("one:1");

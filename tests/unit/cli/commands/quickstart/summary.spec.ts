@@ -3,14 +3,14 @@ import { userInfo } from "node:os";
 import { expect } from "chai";
 import { Host } from "../../../../../cli/commands/quickstart/host/host";
 import { ensureUserKeys, readUserKeys } from "../../../../../cli/commands/quickstart/host/userKeys";
-import { type Access, formatAccess } from "../../../../../cli/commands/quickstart/summary";
+import { type AccessDetails, formatAccess } from "../../../../../cli/commands/quickstart/summary";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
-import { scratchForEach } from "../../../../support/scratch";
+import { useTempDir } from "../../../../support/scratch";
 import { skipWithout } from "../../../../support/skip";
 
 describe("the SSH keys of quickstart's first VM", () => {
   skipWithout("ssh-keygen");
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   const user = () => ({ name: userInfo().username, home: scratch.path });
 
   it("are the user's key pairs and unrestricted authorized keys, without comments", () => {
@@ -25,7 +25,7 @@ describe("the SSH keys of quickstart's first VM", () => {
     scratch.write(".ssh/authorized_keys", lines.join("\r\n"));
     expect(readUserKeys(user())).to.deep.equal({
       publicKeys: ["ssh-rsa AAAAlocal", "ssh-ed25519 AAAAlaptop"],
-      identityFile: scratch.at(".ssh/id_rsa"),
+      identityFile: scratch.resolve(".ssh/id_rsa"),
       needsKey: false,
     });
   });
@@ -49,7 +49,7 @@ describe("the quickstart summary", () => {
     isAppliance: true,
     needsRestart: false,
   };
-  const format = (access: Partial<Access>) =>
+  const format = (access: Partial<AccessDetails>) =>
     formatAccess({
       vm,
       isAddressKnown: false,

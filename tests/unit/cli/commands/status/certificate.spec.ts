@@ -4,8 +4,8 @@ import {
   formatCertificateExpiry,
 } from "../../../../../cli/commands/status/certificate";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { Authority } from "../../../../support/authority";
-import { frontEndOf, objectOf } from "../../../../support/declaredStack";
+import { TestCa } from "../../../../support/authority";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/declaredStack";
 import { skipWithout } from "../../../../support/skip";
 
 const day = 24 * 3600 * 1000;
@@ -15,12 +15,15 @@ describe("status: TLS certificate", () => {
 
   const volumes = [{ name: "certificate", secret: { secretName: "one-tls" } }];
   const readExpiry = (secret?: JsonObject): Promise<string | undefined> =>
-    readCertificateExpiry({ find: () => Promise.resolve(secret) }, frontEndOf({ volumes }));
+    readCertificateExpiry(
+      { find: () => Promise.resolve(secret) },
+      buildFrontEndStatefulSet({ volumes }),
+    );
 
   it("warns about a certificate that expires soon or has expired", async () => {
-    const { "tls.crt": text } = await new Authority().issue(["one.example.net"], 2);
+    const { "tls.crt": text } = await new TestCa().issue(["one.example.net"], 2);
     const data = { "tls.crt": Buffer.from(text).toString("base64") };
-    const expiry = await readExpiry(objectOf("Secret", "one-tls", { data }));
+    const expiry = await readExpiry(buildKubeObject("Secret", "one-tls", { data }));
     const formatAfter = (days: number): string | undefined =>
       formatCertificateExpiry(expiry, Date.now() + days * day);
     expect(formatAfter(0)).to.match(/^expires on \d{4}-\d\d-\d\d: /);
@@ -31,7 +34,10 @@ describe("status: TLS certificate", () => {
   it("omits a certificate that is missing or unreadable", async () => {
     expect(await readExpiry()).to.equal(undefined);
     expect(
-      await readCertificateExpiry({ find: () => Promise.reject(new Error("403")) }, frontEndOf()),
+      await readCertificateExpiry(
+        { find: () => Promise.reject(new Error("403")) },
+        buildFrontEndStatefulSet(),
+      ),
     ).to.be.undefined;
     expect(formatCertificateExpiry(undefined, 0)).to.equal(undefined);
   });

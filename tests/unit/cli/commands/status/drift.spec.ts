@@ -2,18 +2,18 @@ import { expect } from "chai";
 import { detectDrift } from "../../../../../cli/commands/status/drift";
 import { readLiveStack } from "../../../../../cli/lib/pulumi/liveObjects";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../support/apiStub";
-import { objectOf, resourceOf } from "../../../../support/declaredStack";
+import { useFakeApiServer } from "../../../../support/apiStub";
+import { buildKubeObject, buildDesiredResource } from "../../../../support/declaredStack";
 
 const buildService = (port: number, metadata: JsonObject = {}): JsonObject =>
-  objectOf("Service", "one", { metadata, spec: { ports: [{ name: "oned", port }] } });
+  buildKubeObject("Service", "one", { metadata, spec: { ports: [{ name: "oned", port }] } });
 const buildStatefulSet = (image: string, env: JsonObject[] = []): JsonObject =>
-  objectOf("StatefulSet", "one", {
+  buildKubeObject("StatefulSet", "one", {
     spec: { template: { spec: { containers: [{ name: "oned", image, env }] } } },
   });
 
 describe("drift detection", () => {
-  const stub = clusterForEach();
+  const stub = useFakeApiServer();
 
   /** Returns the drift between the live objects and a desired object, one line per field. */
   async function listDrift(
@@ -23,14 +23,14 @@ describe("drift detection", () => {
   ): Promise<string[]> {
     stub.objects.splice(0, stub.objects.length, ...live);
     const api = await stub.api();
-    const pairs = await readLiveStack(api, [resourceOf(declared, { ignored })]);
+    const pairs = await readLiveStack(api, [buildDesiredResource(declared, { ignored })]);
     const differences = await detectDrift(api, pairs, built);
     return differences.flatMap(({ object, fields }) =>
       fields.map((field) => `${object}: ${field}`),
     );
   }
   const rejectPatches = (code: number, message: string): void => {
-    stub.refuses = (request) => (request.startsWith("PATCH") ? { code, message } : undefined);
+    stub.rejects = (request) => (request.startsWith("PATCH") ? { code, message } : undefined);
   };
 
   it("ignores the status and server-managed metadata", async () => {
@@ -42,7 +42,7 @@ describe("drift detection", () => {
 
   it("finds no drift in an unchanged NetworkPolicy, even if the dry run is rejected", async () => {
     const from = [{ podSelector: { matchLabels: { app: "one" } } }];
-    const policy = objectOf("NetworkPolicy", "one", {
+    const policy = buildKubeObject("NetworkPolicy", "one", {
       spec: { podSelector: {}, ingress: [{ from }] },
     });
     expect(await listDrift([policy], policy)).to.deep.equal([]);
@@ -62,7 +62,7 @@ describe("drift detection", () => {
 
   it("compares a standalone pod, except for its ignoreChanges paths", async () => {
     const pod = (image: string, a: string): JsonObject =>
-      objectOf("Pod", "first", {
+      buildKubeObject("Pod", "first", {
         metadata: { labels: { a } },
         spec: { containers: [{ name: "first", image }] },
       });
@@ -92,7 +92,8 @@ describe("drift detection", () => {
       "app.kubernetes.io/managed-by": "opennebula-kubernetes",
       "app.kubernetes.io/instance": "one",
     };
-    const buildLabeled = (name: string) => objectOf("Service", name, { metadata: { labels } });
+    const buildLabeled = (name: string) =>
+      buildKubeObject("Service", name, { metadata: { labels } });
     expect(
       await listDrift(["one", "one-udp"].map(buildLabeled), buildLabeled("one")),
     ).to.deep.equal(["Service one-udp: exists but isn't declared in the stack"]);
@@ -110,8 +111,10 @@ describe("drift detection", () => {
   });
 
   it("never sends the data of a Secret", async () => {
-    const live = objectOf("Secret", "s", { data: { password: "eA==" } });
-    const declared = objectOf("Secret", "s", { stringData: { password: "placeholder-for-s" } });
+    const live = buildKubeObject("Secret", "s", { data: { password: "eA==" } });
+    const declared = buildKubeObject("Secret", "s", {
+      stringData: { password: "placeholder-for-s" },
+    });
     expect(await listDrift([live], declared)).to.deep.equal([]);
     expect(stub.requests.join()).to.contain("fieldManager=opennebula-status");
     expect(stub.bodies.join()).not.to.contain("password");
@@ -153,7 +156,7 @@ describe("drift detection", () => {
     it(`falls back to comparing the declared fields if the object ${title}`, async () => {
       rejectPatches(code, "no");
       const buildPvc = (storage: string, more: JsonObject = {}): JsonObject =>
-        objectOf("PersistentVolumeClaim", "data-one-0", {
+        buildKubeObject("PersistentVolumeClaim", "data-one-0", {
           spec: { ...more, resources: { requests: { storage } } },
         });
       const live = buildPvc("1024Mi", { storageClassName: "fast", volumeName: "v" });

@@ -6,14 +6,16 @@ import { readHypervisorStatus } from "../../../../../cli/lib/frontend/hostStatus
 import { parseBackupResult, getJobStatus } from "../../../../../cli/lib/frontend/jobResults";
 import { isFrontEnd } from "../../../../../cli/lib/kubernetes/frontEndObjects";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../support/apiStub";
-import { frontEndOf, objectOf } from "../../../../support/declaredStack";
+import { useFakeApiServer } from "../../../../support/apiStub";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/declaredStack";
 
 const time = "2026-01-02T03:04:05Z";
 
 it("isFrontEnd rejects the StatefulSet of a bundled database", () => {
-  const database = frontEndOf({}, "one-database", { "app.kubernetes.io/instance": "one" });
-  expect([frontEndOf(), database].map(isFrontEnd)).to.deep.equal([true, false]);
+  const database = buildFrontEndStatefulSet({}, "one-database", {
+    "app.kubernetes.io/instance": "one",
+  });
+  expect([buildFrontEndStatefulSet(), database].map(isFrontEnd)).to.deep.equal([true, false]);
 });
 
 describe("status: Service addresses", () => {
@@ -42,7 +44,7 @@ describe("status: Service addresses", () => {
   for (const [title, more, status, ...expected] of cases) {
     it(`reports the addresses and ports of ${title}`, () => {
       const spec = { clusterIP: "10.0.0.1", ports, ...more };
-      const found = getServiceStatus(objectOf("Service", "one", { spec, status }));
+      const found = getServiceStatus(buildKubeObject("Service", "one", { spec, status }));
       const actual = found === undefined ? [] : [found.addresses.join(), ...found.ports];
       expect(actual).to.deep.equal(expected);
     });
@@ -51,7 +53,7 @@ describe("status: Service addresses", () => {
 
 it("status lists only the PVCs that are terminating", () => {
   const buildPvc = (name: string, metadata: JsonObject): { live: JsonObject } => ({
-    live: objectOf("PersistentVolumeClaim", name, { metadata, spec: { volumeName: "v" } }),
+    live: buildKubeObject("PersistentVolumeClaim", name, { metadata, spec: { volumeName: "v" } }),
   });
   const [kept, terminating] = [buildPvc("a", {}), buildPvc("b", { deletionTimestamp: time })];
   expect(findTerminatingPvcs([kept, terminating, { live: undefined }]).leavingClaims).to.deep.equal(
@@ -62,7 +64,7 @@ it("status lists only the PVCs that are terminating", () => {
 
 describe("status: pod", () => {
   const buildPod = (status: JsonObject, metadata: JsonObject = {}): JsonObject =>
-    objectOf("Pod", "one-0", { metadata, spec: { nodeName: "node1" }, status });
+    buildKubeObject("Pod", "one-0", { metadata, spec: { nodeName: "node1" }, status });
   const ready = { conditions: [{ type: "Ready", status: "True" }] };
 
   it("reports the node, creation time and restarts of a ready pod", () => {
@@ -109,24 +111,26 @@ describe("status: last enrollment and backup", () => {
   ];
   for (const [status, state, reason] of jobs) {
     it(`reports a Job as ${state} ${reason ?? ""}`, () => {
-      const found = getJobStatus(objectOf("Job", "one-hypervisors", { status }));
+      const found = getJobStatus(buildKubeObject("Job", "one-hypervisors", { status }));
       expect(found).to.deep.include({ state, time }).and.to.have.property("reason", reason);
     });
   }
 
   it("parses the backup result that the Job stored, if any", () => {
     const backup = { time, snapshot: "abc", size: 5 };
-    const written = objectOf("ConfigMap", "r", { data: { backup: JSON.stringify(backup) } });
+    const written = buildKubeObject("ConfigMap", "r", { data: { backup: JSON.stringify(backup) } });
     expect(parseBackupResult(written)).to.deep.equal(backup);
-    expect(parseBackupResult(objectOf("ConfigMap", "r"))).to.deep.equal({});
+    expect(parseBackupResult(buildKubeObject("ConfigMap", "r"))).to.deep.equal({});
   });
 });
 
 describe("status: hosts", () => {
-  const stub = clusterForEach();
+  const stub = useFakeApiServer();
   it("falls back to the last enrollment if the pod isn't ready or exec is rejected", async () => {
     const hosts = [{ name: "kvm1", id: 1, state: "on" }];
-    const result = objectOf("ConfigMap", "r", { data: { hypervisors: JSON.stringify(hosts) } });
+    const result = buildKubeObject("ConfigMap", "r", {
+      data: { hypervisors: JSON.stringify(hosts) },
+    });
     const api = await stub.api();
     const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "one" };
     const outdated = "the pod isn't ready";

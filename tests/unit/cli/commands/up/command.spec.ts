@@ -2,25 +2,25 @@ import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { kubeconfigOf, Operation } from "../../../../support/operation";
-import type { StubStack } from "../../../../support/pulumiStub";
+import { buildKubeconfig, CliHarness } from "../../../../support/operation";
+import type { FakeStack } from "../../../../support/pulumiStub";
 
 const server = "https://one.example.net:6443";
-const other = kubeconfigOf("https://b", "b");
+const other = buildKubeconfig("https://b", "b");
 const elsewhere = { "kubernetes:kubeconfig": other };
 const secret = { "kubernetes:kubeconfig": { secret: other } };
 const encrypted = { mine: { kubeconfig: { plaintext: JSON.stringify(other) } } };
 
 describe("up, preview, refresh and destroy", () => {
-  let operation: Operation;
+  let operation: CliHarness;
 
   beforeEach(() => {
-    operation = new Operation();
+    operation = new CliHarness();
     operation.writeKubeconfig(server);
   });
 
   /** Creates the stack "dev" in the backend that the user is logged in to. */
-  function createStack(stack: StubStack = {}): void {
+  function createStack(stack: FakeStack = {}): void {
     operation.pulumi.backends["https://cloud"] = { dev: stack };
   }
 
@@ -29,26 +29,26 @@ describe("up, preview, refresh and destroy", () => {
       for (const line of ["up --yes", "up"]) expect((await operation.run(line)).code).to.equal(0);
       // Without a terminal or --yes, Pulumi itself reports that it can't prompt.
       const up = ["preview --stack dev", "up --stack dev --yes --skip-preview", "up --stack dev"];
-      expect(operation.pulumi.ran).to.deep.equal(["stack select --create dev", ...up]);
+      expect(operation.pulumi.commands).to.deep.equal(["stack select --create dev", ...up]);
     });
 
     it("doesn't create a stack for destroy", async () => {
-      operation.pulumi.codes["stack"] = 6;
+      operation.pulumi.exitCodes["stack"] = 6;
       expect((await operation.run("destroy")).code).to.equal(6);
-      expect(operation.pulumi.ran).to.deep.equal(["stack select dev"]);
+      expect(operation.pulumi.commands).to.deep.equal(["stack select dev"]);
     });
 
     it("returns Pulumi's exit code", async () => {
       createStack();
-      operation.pulumi.codes["up"] = 7;
+      operation.pulumi.exitCodes["up"] = 7;
       expect((await operation.run("up")).code).to.equal(7);
     });
 
     it("ignores npm's own --yes, and explains how to pass it to Pulumi", async () => {
       createStack();
-      const { said: output } = await operation.run("destroy", { npm_config_yes: "true" });
+      const { log: output } = await operation.run("destroy", { npm_config_yes: "true" });
       expect(output).to.contain("run npx opennebula-kubernetes destroy --yes");
-      expect(operation.pulumi.ran).to.deep.equal(["destroy --stack dev"]);
+      expect(operation.pulumi.commands).to.deep.equal(["destroy --stack dev"]);
     });
 
     it("reports an outdated Pulumi CLI instead of a missing stack", async () => {
@@ -56,24 +56,28 @@ describe("up, preview, refresh and destroy", () => {
         "Pulumi.yaml",
         'name: sample\nruntime: nodejs\nrequiredPulumiVersion: ">=3.248.0"\n',
       );
-      operation.pulumi.answer = { code: 255, stdout: "", stderr: "error: no stack named 'dev'\n" };
-      expect((await operation.run("up")).said).to.contain("Pulumi failed: no stack named 'dev'");
+      operation.pulumi.queryResult = {
+        code: 255,
+        stdout: "",
+        stderr: "error: no stack named 'dev'\n",
+      };
+      expect((await operation.run("up")).log).to.contain("Pulumi failed: no stack named 'dev'");
       operation.pulumi.version = "3.225.1";
-      expect((await operation.run("up")).said).to.match(
+      expect((await operation.run("up")).log).to.match(
         /Pulumi 3\.225\.1 is older than 3\.248\.0, which Pulumi\.yaml requires; upgrade it/,
       );
-      expect(operation.pulumi.ran).to.deep.equal([]);
+      expect(operation.pulumi.commands).to.deep.equal([]);
     });
 
     it("stops if Pulumi can't read the stack", async () => {
-      operation.pulumi.answer = { code: 1, stdout: "", stderr: "error: getting stack: 500\n" };
-      expect((await operation.run("up")).said).to.contain("getting stack: 500");
-      expect(operation.pulumi.ran).to.deep.equal([]);
+      operation.pulumi.queryResult = { code: 1, stdout: "", stderr: "error: getting stack: 500\n" };
+      expect((await operation.run("up")).log).to.contain("getting stack: 500");
+      expect(operation.pulumi.commands).to.deep.equal([]);
     });
   });
 
   describe("target cluster message", () => {
-    const stacks: readonly (readonly [string, line: string, StubStack, expected: string])[] = [
+    const stacks: readonly (readonly [string, line: string, FakeStack, expected: string])[] = [
       ["the current context", "up", {}, `to kube context "sample" (${server}).`],
       ["the stack configuration", "up", { config: elsewhere }, 'to kube context "b" (https://b).'],
       ["a secret kubeconfig", "preview", { config: secret }, '"b" (https://b)'],
@@ -88,7 +92,7 @@ describe("up, preview, refresh and destroy", () => {
     for (const [title, line, stack, expected] of stacks) {
       it(`names the cluster of ${title}`, async () => {
         createStack(stack);
-        const { said: output } = await operation.run(line, { PULUMI_CONFIG_PASSPHRASE: "" });
+        const { log: output } = await operation.run(line, { PULUMI_CONFIG_PASSPHRASE: "" });
         expect(output).to.contain('Stack "dev": ').and.contain(expected);
       });
     }
@@ -115,10 +119,10 @@ describe("up, preview, refresh and destroy", () => {
     ] as const) {
       it(title, async () => {
         // The provider runs in the program's directory.
-        operation.write("program/b", kubeconfigOf("https://b", "b"));
+        operation.write("program/b", buildKubeconfig("https://b", "b"));
         createStack({ ...stack, variables });
         for (const command of ["up", "preview", "destroy"]) {
-          expect((await operation.run(command)).said).to.contain(expected);
+          expect((await operation.run(command)).log).to.contain(expected);
         }
         expect(operation.pulumi.env["KUBECONFIG"]).to.equal(operation.env["KUBECONFIG"]);
       });
@@ -126,7 +130,7 @@ describe("up, preview, refresh and destroy", () => {
 
     it("names the configured cluster if the program runs, and otherwise the cluster in the state", async () => {
       createStack({ config: elsewhere, providers: { default_4: {} } });
-      const getOutput = async (line: string): Promise<string> => (await operation.run(line)).said;
+      const getOutput = async (line: string): Promise<string> => (await operation.run(line)).log;
       expect(await getOutput("destroy")).to.contain(
         `deleting from kube context "sample" (${server})`,
       );
@@ -138,24 +142,24 @@ describe("up, preview, refresh and destroy", () => {
 
     it("doesn't name the cluster if its kubeconfig needs a passphrase", async () => {
       createStack({ config: secret });
-      expect((await operation.run("up")).said).to.contain("the stack's encrypted kubeconfig");
-      expect(operation.pulumi.ran).to.deep.equal(["up --stack dev"]);
+      expect((await operation.run("up")).log).to.contain("the stack's encrypted kubeconfig");
+      expect(operation.pulumi.commands).to.deep.equal(["up --stack dev"]);
     });
 
     it("fails before running Pulumi if the cluster isn't configured", async () => {
       createStack();
       const missing = await operation.run("up", { KUBECONFIG: "" });
-      expect(missing.said).to.contain("No cluster to connect to");
+      expect(missing.log).to.contain("No cluster to connect to");
       createStack({ providers: { default: { context: "gone" } } });
       const gone = await operation.run("destroy");
-      expect(gone.said).to.match(/no context "gone".*add --run-program/);
-      expect(operation.pulumi.ran).to.deep.equal([]);
+      expect(gone.log).to.match(/no context "gone".*add --run-program/);
+      expect(operation.pulumi.commands).to.deep.equal([]);
     });
 
     it("passes an absolute KUBECONFIG to the provider, which runs in another directory", async () => {
       createStack();
       await operation.run("up", { KUBECONFIG: "kubeconfig" });
-      expect(operation.pulumi.env["KUBECONFIG"]).to.equal(join(operation.folder, "kubeconfig"));
+      expect(operation.pulumi.env["KUBECONFIG"]).to.equal(join(operation.directory, "kubeconfig"));
     });
   });
 
@@ -185,19 +189,19 @@ describe("up, preview, refresh and destroy", () => {
     ] as const) {
       it(`lists the volumes that ${title}`, async () => {
         createStack({ resources });
-        expect((await operation.run("destroy")).said)
+        expect((await operation.run("destroy")).log)
           .to.contain(`(${server}).`)
           .and.contain(expected);
         for (const line of ["up", "destroy --target urn:a"]) {
-          expect((await operation.run(line)).said).not.to.contain("Volumes");
+          expect((await operation.run(line)).log).not.to.contain("Volumes");
         }
       });
     }
   });
 
   describe("state backend", () => {
-    const local = (): string => `file://${operation.folder}`;
-    const stateDir = (): string => join(operation.folder, ".pulumi");
+    const local = (): string => `file://${operation.directory}`;
+    const stateDir = (): string => join(operation.directory, ".pulumi");
     const passphrase = (): string =>
       join(operation.home, ".config/opennebula-kubernetes/passphrase");
 
@@ -206,11 +210,11 @@ describe("up, preview, refresh and destroy", () => {
     });
 
     it("creates a local backend only for up --local-state", async () => {
-      const { said: output } = await operation.run("up");
+      const { log: output } = await operation.run("up");
       expect(output).to.contain("pulumi login, or npx opennebula-kubernetes up --local-state");
-      expect((await operation.run("destroy --local-state")).said).to.contain("isn't logged in");
+      expect((await operation.run("destroy --local-state")).log).to.contain("isn't logged in");
       expect([stateDir(), passphrase()].filter((path) => existsSync(path))).to.deep.equal([]);
-      expect(operation.pulumi.ran).to.deep.equal([]);
+      expect(operation.pulumi.commands).to.deep.equal([]);
     });
 
     it("creates a private local backend, and generates its passphrase once", async () => {
@@ -247,7 +251,7 @@ describe("up, preview, refresh and destroy", () => {
         [{}, true],
         [{ PULUMI_CONFIG_PASSPHRASE: "mine" }, false],
       ] as const) {
-        const { said: output } = await operation.run("preview", variables);
+        const { log: output } = await operation.run("preview", variables);
         expect(output.includes(`isn't in ${passphrase()}, so Pulumi will prompt`)).to.equal(
           isReported,
         );
@@ -265,7 +269,7 @@ describe("up, preview, refresh and destroy", () => {
     it("rejects creating a stack in a second backend", async () => {
       await operation.run("up --local-state");
       operation.pulumi.login = "https://cloud";
-      const { said: output } = await operation.run("up");
+      const { log: output } = await operation.run("up");
       expect(output).to.contain(`The state of stack "dev" is in ${stateDir()}`);
       operation.pulumi.backends["https://cloud"] = { dev: {} };
       expect((await operation.run("up")).code).to.equal(0);

@@ -9,12 +9,16 @@ import type { DesiredState } from "../../../../../cli/lib/pulumi/desiredState";
 import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
 import { type JsonObject, getObjects, getString } from "../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../components/util";
-import { operationOnCluster } from "../../../../support/apiStub";
-import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
-import { urnOf } from "../../../../support/engineEvents";
-import { projectFolder } from "../../../../support/projectFiles";
+import { useCliWithFakeCluster } from "../../../../support/apiStub";
+import {
+  buildFrontEndStatefulSet,
+  buildKubeObject,
+  createDesiredState,
+} from "../../../../support/declaredStack";
+import { buildStepUrn } from "../../../../support/engineEvents";
+import { projectRoot } from "../../../../support/projectFiles";
 
-const urn = urnOf({ type: componentType, name: "one" });
+const urn = buildStepUrn({ type: componentType, name: "one" });
 const buildStateResource = (
   uid: string,
   object: JsonObject,
@@ -33,15 +37,15 @@ const buildLiveObject = (uid: string, object: JsonObject): JsonObject => ({
   ...object,
   metadata: { ...(object["metadata"] as JsonObject), uid },
 });
-const [statefulSet, service] = [frontEndOf(), objectOf("Service", "one")];
+const [statefulSet, service] = [buildFrontEndStatefulSet(), buildKubeObject("Service", "one")];
 const component = { type: componentType, urn };
 
 describe("changes made outside of the CLI", () => {
-  const { operation, cluster } = operationOnCluster();
+  const { operation, cluster } = useCliWithFakeCluster();
   const { pulumi } = operation;
 
   beforeEach(() => {
-    pulumi.ran.length = 0;
+    pulumi.commands.length = 0;
   });
 
   function createStack(...resources: JsonObject[]): void {
@@ -56,19 +60,19 @@ describe("changes made outside of the CLI", () => {
 
     it("blocks up, preview and destroy", async () => {
       for (const line of ["up --yes", "up --yes --skip-preview", "preview", "destroy --yes"]) {
-        const { said: output } = await operation.run(line);
+        const { log: output } = await operation.run(line);
         expect(output, line).to.contain(
           'Front-end one in this cluster is not the one that stack "dev" created. Select',
         );
       }
-      expect(pulumi.ran).to.deep.equal([]);
+      expect(pulumi.commands).to.deep.equal([]);
     });
 
     it("only causes a warning for refresh, which is needed after a restore of the whole cluster", async () => {
-      expect((await operation.run("refresh")).said).to.contain(
+      expect((await operation.run("refresh")).log).to.contain(
         "Warning: Front-end one in this cluster is not",
       );
-      expect(pulumi.ran).to.deep.equal(["refresh --stack dev"]);
+      expect(pulumi.commands).to.deep.equal(["refresh --stack dev"]);
     });
 
     it("is accepted if only the StatefulSet was recreated", async () => {
@@ -82,26 +86,26 @@ describe("changes made outside of the CLI", () => {
         component,
         buildStateResource("1", statefulSet, { provider: `${provider}::1` }),
       ];
-      const kubeconfig = readFileSync(join(operation.folder, "kubeconfig"), "utf8");
+      const kubeconfig = readFileSync(join(operation.directory, "kubeconfig"), "utf8");
       operation.writeKubeconfig("http://127.0.0.1:1", "other");
       const dev = { resources, providers: { mine: { kubeconfig } } };
       pulumi.backends["https://cloud"] = { dev };
-      expect((await operation.run("up --yes")).said).to.contain(
+      expect((await operation.run("up --yes")).log).to.contain(
         "Front-end one in this cluster is not",
       );
     });
   });
 
   it("updates the kubeconfig in the state if the cluster's address has changed", async () => {
-    const kubeconfig = readFileSync(join(operation.folder, "kubeconfig"), "utf8");
+    const kubeconfig = readFileSync(join(operation.directory, "kubeconfig"), "utf8");
     const named = kubeconfig.replace('"server":', '"tls-server-name":"one.example.net","server":');
     const resources = [component, buildStateResource("1", statefulSet)];
     const providers = { default_4: { kubeconfig: { plaintext: JSON.stringify(kubeconfig) } } };
     const config = { "kubernetes:kubeconfig": named };
     pulumi.backends["https://cloud"] = { dev: { resources, providers, config } };
     cluster.objects.push(buildLiveObject("1", statefulSet));
-    expect((await operation.run("preview")).said).to.contain("`preview` can't update the state");
-    expect((await operation.run("up --yes")).said).to.contain(
+    expect((await operation.run("preview")).log).to.contain("`preview` can't update the state");
+    expect((await operation.run("up --yes")).log).to.contain(
       "Updated the cluster's address and certificate",
     );
     const [provider] = getObjects(pulumi.imported, "deployment", "resources");
@@ -120,26 +124,34 @@ describe("changes made outside of the CLI", () => {
   });
 
   describe("destroy", () => {
-    const pvc = buildStateResource("2", objectOf("PersistentVolumeClaim", "data-one-0"));
-    const namespace = buildStateResource("5", objectOf("Namespace", "one"));
+    const pvc = buildStateResource("2", buildKubeObject("PersistentVolumeClaim", "data-one-0"));
+    const namespace = buildStateResource("5", buildKubeObject("Namespace", "one"));
     const buildDesiredState = (retain: boolean): DesiredState => ({
-      ...stackOf(),
+      ...createDesiredState(),
       frontEnds: { one: { storage: { retain } } },
     });
 
     it("rejects deleting data whose retention was enabled after the last up", async () => {
       createStack(pvc);
-      const { code, text } = await operation.look(destroy, buildDesiredState(true), "--yes");
-      expect([code, pulumi.ran]).to.deep.equal([2, []]);
+      const { code, text } = await operation.runWithState(
+        destroy,
+        buildDesiredState(true),
+        "--yes",
+      );
+      expect([code, pulumi.commands]).to.deep.equal([2, []]);
       expect(text).to.contain("would delete data-one-0. Run `up` first.");
-      expect((await operation.look(destroy, buildDesiredState(false), "--yes")).code).to.equal(0);
-      expect((await operation.look(destroy, new Error("no program"), "--yes")).code).to.equal(0);
+      expect(
+        (await operation.runWithState(destroy, buildDesiredState(false), "--yes")).code,
+      ).to.equal(0);
+      expect(
+        (await operation.runWithState(destroy, new Error("no program"), "--yes")).code,
+      ).to.equal(0);
     });
 
     it("accepts a real state whose volumes and namespace are retained or only read", async () => {
-      const text = readFileSync(join(projectFolder, "tests", "recorded-state.json"), "utf8");
+      const text = readFileSync(join(projectRoot, "tests", "recorded-state.json"), "utf8");
       const stateResources = getObjects(JSON.parse(text) as JsonObject, "deployment", "resources");
-      const pods = [objectOf("Pod", "others")];
+      const pods = [buildKubeObject("Pod", "others")];
       const api = { list: () => Promise.resolve(pods) };
       const getDesiredState = () => Promise.resolve(undefined);
       expect(await findUnintendedLoss(api, { stateResources, getDesiredState })).to.equal(
@@ -149,27 +161,33 @@ describe("changes made outside of the CLI", () => {
 
     it("rejects deleting a namespace that contains other workloads", async () => {
       createStack(pvc, namespace);
-      const own = objectOf("Pod", "one-0", {
+      const own = buildKubeObject("Pod", "one-0", {
         metadata: { labels: { "app.kubernetes.io/instance": "one" } },
       });
-      cluster.objects.push(own, objectOf("PersistentVolumeClaim", "data-one-0"));
-      expect((await operation.look(destroy, buildDesiredState(false), "--yes")).code).to.equal(0);
+      cluster.objects.push(own, buildKubeObject("PersistentVolumeClaim", "data-one-0"));
+      expect(
+        (await operation.runWithState(destroy, buildDesiredState(false), "--yes")).code,
+      ).to.equal(0);
       // The second PVC belongs to a front-end "one-two" that has no pods.
       for (const [kind, name] of [
         ["PersistentVolumeClaim", "wiki"],
         ["PersistentVolumeClaim", "data-one-two-0"],
         ["CronJob", "reports"],
       ] as const) {
-        cluster.objects.push(objectOf(kind, name));
+        cluster.objects.push(buildKubeObject(kind, name));
         for (const line of ["--yes", `--yes --target ${urn} --target-dependents`]) {
-          const { code, text } = await operation.look(destroy, buildDesiredState(false), line);
+          const { code, text } = await operation.runWithState(
+            destroy,
+            buildDesiredState(false),
+            line,
+          );
           expect(code).to.equal(2);
           expect(text).to.contain(`other workloads (${kind} ${name})`);
         }
         cluster.objects.pop();
       }
       expect(
-        (await operation.look(destroy, buildDesiredState(true), "--yes --target a")).code,
+        (await operation.runWithState(destroy, buildDesiredState(true), "--yes --target a")).code,
       ).to.equal(0);
     });
   });
@@ -182,7 +200,7 @@ describe("changes made outside of the CLI", () => {
     dev.pending.push(buildPending("kubernetes:apps/v1:StatefulSet"));
     await operation.run("up --yes");
     await operation.run("preview --refresh=false");
-    expect(pulumi.ran.filter((line) => line.startsWith("preview"))).to.deep.equal([
+    expect(pulumi.commands.filter((line) => line.startsWith("preview"))).to.deep.equal([
       "preview --stack dev",
       "preview --stack dev --refresh",
       "preview --stack dev --refresh=false",
@@ -193,7 +211,7 @@ describe("changes made outside of the CLI", () => {
     const original = { urn: "a", id: "1", modified: "2026-12-01T10:00:00Z" };
     const dev = { resources: [original] };
     pulumi.backends["https://cloud"] = { dev };
-    const execOptions = { cwd: operation.folder, env: operation.env };
+    const execOptions = { cwd: operation.directory, env: operation.env };
     const backend = new Backend(pulumi, "dev", execOptions);
     const upContext = { backend, stateResources: [original] };
     expect(await detectConcurrentUpdate(upContext)).to.equal(undefined);
@@ -206,9 +224,9 @@ describe("changes made outside of the CLI", () => {
       dev.resources.splice(0, 1, original);
       return observe(...args);
     };
-    const { said: output } = await operation.run("up --yes");
+    const { log: output } = await operation.run("up --yes");
     expect(output).to.contain("The stack was updated by another process. Previewing again.");
-    expect(pulumi.ran.map((line) => line.split(" ")[0])).to.deep.equal([
+    expect(pulumi.commands.map((line) => line.split(" ")[0])).to.deep.equal([
       "preview",
       "preview",
       "up",
@@ -218,7 +236,7 @@ describe("changes made outside of the CLI", () => {
   describe("the configuration file of a temporary stack", () => {
     const [run, observe] = [pulumi.run.bind(pulumi), pulumi.observe.bind(pulumi)];
     const text = "config:\n  sample:a: 1 # mine\n";
-    const file = (): string => readFileSync(join(operation.folder, "Pulumi.new.yaml"), "utf8");
+    const file = (): string => readFileSync(join(operation.directory, "Pulumi.new.yaml"), "utf8");
 
     /** Previews the stack, and calls `duringPreview` while Pulumi runs. */
     async function preview(duringPreview: () => void): Promise<void> {

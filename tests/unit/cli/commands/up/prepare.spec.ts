@@ -4,26 +4,31 @@ import { loadLocalImages, printWarnings } from "../../../../../cli/commands/up/p
 import type { ObjectRef } from "../../../../../cli/lib/kubernetes/client";
 import type { ExecStreams } from "../../../../../cli/lib/kubernetes/execStreams";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../support/apiStub";
-import { buildOf, frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
-import { Operation } from "../../../../support/operation";
-import { recordedCommands } from "../../../../support/recordedCommands";
+import { useFakeApiServer } from "../../../../support/apiStub";
+import {
+  buildImageBuild,
+  buildFrontEndStatefulSet,
+  buildKubeObject,
+  createDesiredState,
+} from "../../../../support/declaredStack";
+import { CliHarness } from "../../../../support/operation";
+import { createFakeContainerTools } from "../../../../support/recordedCommands";
 
 const name = "opennebula:7.4.0-1a2b3c";
 
 const frontEnd = (version: string): JsonObject =>
-  frontEndOf({}, "one", { "app.kubernetes.io/version": version });
+  buildFrontEndStatefulSet({}, "one", { "app.kubernetes.io/version": version });
 
 describe("preparing an update", () => {
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
 
   /** Returns the commands that ran, and the warnings. `getReport` supplies the result of the front-end's `check`. */
   async function prepare(
-    stack: ReturnType<typeof stackOf>,
+    stack: ReturnType<typeof createDesiredState>,
     context = "live",
     getReport: () => unknown = () => ({}),
   ): Promise<string[]> {
-    const { env, calls } = recordedCommands();
+    const { env, calls } = createFakeContainerTools();
     const run = (_: ObjectRef, __: string, ___: readonly string[], { stdout }: ExecStreams) => {
       stdout.write(JSON.stringify(getReport()));
       return Promise.resolve(0);
@@ -32,7 +37,7 @@ describe("preparing an update", () => {
     const login = { kubeconfig: {}, context, server: cluster.address };
     const output: string[] = [];
     const log = (text: string) => void output.push(text);
-    const execOptions = { cwd: new Operation().folder, env };
+    const execOptions = { cwd: new CliHarness().directory, env };
     const target = { api, login, name: "", version: "" };
     const upContext = { upOptions: parseUpOptions("up", []), cluster: target };
     await printWarnings(upContext, stack, log);
@@ -42,8 +47,8 @@ describe("preparing an update", () => {
 
   describe("loadLocalImages", () => {
     const loadImages = (context: string, status: JsonObject, push = false): Promise<string[]> => {
-      cluster.objects.splice(0, cluster.objects.length, objectOf("Node", "a", { status }));
-      return prepare({ ...stackOf(), images: [buildOf(name, push)] }, context);
+      cluster.objects.splice(0, cluster.objects.length, buildKubeObject("Node", "a", { status }));
+      return prepare({ ...createDesiredState(), images: [buildImageBuild(name, push)] }, context);
     };
 
     it("builds the image and loads it into a local cluster that lacks it", async () => {
@@ -80,7 +85,7 @@ describe("preparing an update", () => {
     ];
     const upgrade = (running: string, getReport: () => unknown): Promise<string[]> => {
       cluster.objects.splice(0, cluster.objects.length, frontEnd(running));
-      return prepare(stackOf(frontEnd("7.4.0")), "live", getReport);
+      return prepare(createDesiredState(frontEnd("7.4.0")), "live", getReport);
     };
 
     it("lists the VMs with critical findings before an OpenNebula upgrade", async () => {

@@ -3,13 +3,13 @@ import { VmBackupClient } from "../../../../../cli/commands/vmBackup/client";
 import type { ObjectRef } from "../../../../../cli/lib/kubernetes/client";
 import { TextSink } from "../../../../../cli/lib/kubernetes/execStreams";
 import { toErrorResult } from "../../../../../cli/lib/pulumi/commandContext";
-import { clusterForEach } from "../../../../support/apiStub";
+import { useFakeApiServer } from "../../../../support/apiStub";
 import { expectRejection } from "../../../../support/errors";
 
 const pod: ObjectRef = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "cloud" };
 
 describe("VmBackupClient", () => {
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
 
   /** Returns the command that the client runs in the pod, and that command's stdin. */
   async function run(

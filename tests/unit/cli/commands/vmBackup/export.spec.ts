@@ -6,7 +6,7 @@ import type { VmBackupClient } from "../../../../../cli/commands/vmBackup/client
 import { exportVm } from "../../../../../cli/commands/vmBackup/export";
 import { CodedError } from "../../../../../components/util";
 import { expectRejection } from "../../../../support/errors";
-import { temporaryFolder } from "../../../../support/scratch";
+import { createTempDir } from "../../../../support/scratch";
 
 type RunOrThrow = VmBackupClient["runOrThrow"];
 
@@ -16,7 +16,7 @@ describe("exportVm", () => {
   let directory = "";
   let calls: string[] = [];
   beforeEach(() => {
-    directory = join(temporaryFolder(), "web");
+    directory = join(createTempDir(), "web");
     calls = [];
   });
 

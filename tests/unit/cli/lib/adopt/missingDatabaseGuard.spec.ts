@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { checkDatabaseExists } from "../../../../../cli/lib/adopt/missingDatabaseGuard";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../support/apiStub";
+import { useFakeApiServer } from "../../../../support/apiStub";
 import { expectRejection } from "../../../../support/errors";
 
 const program = {
@@ -16,7 +16,7 @@ const buildObject = (kind: string, name: string, spec: JsonObject, more: JsonObj
 };
 
 describe("the missing database guard with a terminating PVC", () => {
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
 
   /** Runs the guard on a front-end whose `deleted` PVCs are terminating. */
   async function runGuard(replicas: number, ...deleted: readonly string[]): Promise<void> {

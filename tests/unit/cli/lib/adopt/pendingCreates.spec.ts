@@ -2,17 +2,17 @@ import { expect } from "chai";
 import { importPendingCreates } from "../../../../../cli/lib/adopt/pendingCreates";
 import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
 import { type JsonObject, getObject, getObjects } from "../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../support/apiStub";
-import { objectOf } from "../../../../support/declaredStack";
-import { PulumiStub, type StubStack } from "../../../../support/pulumiStub";
+import { useFakeApiServer } from "../../../../support/apiStub";
+import { buildKubeObject } from "../../../../support/declaredStack";
+import { FakePulumiCli, type FakeStack } from "../../../../support/pulumiStub";
 
 describe("importPendingCreates", () => {
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
   const labels = {
     "app.kubernetes.io/managed-by": "opennebula-kubernetes",
     "app.kubernetes.io/instance": "one",
   };
-  const inputs = objectOf("Service", "one", {
+  const inputs = buildKubeObject("Service", "one", {
     metadata: { labels },
     spec: { type: "LoadBalancer" },
   });
@@ -21,11 +21,11 @@ describe("importPendingCreates", () => {
 
   function createLive(metadata: JsonObject = {}): JsonObject {
     const merged = { labels, uid: "u1", managedFields: [creator], ...metadata };
-    return objectOf("Service", "one", { metadata: merged });
+    return buildKubeObject("Service", "one", { metadata: merged });
   }
 
-  async function repair(pending: JsonObject[], otherStacks: Record<string, StubStack> = {}) {
-    const pulumi = new PulumiStub();
+  async function repair(pending: JsonObject[], otherStacks: Record<string, FakeStack> = {}) {
+    const pulumi = new FakePulumiCli();
     const operations = pending.map((pendingResource) => ({
       type: "creating",
       resource: pendingResource,

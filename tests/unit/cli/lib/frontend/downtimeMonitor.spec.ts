@@ -1,27 +1,27 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { monitorDowntime } from "../../../../../cli/lib/frontend/downtimeMonitor";
-import { clusterForEach } from "../../../../support/apiStub";
-import { frontEndOf, objectOf } from "../../../../support/declaredStack";
+import { useFakeApiServer } from "../../../../support/apiStub";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/declaredStack";
 
 describe("downtime monitor", () => {
-  const stub = clusterForEach();
+  const stub = useFakeApiServer();
   const buildPod = (name: string, labels: object) =>
-    objectOf("Pod", name, {
+    buildKubeObject("Pod", name, {
       metadata: { labels: { "app.kubernetes.io/instance": "one", ...labels } },
       status: { conditions: [{ type: "Ready", status: "True" }] },
     });
 
   it("skips a front-end that is unavailable from the start", async () => {
     stub.objects.push(buildPod("one-0", {}));
-    const stop = await monitorDowntime(await stub.api(), [{ inputs: frontEndOf() }]);
+    const stop = await monitorDowntime(await stub.api(), [{ inputs: buildFrontEndStatefulSet() }]);
     expect(await stop()).to.deep.equal([]);
   });
 
   it("counts downtime while only followers are ready", async () => {
     const leader = buildPod("one-0", { "opennebula-kubernetes/leader": "true" });
     stub.objects.push(leader, buildPod("one-1", {}));
-    const stop = await monitorDowntime(await stub.api(), [{ inputs: frontEndOf() }]);
+    const stop = await monitorDowntime(await stub.api(), [{ inputs: buildFrontEndStatefulSet() }]);
     const start = performance.now();
     stub.objects.splice(stub.objects.indexOf(leader), 1);
     await sleep(1100);
@@ -32,7 +32,7 @@ describe("downtime monitor", () => {
   it("counts downtime as soon as the only pod is terminating, although it is still ready", async () => {
     const terminating = buildPod("one-0", { "opennebula-kubernetes/leader": "true" });
     stub.objects.push(terminating);
-    const stop = await monitorDowntime(await stub.api(), [{ inputs: frontEndOf() }]);
+    const stop = await monitorDowntime(await stub.api(), [{ inputs: buildFrontEndStatefulSet() }]);
     Object.assign(terminating["metadata"] ?? {}, { deletionTimestamp: "2026-01-31T12:00:00Z" });
     await sleep(1100);
     const [downtime] = await stop();

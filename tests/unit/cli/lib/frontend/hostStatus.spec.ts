@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { parseHosts, buildListHostsCommand } from "../../../../../cli/lib/frontend/hostStatus";
 import { shell } from "../../../../../components/util";
-import { PlayedScripts } from "../../../../support/playedScripts";
+import { FakeCloudScripts } from "../../../../support/playedScripts";
 
 const long = "x".repeat(9000);
 const ids = [...Array(40).keys()];
@@ -15,7 +15,7 @@ const buildHostXml = (id: number): string =>
 const records = `<MONITORING><TIMESTAMP>1767323045</TIMESTAMP><ID>1</ID></MONITORING>`;
 
 describe("host status script", () => {
-  const scripts = new PlayedScripts();
+  const scripts = new FakeCloudScripts();
   const answers = {
     "hostpool.info": `<HOST_POOL>${[...ids].reverse().map(buildHostXml).join("")}</HOST_POOL>`,
     "hostpool.monitoring": `<MONITORING_DATA>${records}</MONITORING_DATA>`,

@@ -1,11 +1,11 @@
 import { delimiter } from "node:path";
 import { expect } from "chai";
 import { readRegistryCredentials } from "../../../../../cli/lib/images/dockerCredentials";
-import { scratchForEach } from "../../../../support/scratch";
+import { useTempDir } from "../../../../support/scratch";
 
 describe("readRegistryCredentials", () => {
   const host = "registry.example.net";
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   const writeConfig = (content: unknown): void => {
     scratch.write("config.json", JSON.stringify(content));
   };

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { clusterForEach } from "../../../../support/apiStub";
+import { useFakeApiServer } from "../../../../support/apiStub";
 
 describe("KubeApi.log", () => {
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
 
   for (const [code, message, expected] of [
     [400, 'container "one" in pod "one" is waiting to start', ""],
@@ -11,7 +11,7 @@ describe("KubeApi.log", () => {
     [404, 'pods "one" not found', 'Error: pods "one" not found'],
   ] as const) {
     it(`${expected === "" ? "returns an empty log" : "throws"} if the API server responds: ${message}`, async () => {
-      cluster.refuses = () => ({ code, message });
+      cluster.rejects = () => ({ code, message });
       const api = await cluster.api();
       expect(await api.log({ apiVersion: "v1", kind: "Pod", name: "one" }).catch(String)).to.equal(
         expected,

@@ -7,8 +7,8 @@ const buildPod = (status: object): JsonObject =>
   JSON.parse(JSON.stringify({ status })) as JsonObject;
 
 describe("diagnosePod", () => {
-  for (const { what, state, text, containers, first = [], conditions = [] } of unreadyPods) {
-    it(`reports "${state}" for ${what}`, () => {
+  for (const { title, state, text, containers, first = [], conditions = [] } of unreadyPods) {
+    it(`reports "${state}" for ${title}`, () => {
       const statuses = { initContainerStatuses: first, containerStatuses: containers };
       const problem = diagnosePod(buildPod({ ...statuses, conditions }));
       expect(problem?.state).to.equal(state);

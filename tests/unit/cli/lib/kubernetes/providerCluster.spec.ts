@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { dump } from "js-yaml";
 import { findProviderCluster } from "../../../../../cli/lib/kubernetes/providerCluster";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { scratchForEach } from "../../../../support/scratch";
+import { useTempDir } from "../../../../support/scratch";
 
 const config: JsonObject = {
   "current-context": "one",
@@ -16,7 +16,7 @@ const config: JsonObject = {
 const kubeconfig = JSON.stringify(config);
 
 describe("findProviderCluster", () => {
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   const cases: readonly [title: string, inputs: JsonObject, server: string | undefined][] = [
     ["returns the cluster of the current context", { kubeconfig }, "first"],
     ["accepts a kubeconfig object", { kubeconfig: config }, "first"],

@@ -17,7 +17,7 @@ import type { StackPlan } from "../../../../../cli/lib/plan/plan";
 import { renderPlanMarkdown } from "../../../../../cli/lib/plan/render/markdown";
 import { formatFieldChanges } from "../../../../../cli/lib/plan/render/text";
 import { componentType } from "../../../../../components/util";
-import { stepNames } from "../../../../support/plans";
+import { listStepNames } from "../../../../support/plans";
 
 const frontEndUrn = `urn:pulumi:dev::cloud::${componentType}::one`;
 
@@ -73,7 +73,7 @@ describe("convertEngineSteps", () => {
 
   it("assigns a step to its front-end and lists the changed field", () => {
     const plan = planFromEvents(step("update", service(1), service(2)));
-    expect(stepNames(plan)).to.deep.equal(["update Service one"]);
+    expect(listStepNames(plan)).to.deep.equal(["update Service one"]);
     expect(plan.steps[0]?.after?.frontEnd).to.equal("one");
     expect(listFieldChanges(plan)).to.deep.equal(["spec.ports[xmlrpc].port: 1 → 2"]);
   });
@@ -92,13 +92,13 @@ describe("convertEngineSteps", () => {
       step("replace", service(1), service(2), { keys }),
       step("create-replacement", service(1), service(2), { keys }),
     );
-    expect(stepNames(plan)).to.deep.equal(["replace Service one"]);
+    expect(listStepNames(plan)).to.deep.equal(["replace Service one"]);
     expect(plan.steps[0]?.replacedBy).to.deep.equal(keys);
   });
 
   it("reports an unchanged resource with a new name as a rename", () => {
     const plan = planFromEvents(step("same", state("Service"), state("Service", {}, "other")));
-    expect(stepNames(plan)).to.deep.equal(["rename Service other"]);
+    expect(listStepNames(plan)).to.deep.equal(["rename Service other"]);
   });
 
   it("omits default providers", () => {

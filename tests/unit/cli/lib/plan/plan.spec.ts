@@ -1,20 +1,36 @@
 import { expect } from "chai";
 import { computePlan, getVerdict } from "../../../../../cli/lib/plan/plan";
-import { planOf, quietPlan, roleStep, texts } from "../../../../support/plans";
-import { declared, frontEnd, objectIn, sideOf } from "../../../../support/sides";
+import {
+  buildSingleItemPlan,
+  emptyPlan,
+  buildRoleStep,
+  listItemTexts,
+} from "../../../../support/plans";
+import {
+  buildSnapshotResource,
+  frontEndResource,
+  buildFrontEndResource,
+  buildStackSnapshot,
+} from "../../../../support/sides";
 
 describe("computePlan", () => {
   it("is empty if nothing changes", () => {
-    expect(computePlan(sideOf(frontEnd), sideOf(frontEnd))).to.deep.equal(quietPlan);
+    expect(
+      computePlan(buildStackSnapshot(frontEndResource), buildStackSnapshot(frontEndResource)),
+    ).to.deep.equal(emptyPlan);
   });
 
   it("has a section per front-end and one for other resources, with destructive items first", () => {
-    const before = sideOf(frontEnd, objectIn("Role"), objectIn("Service"));
-    const role = objectIn("Role", { rules: "b" });
-    const after = sideOf(frontEnd, role, declared("a:b:C::other"));
+    const before = buildStackSnapshot(
+      frontEndResource,
+      buildFrontEndResource("Role"),
+      buildFrontEndResource("Service"),
+    );
+    const role = buildFrontEndResource("Role", { rules: "b" });
+    const after = buildStackSnapshot(frontEndResource, role, buildSnapshotResource("a:b:C::other"));
     const { sections } = computePlan(before, after);
     expect(sections.map(({ frontEnd }) => frontEnd)).to.deep.equal(["one", undefined]);
-    expect(texts({ sections })).to.deep.equal([
+    expect(listItemTexts({ sections })).to.deep.equal([
       "!Service one is deleted, and its address is released.",
       "Role one is updated in place (rules).",
       "C other is created.",
@@ -25,9 +41,12 @@ describe("computePlan", () => {
     const inputs = { recovery: {}, backup: {}, hypervisors: [{ name: "kvm1" }] };
     const parts = ["Deployment one-recovery", "CronJob one-backup", "Service one"].map((part) => {
       const [kind = "", name] = part.split(" ");
-      return objectIn(kind, {}, name);
+      return buildFrontEndResource(kind, {}, name);
     });
-    const plan = computePlan(sideOf({ ...frontEnd, inputs }, ...parts), sideOf());
+    const plan = computePlan(
+      buildStackSnapshot({ ...frontEndResource, inputs }, ...parts),
+      buildStackSnapshot(),
+    );
     const items = plan.sections.flatMap((section) => section.items);
     expect(items.map((item) => [item.code, item.destructive])).to.deep.equal([
       ["FrontEndDeleted", true],
@@ -37,25 +56,32 @@ describe("computePlan", () => {
 
   it("removes duplicate items", () => {
     const inputs = { kind: "Namespace", metadata: { name: "n" } };
-    const patch = (name: string) => declared(`kubernetes:core/v1:NamespacePatch::${name}`, inputs);
-    const { sections } = computePlan(sideOf(patch("a"), patch("b")), sideOf());
+    const patch = (name: string) =>
+      buildSnapshotResource(`kubernetes:core/v1:NamespacePatch::${name}`, inputs);
+    const { sections } = computePlan(
+      buildStackSnapshot(patch("a"), patch("b")),
+      buildStackSnapshot(),
+    );
     expect(sections[0]?.items).to.have.lengthOf(1);
   });
 
   it("reports a changed ciphertext as an unknown value", () => {
-    const snapshotWith = (mark: string) => ({ ...sideOf(), encrypted: { "cloud:x": mark } });
+    const snapshotWith = (mark: string) => ({
+      ...buildStackSnapshot(),
+      encrypted: { "cloud:x": mark },
+    });
     const item = computePlan(snapshotWith("a"), snapshotWith("b")).sections[0]?.items[0];
     expect(item?.code).to.equal("UnknownValue");
     expect(item?.text).to.contain("cloud:x");
   });
 
   it("has the verdict of its most severe item, including the preview's items", () => {
-    expect(getVerdict([quietPlan])).to.equal("nothing");
-    expect(getVerdict([quietPlan, planOf("a")])).to.equal("changes");
-    expect(getVerdict([{ ...quietPlan, steps: [roleStep("a", "b")] }])).to.equal("changes");
-    expect(getVerdict([planOf("!a"), quietPlan])).to.equal("grave");
-    const engine = { sections: planOf("!a").sections, steps: [], disagreements: [] };
-    expect(getVerdict([{ ...quietPlan, engine }])).to.equal("grave");
-    expect(getVerdict([{ ...quietPlan, engine: { missing: "x" } }])).to.equal("nothing");
+    expect(getVerdict([emptyPlan])).to.equal("nothing");
+    expect(getVerdict([emptyPlan, buildSingleItemPlan("a")])).to.equal("changes");
+    expect(getVerdict([{ ...emptyPlan, steps: [buildRoleStep("a", "b")] }])).to.equal("changes");
+    expect(getVerdict([buildSingleItemPlan("!a"), emptyPlan])).to.equal("grave");
+    const engine = { sections: buildSingleItemPlan("!a").sections, steps: [], disagreements: [] };
+    expect(getVerdict([{ ...emptyPlan, engine }])).to.equal("grave");
+    expect(getVerdict([{ ...emptyPlan, engine: { missing: "x" } }])).to.equal("nothing");
   });
 });

@@ -11,13 +11,17 @@ import {
   formatStepTitle,
 } from "../../../../../cli/lib/plan/render/text";
 import type { Json } from "../../../../../cli/lib/util/json";
-import { planOf, quietPlan, roleStep } from "../../../../support/plans";
-import { frontEnd, sideOf } from "../../../../support/sides";
+import { buildSingleItemPlan, emptyPlan, buildRoleStep } from "../../../../support/plans";
+import { frontEndResource, buildStackSnapshot } from "../../../../support/sides";
 
-const step = roleStep("a", "b");
-const destructive = planOf("!Something goes.", [step]);
-const differing = { sections: planOf("b").sections, steps: [], disagreements: ["drift"] };
-const missing = planOf("a", [], { missing: "no pulumi" });
+const step = buildRoleStep("a", "b");
+const destructive = buildSingleItemPlan("!Something goes.", [step]);
+const differing = {
+  sections: buildSingleItemPlan("b").sections,
+  steps: [],
+  disagreements: ["drift"],
+};
+const missing = buildSingleItemPlan("a", [], { missing: "no pulumi" });
 
 describe("field diffs", () => {
   const cases: readonly [string, before: Json | undefined, Json | undefined, line: string][] = [
@@ -51,7 +55,7 @@ describe("field diffs", () => {
   });
 
   it("list the component first, then kinds alphabetically, with previous names", () => {
-    const [b, a] = [roleStep("a", "b", "b"), roleStep("a", "b", "a")];
+    const [b, a] = [buildRoleStep("a", "b", "b"), buildRoleStep("a", "b", "a")];
     const component = { ...b, kind: "OpenNebula" };
     expect(sortSteps({ steps: [b, a, component] })).to.deep.equal([component, a, b]);
     const title = formatStepTitle({ ...step, operation: "rename", name: "two" });
@@ -63,7 +67,7 @@ describe("untrusted text in the Markdown plan", () => {
   it("produces no markup, line break or mention", () => {
     const name = "a&commat;b @root <b>#1\n\n# x\u202E\u009B `";
     const text = renderPlanMarkdown([
-      { ...quietPlan, stack: name },
+      { ...emptyPlan, stack: name },
       { ...destructive, stack: name },
     ]);
     expect(text).to.contain("Stack `` a&commat;b @root <b>#1 # x\\u202e\\u009b ` ``: no changes.");
@@ -74,7 +78,7 @@ describe("untrusted text in the Markdown plan", () => {
 
 describe("renderPlanText", () => {
   it("lists the items, marks destructive ones, and then lists the fields", () => {
-    expect(renderPlanText([quietPlan, destructive])).to.equal(
+    expect(renderPlanText([emptyPlan, destructive])).to.equal(
       "Stack dev: no changes.\n\nStack dev, front-end one:\n  ! Something goes.\n\n" +
         "Fields:\n  ~ Role one\n      text: a → b\n",
     );
@@ -82,9 +86,11 @@ describe("renderPlanText", () => {
 
   it("appends the preview's summary, or its plan with the mismatches", () => {
     expect(renderPlanText([missing])).to.match(/\n\nThe Pulumi preview .* failed: no pulumi\.\n$/);
-    const same = { ...differing, sections: planOf("a").sections, disagreements: [] };
-    expect(renderPlanText([planOf("a", [], same)])).to.contain("stack dev matches this plan.");
-    expect(renderPlanText([planOf("a", [], differing)])).to.contain(
+    const same = { ...differing, sections: buildSingleItemPlan("a").sections, disagreements: [] };
+    expect(renderPlanText([buildSingleItemPlan("a", [], same)])).to.contain(
+      "stack dev matches this plan.",
+    );
+    expect(renderPlanText([buildSingleItemPlan("a", [], differing)])).to.contain(
       "\nPulumi preview:\n  ≠ drift\nStack dev, front-end one:\n  - b",
     );
   });
@@ -92,7 +98,7 @@ describe("renderPlanText", () => {
 
 it("renderPlanJson includes the verdict, items, resources and preview", () => {
   const parse = (plan: StackPlan): unknown => JSON.parse(renderPlanJson([plan]));
-  expect(parse(quietPlan)).to.deep.equal({
+  expect(parse(emptyPlan)).to.deep.equal({
     verdict: "nothing",
     stacks: [{ stack: "dev", plan: [], resources: [] }],
   });
@@ -105,13 +111,12 @@ it("renderPlanJson includes the verdict, items, resources and preview", () => {
     "stacks[0].resources[0].changes": ["text: a → b"],
     "stacks[0].resources[0].formerName": "one",
   });
-  expect(parse(computePlan(sideOf(frontEnd), sideOf()))).to.have.nested.property(
-    "stacks[0].plan[0].sentences[0].code",
-    "FrontEndDeleted",
-  );
+  expect(
+    parse(computePlan(buildStackSnapshot(frontEndResource), buildStackSnapshot())),
+  ).to.have.nested.property("stacks[0].plan[0].sentences[0].code", "FrontEndDeleted");
   expect(parse(missing)).to.have.nested.property("stacks[0].engine.missing", "no pulumi");
   const quiet = { ...differing, sections: [] };
-  expect(parse(planOf("a", [], quiet))).to.deep.nested.include({
+  expect(parse(buildSingleItemPlan("a", [], quiet))).to.deep.nested.include({
     "stacks[0].engine": { disagreements: ["drift"], plan: [], resources: [] },
   });
 });
@@ -119,8 +124,8 @@ it("renderPlanJson includes the verdict, items, resources and preview", () => {
 describe("renderPlanMarkdown", () => {
   it("starts with the marker, shows the items and collapses the field diffs", () => {
     const text = renderPlanMarkdown([
-      quietPlan,
-      planOf("Something changes.", [roleStep("old", "new")]),
+      emptyPlan,
+      buildSingleItemPlan("Something changes.", [buildRoleStep("old", "new")]),
     ]);
     expect(text.startsWith(getCommentMarker())).to.equal(true);
     expect(text.indexOf("- Something changes.")).to.be.lessThan(text.indexOf("<details>"));
@@ -128,7 +133,8 @@ describe("renderPlanMarkdown", () => {
     expect(text).to.contain("Stack `dev`: no changes.");
   });
 
-  const long = (text: string): StackPlan => planOf(text, [roleStep("a", "b".repeat(150))]);
+  const long = (text: string): StackPlan =>
+    buildSingleItemPlan(text, [buildRoleStep("a", "b".repeat(150))]);
   const plans = [
     ...Array.from({ length: 20 }, (_, i) => long(`Light ${String(i)}.`)),
     long("!Grave."),
@@ -153,7 +159,7 @@ describe("renderPlanMarkdown", () => {
 
   for (const text of ["@everyone", "<img src=x>", "a | b", "[link](x)", "`co de`", "**bold**"]) {
     it(`escapes ${text}`, () => {
-      const lines = renderPlanMarkdown([planOf(text)]).split("\n");
+      const lines = renderPlanMarkdown([buildSingleItemPlan(text)]).split("\n");
       const line = lines.find((candidate) => candidate.startsWith("- ")) ?? "";
       const shown = line.replace(/\\(?=[^A-Za-z0-9])/g, "").replaceAll("\u200b", "");
       expect(shown).to.equal(`- ${text}`).and.not.to.equal(line);
@@ -161,12 +167,16 @@ describe("renderPlanMarkdown", () => {
   }
 
   it("shows input names as code", () => {
-    const text = renderPlanMarkdown([planOf("It restarts because `expose.type` changes.")]);
+    const text = renderPlanMarkdown([
+      buildSingleItemPlan("It restarts because `expose.type` changes."),
+    ]);
     expect(text).to.contain("- It restarts because `expose.type` changes.\n");
   });
 
   it("uses a longer code fence than any in the values", () => {
-    const text = renderPlanMarkdown([planOf("x", [roleStep("a", "a\n```\n# loud")])]);
+    const text = renderPlanMarkdown([
+      buildSingleItemPlan("x", [buildRoleStep("a", "a\n```\n# loud")]),
+    ]);
     expect(text).to.contain("````diff");
   });
 });

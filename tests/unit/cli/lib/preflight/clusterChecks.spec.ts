@@ -15,8 +15,8 @@ import {
   warn,
 } from "../../../../../cli/lib/preflight/result";
 import { type JsonObject, getString } from "../../../../../cli/lib/util/json";
-import { frontEndOf, objectOf } from "../../../../support/declaredStack";
-import { doctorSays, type Special } from "../../../../support/looks";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/declaredStack";
+import { describePreflightCheck, type ApiServerOverrides } from "../../../../support/looks";
 
 describe("preflight findings", () => {
   it("are printed one per line, and exit with 1 only if a check fails", () => {
@@ -42,28 +42,28 @@ describe("preflight findings", () => {
   });
 });
 
-const role = objectOf("Role", "one-hypervisors", {
+const role = buildKubeObject("Role", "one-hypervisors", {
   rules: [{ apiGroups: [""], resources: ["events"], verbs: ["create"] }],
 });
-const route = { ...objectOf("Route", "one"), apiVersion: "route.openshift.io/v1" };
+const route = { ...buildKubeObject("Route", "one"), apiVersion: "route.openshift.io/v1" };
 
-const [configMap, secret] = [objectOf("ConfigMap", "one"), objectOf("Secret", "one")];
+const [configMap, secret] = [buildKubeObject("ConfigMap", "one"), buildKubeObject("Secret", "one")];
 const reviewKeys = ["verb", "group", "resource", "namespace", "name"];
 /** Denies the access reviews that match the pattern. */
-const denied = (pattern: RegExp): Special => ({
+const denied = (pattern: RegExp): ApiServerOverrides => ({
   denies: (review) => pattern.test(reviewKeys.map((key) => getString(review, key) ?? "").join(" ")),
 });
 
-doctorSays("RBAC permissions", checkPermissions, [
+describePreflightCheck("RBAC permissions", checkPermissions, [
   [configMap, [], /^ok .*ConfigMap in namespace one: create, get, patch and delete/],
-  [objectOf("Namespace", "one"), [], /: Namespace: create, get, patch and delete\.\n$/],
+  [buildKubeObject("Namespace", "one"), [], /: Namespace: create, get, patch and delete\.\n$/],
   [
     [configMap, secret],
     [],
     /^ok .*ConfigMap[^]*\nfails .*Secret in namespace one: you may not create, patch and delete\./,
     denied(/^(?!get).* secrets /),
   ],
-  [objectOf("Job", "one"), [], /may not delete\./, denied(/^delete batch jobs one one$/)],
+  [buildKubeObject("Job", "one"), [], /may not delete\./, denied(/^delete batch jobs one one$/)],
   [route, [], /^fails .*Route \(route\.openshift\.io\/v1\)/],
   [role, [], /^ok .*Roles grant only/m],
   [role, [], /^warning .*Roles .*\(create events\)/m, denied(/ events |^escalate/)],
@@ -71,38 +71,56 @@ doctorSays("RBAC permissions", checkPermissions, [
 ]);
 
 const enforcing = (level?: string): JsonObject =>
-  objectOf("Namespace", "one", {
+  buildKubeObject("Namespace", "one", {
     metadata: { labels: level ? { "pod-security.kubernetes.io/enforce": level } : {} },
   });
-const rejecting = (pod: string): Special => ({ refuses: ["POST", 403, pod] });
+const rejecting = (pod: string): ApiServerOverrides => ({ refuses: ["POST", 403, pod] });
 const quota = 'pods "a" is forbidden: exceeded quota';
 const forbidden = 'pods is forbidden: User "me" cannot create resource "pods"';
 const constraint = "unable to validate against any security context constraint: []";
-const hostNetworkFrontEnd = frontEndOf({ hostNetwork: true });
+const hostNetworkFrontEnd = buildFrontEndStatefulSet({ hostNetwork: true });
 
-doctorSays("namespace", checkNamespaces, [
-  [[objectOf("Namespace", "one"), frontEndOf()], [], /^ok .*doesn't exist yet\. `up` creates it/],
-  [frontEndOf(), [], /^fails .*Create it, or set createNamespace: true/],
-  [frontEndOf(), enforcing("restricted"), /^ok .*Pod Security "restricted"[^]*accepts the pod/],
-  [frontEndOf(), enforcing(), /^warning .*enforces Pod Security "privileged"/],
+describePreflightCheck("namespace", checkNamespaces, [
+  [
+    [buildKubeObject("Namespace", "one"), buildFrontEndStatefulSet()],
+    [],
+    /^ok .*doesn't exist yet\. `up` creates it/,
+  ],
+  [buildFrontEndStatefulSet(), [], /^fails .*Create it, or set createNamespace: true/],
+  [
+    buildFrontEndStatefulSet(),
+    enforcing("restricted"),
+    /^ok .*Pod Security "restricted"[^]*accepts the pod/,
+  ],
+  [buildFrontEndStatefulSet(), enforcing(), /^warning .*enforces Pod Security "privileged"/],
   [hostNetworkFrontEnd, enforcing("baseline"), /^fails .*needs "privileged"/],
   [hostNetworkFrontEnd, enforcing("privileged"), /^ok /],
-  [frontEndOf(), enforcing("restricted"), /^fails .*rejects the pod: .*quota/m, rejecting(quota)],
   [
-    frontEndOf(),
+    buildFrontEndStatefulSet(),
+    enforcing("restricted"),
+    /^fails .*rejects the pod: .*quota/m,
+    rejecting(quota),
+  ],
+  [
+    buildFrontEndStatefulSet(),
     enforcing("restricted"),
     /^fails .*such as `containerLimits: \{ cpu: "2"/m,
     rejecting("denied the request: CPU and memory limits are required"),
   ],
-  [frontEndOf(), enforcing("restricted"), /^warning .*may not create pods/m, rejecting(forbidden)],
   [
-    [frontEndOf(), objectOf("Pod", "one-trial")],
+    buildFrontEndStatefulSet(),
+    enforcing("restricted"),
+    /^warning .*may not create pods/m,
+    rejecting(forbidden),
+  ],
+  [
+    [buildFrontEndStatefulSet(), buildKubeObject("Pod", "one-trial")],
     enforcing("restricted"),
     /^fails .*rejects pod one-trial: .*No image of this registry/m,
     rejecting('admission webhook "kyverno" denied the request: No image of this registry'),
   ],
   [
-    frontEndOf(),
+    buildFrontEndStatefulSet(),
     enforcing("restricted"),
     /^fails .*add-scc-to-group nonroot-v2 .*:one/m,
     rejecting(constraint),
@@ -110,16 +128,18 @@ doctorSays("namespace", checkNamespaces, [
 ]);
 
 const isDefault = { "storageclass.kubernetes.io/is-default-class": "true" };
-const slow = objectOf("StorageClass", "slow", { allowVolumeExpansion: false });
+const slow = buildKubeObject("StorageClass", "slow", { allowVolumeExpansion: false });
 const expandable = { metadata: { annotations: isDefault }, allowVolumeExpansion: true };
-const both = [slow, objectOf("StorageClass", "fast", expandable)];
+const both = [slow, buildKubeObject("StorageClass", "fast", expandable)];
 const bound = { status: { phase: "Bound" } };
 const pvc = (spec: JsonObject = {}, name = "data-one-0", more: JsonObject = {}): JsonObject =>
-  objectOf("PersistentVolumeClaim", name, { spec, ...more });
+  buildKubeObject("PersistentVolumeClaim", name, { spec, ...more });
 const mounting = (name: string, claimName: string): JsonObject =>
-  frontEndOf({ volumes: [{ name, persistentVolumeClaim: { claimName } }, { name: "run" }] });
+  buildFrontEndStatefulSet({
+    volumes: [{ name, persistentVolumeClaim: { claimName } }, { name: "run" }],
+  });
 
-doctorSays("storage", checkStorage, [
+describePreflightCheck("storage", checkStorage, [
   [
     [pvc(), mounting("data", "data-one-0")],
     both,
@@ -131,12 +151,15 @@ doctorSays("storage", checkStorage, [
   [pvc({}, "one-backup"), slow, /Set backup\.repository\.volume\.storageClass\./],
   [
     pvc({ storageClassName: "gone-with-it" }, "one-backup"),
-    objectOf("StorageClass", "gone-with-it", { reclaimPolicy: "Delete" }),
+    buildKubeObject("StorageClass", "gone-with-it", { reclaimPolicy: "Delete" }),
     /^warning .*one-backup are lost if the namespace is deleted.* such as a bucket/,
   ],
   [
     pvc({ storageClassName: "kept" }, "one-backup"),
-    objectOf("StorageClass", "kept", { reclaimPolicy: "Retain", allowVolumeExpansion: true }),
+    buildKubeObject("StorageClass", "kept", {
+      reclaimPolicy: "Retain",
+      allowVolumeExpansion: true,
+    }),
     /^ok .*one-backup uses StorageClass kept/,
   ],
   [pvc({}, "data-one-database-0"), slow, /Set database\.bundled\.storageClass\./],
@@ -157,15 +180,15 @@ doctorSays("storage", checkStorage, [
 ]);
 
 const loadBalancer = (protocols: readonly string[], ...ingress: JsonObject[]): JsonObject =>
-  objectOf("Service", "one", {
+  buildKubeObject("Service", "one", {
     spec: { type: "LoadBalancer", ports: protocols.map((protocol) => ({ protocol, port: 4124 })) },
     status: { loadBalancer: { ingress } },
   });
 const [tcp, mixed] = [loadBalancer(["TCP"]), loadBalancer(["UDP", "TCP"])];
 const assigned = (ip: string): JsonObject => loadBalancer(["TCP"], { ip });
 
-doctorSays("load balancer", checkLoadBalancer, [
-  [objectOf("Service", "one", { spec: { type: "ClusterIP" } }), [], /^ok .*Not needed/],
+describePreflightCheck("load balancer", checkLoadBalancer, [
+  [buildKubeObject("Service", "one", { spec: { type: "ClusterIP" } }), [], /^ok .*Not needed/],
   [mixed, [], /^ok .*UDP and TCP in one Service \(one\)/],
   [tcp, [], /^(?!.*UDP)/],
   [tcp, [assigned("192.0.2.1"), tcp], /^ok .*: 1 of 2 LoadBalancer Services have an address\.\n$/],
@@ -179,14 +202,14 @@ it("a load balancer's addresses include both hostnames and IP addresses", () => 
   expect(getLoadBalancerAddresses(service)).to.deep.equal(["lb.example.net", "192.0.2.1"]);
 });
 
-const node = objectOf("Node", "node1", {
+const node = buildKubeObject("Node", "node1", {
   status: { addresses: [{ type: "InternalIP", address: "192.0.2.1" }] },
 });
 const service = (spec: JsonObject, port = 22): JsonObject =>
-  objectOf("Service", "one", { spec: { ...spec, ports: [{ port }] } });
+  buildKubeObject("Service", "one", { spec: { ...spec, ports: [{ port }] } });
 const conflict = /^warning .*Port 22 of Service one shadows .*\(192\.0\.2\.1\)\. Move/;
 
-doctorSays("SSH port conflicts with nodes", checkSshPort, [
+describePreflightCheck("SSH port conflicts with nodes", checkSshPort, [
   [service({ type: "LoadBalancer" }), [node, assigned("192.0.2.1")], conflict],
   [service({ type: "ClusterIP", externalIPs: ["192.0.2.1"] }), node, conflict],
   [service({ type: "LoadBalancer" }), [node, assigned("192.0.2.9")], ""],
@@ -194,7 +217,7 @@ doctorSays("SSH port conflicts with nodes", checkSshPort, [
   [service({ type: "LoadBalancer" }, 80), [node, assigned("192.0.2.1")], ""],
 ]);
 
-doctorSays("sysctls", checkSysctl, [
+describePreflightCheck("sysctls", checkSysctl, [
   [hostNetworkFrontEnd, [], /^warning .*22 or lower on the node/],
-  [frontEndOf(), [], ""],
+  [buildFrontEndStatefulSet(), [], ""],
 ]);

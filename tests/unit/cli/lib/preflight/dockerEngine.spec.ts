@@ -1,13 +1,13 @@
 import { expect } from "chai";
 import { checkDocker } from "../../../../../cli/lib/preflight/dockerEngine";
 import { addSubject, formatPreflightFindings } from "../../../../../cli/lib/preflight/result";
-import { buildOf } from "../../../../support/declaredStack";
-import { scratchForEach } from "../../../../support/scratch";
+import { buildImageBuild } from "../../../../support/declaredStack";
+import { useTempDir } from "../../../../support/scratch";
 
-const build = buildOf("localhost:5000/opennebula:7.4.0");
+const build = buildImageBuild("localhost:5000/opennebula:7.4.0");
 
 describe("the Docker check", () => {
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   beforeEach(() => {
     process.env["PATH"] = scratch.path;
     delete process.env["DOCKER_HOST"];

@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import { checkImageDelivery } from "../../../../../cli/lib/preflight/imageDelivery";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../support/apiStub";
-import { buildOf, objectOf } from "../../../../support/declaredStack";
+import { useFakeApiServer } from "../../../../support/apiStub";
+import { buildImageBuild, buildKubeObject } from "../../../../support/declaredStack";
 
 describe("checkImageDelivery", () => {
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
 
   for (const [context, runtime, verdict, text] of [
     ["kind-lab", "containerd://2.1.4", "ok", "`up` loads image one:1 into the cluster with kind."],
@@ -19,9 +19,9 @@ describe("checkImageDelivery", () => {
   ] as const) {
     it(`reports ${verdict} for the context ${context}`, async () => {
       const status: JsonObject = { nodeInfo: { containerRuntimeVersion: runtime } };
-      cluster.objects.push(objectOf("Node", "a", { status }));
+      cluster.objects.push(buildKubeObject("Node", "a", { status }));
       const login = { kubeconfig: {}, context, server: cluster.address };
-      const image = { ...buildOf("one:1"), push: false };
+      const image = { ...buildImageBuild("one:1"), push: false };
       const findings = await checkImageDelivery([image], { api: await cluster.api(), login });
       expect(findings).to.have.length(1);
       expect(findings[0]).to.include({ verdict }).and.have.property("text").that.contains(text);
@@ -30,7 +30,10 @@ describe("checkImageDelivery", () => {
 
   it("reports nothing for an image that is pushed", async () => {
     const login = { kubeconfig: {}, context: "live", server: cluster.address };
-    const found = await checkImageDelivery([buildOf("one:1")], { api: await cluster.api(), login });
+    const found = await checkImageDelivery([buildImageBuild("one:1")], {
+      api: await cluster.api(),
+      login,
+    });
     expect(found).to.deep.equal([]);
   });
 });

@@ -3,7 +3,7 @@ import { checkPulumiCli, checkStateBackend } from "../../../../../cli/lib/prefli
 import { addSubject, formatPreflightFindings } from "../../../../../cli/lib/preflight/result";
 import { PulumiUnavailableError } from "../../../../../cli/lib/pulumi/cli/runner";
 import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
-import { PulumiStub } from "../../../../support/pulumiStub";
+import { FakePulumiCli } from "../../../../support/pulumiStub";
 
 const execOptions = { cwd: "/", env: {} };
 const missing = new PulumiUnavailableError("there is no pulumi command on PATH");
@@ -23,14 +23,14 @@ describe("checkPulumiVersion", () => {
     it(title, async () => {
       expect(
         formatPreflightFindings(
-          addSubject("Engine", await checkPulumiCli(new PulumiStub(), execOptions, required)),
+          addSubject("Engine", await checkPulumiCli(new FakePulumiCli(), execOptions, required)),
         ),
       ).to.match(line);
     });
   }
 
   it("fails if Pulumi isn't installed", async () => {
-    const pulumi = Object.assign(new PulumiStub(), { query: () => Promise.reject(missing) });
+    const pulumi = Object.assign(new FakePulumiCli(), { query: () => Promise.reject(missing) });
     const finding = await checkPulumiCli(pulumi, execOptions, undefined);
     expect(formatPreflightFindings(addSubject("Engine", finding))).to.match(
       /^fails .*no pulumi command on PATH; install/,
@@ -42,7 +42,7 @@ describe("checkStateBackend", () => {
   for (const [title, backend, line] of [
     [
       "passes with a backend",
-      () => Promise.resolve(new Backend(new PulumiStub(), "dev", execOptions)),
+      () => Promise.resolve(new Backend(new FakePulumiCli(), "dev", execOptions)),
       /^ok /,
     ],
     [

@@ -3,9 +3,9 @@ import { expect } from "chai";
 import { parseImageReference, getTokenUrl } from "../../../../../cli/lib/images/registryClient";
 import { checkImageExists, checkPushAccess } from "../../../../../cli/lib/preflight/registry";
 import { addSubject, formatPreflightFindings } from "../../../../../cli/lib/preflight/result";
-import { buildOf } from "../../../../support/declaredStack";
-import { RegistryStub } from "../../../../support/registryStub";
-import { scratchForEach } from "../../../../support/scratch";
+import { buildImageBuild } from "../../../../support/declaredStack";
+import { FakeRegistry } from "../../../../support/registryStub";
+import { useTempDir } from "../../../../support/scratch";
 
 describe("parseImageReference", () => {
   const digest = `sha256:${"a".repeat(64)}`;
@@ -24,12 +24,12 @@ describe("parseImageReference", () => {
 });
 
 describe("the registry checks", () => {
-  const scratch = scratchForEach();
-  let stub: RegistryStub;
+  const scratch = useTempDir();
+  let stub: FakeRegistry;
   let host: string;
 
   beforeEach(async () => {
-    stub = new RegistryStub();
+    stub = new FakeRegistry();
     host = await stub.start();
     process.env["DOCKER_CONFIG"] = scratch.path;
   });
@@ -39,7 +39,10 @@ describe("the registry checks", () => {
 
   const checkPush = async (): Promise<string> =>
     formatPreflightFindings(
-      addSubject("Registry", ...(await checkPushAccess([buildOf(`${host}/cloud/one:7.4.0`)], []))),
+      addSubject(
+        "Registry",
+        ...(await checkPushAccess([buildImageBuild(`${host}/cloud/one:7.4.0`)], [])),
+      ),
     );
   const checkImage = async (): Promise<string> =>
     formatPreflightFindings(addSubject("Registry", await checkImageExists(`${host}/one:7.4.0`)));
@@ -64,7 +67,7 @@ describe("the registry checks", () => {
   }
 
   it("start and cancel an upload, with a token scoped to the repository and action", async () => {
-    stub.login = "bearer";
+    stub.authScheme = "bearer";
     logIn("right");
     await checkPush();
     const upload = "/v2/cloud/one/blobs/uploads/";
@@ -77,15 +80,15 @@ describe("the registry checks", () => {
   });
 
   it("don't send the credentials to another server that continues the upload", async () => {
-    const other = new RegistryStub();
-    stub.login = "basic";
+    const other = new FakeRegistry();
+    stub.authScheme = "basic";
     stub.location = `http://${await other.start()}/elsewhere`;
     logIn("right");
     expect(await checkPush()).to.match(/^ok /);
     other.stop();
-    expect(stub.logins).to.have.length(1);
+    expect(stub.authorizations).to.have.length(1);
     expect(other.requests).to.deep.equal(["DELETE /elsewhere"]);
-    expect(other.logins).to.deep.equal([]);
+    expect(other.authorizations).to.deep.equal([]);
   });
 
   it("don't send the credentials to a token server without TLS, unless the registry is insecure", () => {
@@ -113,7 +116,7 @@ describe("the registry checks", () => {
   });
 
   it("skip an image that isn't pushed", async () => {
-    expect(await checkPushAccess([buildOf(`${host}/one:7`, false)], [])).to.deep.equal([]);
+    expect(await checkPushAccess([buildImageBuild(`${host}/one:7`, false)], [])).to.deep.equal([]);
     expect(stub.requests).to.deep.equal([]);
   });
 
@@ -124,7 +127,7 @@ describe("the registry checks", () => {
   });
 
   it("only warn if the image can't be checked, because the nodes may have access", async () => {
-    stub.login = "basic";
+    stub.authScheme = "basic";
     expect(await checkImage()).to.match(/^warning .*image\.pullSecrets/);
     stub.stop();
     expect(await checkImage()).to.match(/^warning .*Can't reach .* from here/);

@@ -1,33 +1,42 @@
 import { expect } from "chai";
 import { openStack } from "../../../../../cli/lib/pulumi/openStack";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { operationOnCluster } from "../../../../support/apiStub";
-import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
+import { useCliWithFakeCluster } from "../../../../support/apiStub";
+import {
+  buildFrontEndStatefulSet,
+  buildKubeObject,
+  createDesiredState,
+} from "../../../../support/declaredStack";
 
 const tag = "opennebula-kubernetes:cluster";
 const buildStatefulSet = (uid: string): JsonObject => {
-  const statefulSet = frontEndOf();
+  const statefulSet = buildFrontEndStatefulSet();
   return { ...statefulSet, metadata: { ...(statefulSet["metadata"] as JsonObject), uid } };
 };
 
 describe("checkStackCluster", () => {
-  const { operation, cluster } = operationOnCluster();
+  const { operation, cluster } = useCliWithFakeCluster();
   const { pulumi } = operation;
 
   /** Opens the stack, and returns the cluster's version or the error message. */
   async function connect(): Promise<string> {
-    const options = { stack: "dev", cwd: operation.folder, program: undefined, json: false };
+    const options = { stack: "dev", cwd: operation.directory, program: undefined, json: false };
     const command = async (_: unknown, context: Parameters<typeof openStack>[1]) => {
       const opened = await openStack({ ...options, requiredEngine: undefined }, context);
       return { text: opened.cluster.version, code: 0 };
     };
-    return (await operation.look(command, stackOf())).text;
+    return (await operation.runWithState(command, createDesiredState())).text;
   }
 
   beforeEach(() => {
-    const stateResources = { inputs: frontEndOf(), outputs: { metadata: { uid: "1" } } };
+    const stateResources = {
+      inputs: buildFrontEndStatefulSet(),
+      outputs: { metadata: { uid: "1" } },
+    };
     pulumi.backends["https://cloud"] = { dev: { resources: [stateResources] } };
-    cluster.objects.push(objectOf("Namespace", "kube-system", { metadata: { uid: "here" } }));
+    cluster.objects.push(
+      buildKubeObject("Namespace", "kube-system", { metadata: { uid: "here" } }),
+    );
   });
   afterEach(() => Reflect.deleteProperty(pulumi.tags, tag));
 

@@ -4,15 +4,15 @@ import { getName } from "../../../../../cli/lib/kubernetes/objectMeta";
 import type { DesiredResource } from "../../../../../cli/lib/pulumi/desiredState";
 import { readLiveStack, type LiveStack } from "../../../../../cli/lib/pulumi/liveObjects";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../support/apiStub";
-import { objectOf, resourceOf } from "../../../../support/declaredStack";
+import { useFakeApiServer } from "../../../../support/apiStub";
+import { buildKubeObject, buildDesiredResource } from "../../../../support/declaredStack";
 
 const labels = {
   "app.kubernetes.io/managed-by": "opennebula-kubernetes",
   "app.kubernetes.io/instance": "one",
 };
 const buildAutoNamed = (kind: string, resource: string): DesiredResource =>
-  resourceOf(objectOf(kind, `${resource}-00000000`, { metadata: { labels } }), {
+  buildDesiredResource(buildKubeObject(kind, `${resource}-00000000`, { metadata: { labels } }), {
     name: resource,
     isUnnamed: true,
   });
@@ -20,20 +20,21 @@ const buildConfigMap = (
   name: string,
   creationTimestamp: string,
   extra: JsonObject = {},
-): JsonObject => objectOf("ConfigMap", name, { metadata: { labels, creationTimestamp, ...extra } });
+): JsonObject =>
+  buildKubeObject("ConfigMap", name, { metadata: { labels, creationTimestamp, ...extra } });
 
 describe("readLiveStack", () => {
-  const stub = clusterForEach();
+  const stub = useFakeApiServer();
 
   const live = async (...resources: DesiredResource[]): Promise<LiveStack> =>
     readLiveStack(await stub.api(), resources);
   const getLiveNames = async (...resources: DesiredResource[]): Promise<(string | undefined)[]> =>
     (await live(...resources)).pairs.map((pair) => getName(pair.live ?? {}));
-  const service = resourceOf(objectOf("Service", "one"));
+  const service = buildDesiredResource(buildKubeObject("Service", "one"));
 
   it("finds an object by its name", async () => {
-    stub.objects.push(objectOf("Service", "one"));
-    const other = resourceOf(objectOf("Service", "other"));
+    stub.objects.push(buildKubeObject("Service", "one"));
+    const other = buildDesiredResource(buildKubeObject("Service", "other"));
     expect(await getLiveNames(service, other)).to.deep.equal(["one", undefined]);
   });
 
@@ -51,20 +52,24 @@ describe("readLiveStack", () => {
 
   it("treats an object of a kind that the cluster doesn't serve as missing", async () => {
     const group = { apiVersion: "monitoring.coreos.com/v1" };
-    const monitor = resourceOf(objectOf("ServiceMonitor", "one", group));
-    stub.objects.push(objectOf("Service", "one"));
-    const found = await getLiveNames(monitor, resourceOf(objectOf("Gadget", "one")), service);
+    const monitor = buildDesiredResource(buildKubeObject("ServiceMonitor", "one", group));
+    stub.objects.push(buildKubeObject("Service", "one"));
+    const found = await getLiveNames(
+      monitor,
+      buildDesiredResource(buildKubeObject("Gadget", "one")),
+      service,
+    );
     expect(found).to.deep.equal([undefined, undefined, "one"]);
   });
 
   it("replaces auto-generated names in desired objects with the live names", async () => {
     stub.objects.push(buildConfigMap("one-settings-22222222", "2026-01-02T00:00:00Z"));
-    const statefulSet = objectOf("StatefulSet", "one", {
+    const statefulSet = buildKubeObject("StatefulSet", "one", {
       spec: { volume: "one-settings-00000000" },
     });
     const { pairs } = await live(
       buildAutoNamed("ConfigMap", "one-settings"),
-      resourceOf(statefulSet),
+      buildDesiredResource(statefulSet),
     );
     expect(pairs[1]?.declared["spec"]).to.deep.equal({ volume: "one-settings-22222222" });
   });
@@ -74,20 +79,20 @@ describe("readLiveStack", () => {
       buildConfigMap("one-settings-22222222", "2026-01-02T00:00:00Z"),
       buildConfigMap("one-old-11111111", "2026-01-01T00:00:00Z"),
       buildConfigMap("of-a-job", "2026-01-01T00:00:00Z", { ownerReferences: [{ name: "job" }] }),
-      objectOf("ConfigMap", "kube-root-ca.crt"),
+      buildKubeObject("ConfigMap", "kube-root-ca.crt"),
     );
     const { leftOver } = await live(buildAutoNamed("ConfigMap", "one-settings"));
     expect(leftOver.map(getName)).to.deep.equal(["one-old-11111111"]);
   });
 
   it("omits read-only resources and merged patches", async () => {
-    const external = resourceOf(objectOf("ConfigMap", "one"), { existing: true });
-    const mergedPatch = resourceOf({}, { object: undefined });
+    const external = buildDesiredResource(buildKubeObject("ConfigMap", "one"), { existing: true });
+    const mergedPatch = buildDesiredResource({}, { object: undefined });
     expect((await live(external, mergedPatch)).pairs).to.deep.equal([]);
   });
 
   it("identifies an object's front-end by its instance label", () => {
     expect(getInstanceName(buildConfigMap("a", ""))).to.equal("one");
-    expect(getInstanceName(objectOf("ConfigMap", "a"))).to.equal(undefined);
+    expect(getInstanceName(buildKubeObject("ConfigMap", "a"))).to.equal(undefined);
   });
 });

@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import { flag } from "../../../../../cli/lib/args/commandSpec";
 import { jsonOption, parseStackOptions } from "../../../../../cli/lib/pulumi/stackOptions";
-import { PulumiStub } from "../../../../support/pulumiStub";
-import { scratchForEach } from "../../../../support/scratch";
+import { FakePulumiCli } from "../../../../support/pulumiStub";
+import { useTempDir } from "../../../../support/scratch";
 
 describe("parseStackOptions", () => {
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   const options = {
     json: jsonOption,
     repair: flag("repairs"),
@@ -18,11 +18,11 @@ describe("parseStackOptions", () => {
   ): ReturnType<typeof parseStackOptions<typeof options>> {
     const args = line === "" ? [] : line.split(" ");
     scratch.write("Pulumi.yaml", 'name: a\nruntime: nodejs\nrequiredPulumiVersion: ">=3"\n');
-    const pulumi = new PulumiStub();
+    const pulumi = new FakePulumiCli();
     pulumi.selected = env["SELECTED"];
     const execOptions = { cwd: scratch.path, env };
     return parseStackOptions({ name: "status", options }, args, {
-      execOptions: execOptions,
+      execOptions,
       pulumi,
     });
   }
@@ -45,7 +45,7 @@ describe("parseStackOptions", () => {
     const env = { npm_config_stack: "true", npm_config_json: "true" };
     const options = await read("--program bin/stack/index.js live", env);
     expect(options).to.deep.include({ stack: "live", json: true });
-    expect(options?.program).to.equal(scratch.at("bin/stack/index.js"));
+    expect(options?.program).to.equal(scratch.resolve("bin/stack/index.js"));
   });
 
   it("ignores npx --yes, and flags that .npmrc sets to false", async () => {

@@ -8,7 +8,7 @@ import {
   truncate,
   escapeControlCharacters,
 } from "../../../../../cli/lib/terminal/output";
-import { projectFolder } from "../../../../support/projectFiles";
+import { projectRoot } from "../../../../support/projectFiles";
 
 describe("sanitizing untrusted text", () => {
   it("escapes control characters and strips colors", () => {
@@ -40,7 +40,7 @@ describe("sanitizing untrusted text", () => {
 
 describe("exitOnOutputError", () => {
   const run = (...args: string[]) =>
-    spawn(process.execPath, [join(projectFolder, "bin/cli/main.js"), ...args]);
+    spawn(process.execPath, [join(projectRoot, "bin/cli/main.js"), ...args]);
 
   it("exits silently with 141 if stdout is a broken pipe", async () => {
     const command = run("--help");

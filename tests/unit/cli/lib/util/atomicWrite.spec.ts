@@ -2,10 +2,10 @@ import { chmodSync, readdirSync, readFileSync, statSync, symlinkSync } from "nod
 import { expect } from "chai";
 import { EventLogReader } from "../../../../../cli/lib/pulumi/cli/eventLog";
 import { writeFileAtomically } from "../../../../../cli/lib/util/atomicWrite";
-import { scratchForEach } from "../../../../support/scratch";
+import { useTempDir } from "../../../../support/scratch";
 
 describe("file writes that fail part-way", () => {
-  const folder = scratchForEach();
+  const folder = useTempDir();
 
   it("writeFileAtomically leaves the old content and no temporary file on a full disk", () => {
     const file = folder.write("Pulumi.live.yaml", "config: {}\n");
@@ -23,8 +23,8 @@ describe("file writes that fail part-way", () => {
   it("writeFileAtomically preserves the file mode and follows symlinks", () => {
     const file = folder.write("real.yaml", "a");
     chmodSync(file, 0o600);
-    symlinkSync(file, folder.at("link.yaml"));
-    writeFileAtomically(folder.at("link.yaml"), "b");
+    symlinkSync(file, folder.resolve("link.yaml"));
+    writeFileAtomically(folder.resolve("link.yaml"), "b");
     expect([readFileSync(file, "utf8"), statSync(file).mode & 0o777]).to.deep.equal(["b", 0o600]);
   });
 

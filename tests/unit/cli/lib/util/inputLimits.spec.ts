@@ -6,12 +6,12 @@ import { readYaml } from "../../../../../cli/lib/yaml/projectFile";
 import { resolveSettings } from "../../../../../components/resolve";
 import { parseQuantity } from "../../../../../components/validation";
 import { expectRejection } from "../../../../support/errors";
-import { listen, shut } from "../../../../support/listen";
+import { listen, closeServer } from "../../../../support/listen";
 import { minimal } from "../../../../support/scenarios";
-import { scratchForEach } from "../../../../support/scratch";
+import { useTempDir } from "../../../../support/scratch";
 
 describe("input limits", () => {
-  const folder = scratchForEach();
+  const folder = useTempDir();
 
   it("reject an oversized file before reading it", () => {
     const largest = folder.write("most.yaml", `a: b\n#${" ".repeat(limits.settingsFile - 7)}\n`);
@@ -66,7 +66,7 @@ describe("input limits", () => {
     expect(
       (await expectRejection(readJsonResponse(response), "ResponseTooLarge")).message,
     ).to.contain("16 MiB");
-    shut(server);
+    closeServer(server);
   });
 
   it("reject an oversized argument before validating it", () => {

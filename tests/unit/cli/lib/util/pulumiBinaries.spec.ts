@@ -3,15 +3,15 @@ import { userInfo } from "node:os";
 import { expect } from "chai";
 import { findExecutable, findPlugin } from "../../../../../cli/lib/util/pulumiBinaries";
 import { getUserHomeDir } from "../../../../../components/util/homeDir";
-import { scratchForEach } from "../../../../support/scratch";
+import { useTempDir } from "../../../../support/scratch";
 
 describe("lookup of Pulumi executables", () => {
-  const folder = scratchForEach();
+  const folder = useTempDir();
   const executable = (name: string): string => folder.write(name, "", 0o755);
 
   beforeEach(() => {
-    process.env["PATH"] = folder.at("path");
-    process.env["PULUMI_HOME"] = folder.at("home");
+    process.env["PATH"] = folder.resolve("path");
+    process.env["PULUMI_HOME"] = folder.resolve("home");
   });
 
   it("finds an executable on PATH", () => {
@@ -24,7 +24,7 @@ describe("lookup of Pulumi executables", () => {
     const engine = executable("engine/pulumi");
     const host = executable("engine/pulumi-language-yaml");
     folder.write("path/other");
-    symlinkSync(engine, folder.at("path", "pulumi"));
+    symlinkSync(engine, folder.resolve("path", "pulumi"));
     expect(findExecutable("pulumi-language-yaml")).to.equal(host);
   });
 

@@ -1,14 +1,14 @@
 import { expect } from "chai";
 import { readYaml } from "../../../../../cli/lib/yaml/projectFile";
-import { scratchForEach } from "../../../../support/scratch";
+import { useTempDir } from "../../../../support/scratch";
 
 describe("hints for YAML mistakes in a stack configuration file", () => {
-  const folder = scratchForEach();
+  const folder = useTempDir();
 
   const getError = (text: string): string => {
     folder.write("Pulumi.dev.yaml", text);
     try {
-      readYaml(folder.at("Pulumi.dev.yaml"));
+      readYaml(folder.resolve("Pulumi.dev.yaml"));
       return "";
     } catch (error) {
       return String(error);

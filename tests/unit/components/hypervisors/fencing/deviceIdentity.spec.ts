@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import type { PowerControl } from "../../../../../components/hypervisors";
 import { isSameServer } from "../../../../../components/hypervisors/fencing/deviceIdentity";
-import { Library } from "../../../../support/library";
-import { rubyOutput } from "../../../../support/ruby";
+import { ScriptSandbox } from "../../../../support/library";
+import { runRuby } from "../../../../support/ruby";
 
 const redfish = "https://bmc.invalid";
 const plug = (outlet: string, overrides = {}): PowerControl => ({
@@ -55,7 +55,7 @@ const different: readonly (readonly [PowerControl, PowerControl])[] = [
 ];
 
 describe("fencing device identity", () => {
-  const scripts = Library.forChapter("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby");
 
   it("isSameServer recognizes equivalent settings and distinguishes different servers", () => {
     for (const [left, right] of same) {
@@ -81,7 +81,7 @@ describe("fencing device identity", () => {
         one, other = pair.map { |settings| Recovery::Place.new(settings) }
         print one.same?(other) && other.same?(one) ? "s" : "d"
       end`;
-    const printed = await rubyOutput(scripts, ["runtime/oned", "recovery/place"], code);
+    const printed = await runRuby(scripts, ["runtime/oned", "recovery/place"], code);
     expect(printed).to.equal("s".repeat(same.length + 1) + "d".repeat(different.length));
   });
 });

@@ -4,7 +4,7 @@ import {
   buildRecoveryPlan,
   getRecoveryWarnings,
 } from "../../../../../components/hypervisors/fencing/settings";
-import { valueOf } from "../../../../support/settle";
+import { resolveOutput } from "../../../../support/settle";
 import { describeValidation } from "../../../../support/validation";
 
 const redfish = "https://kvm1-bmc.example.net";
@@ -71,7 +71,7 @@ describe("VM failover settings", () => {
   const withoutDevice = { name: "kvm2" };
 
   it("applies the shared credentials to fencing devices that set none", async () => {
-    const plan = await valueOf(buildRecoveryPlan(recovery, [withDevice, withoutDevice]));
+    const plan = await resolveOutput(buildRecoveryPlan(recovery, [withDevice, withoutDevice]));
     expect(JSON.parse(plan)).to.deep.equal({
       afterSeconds: 5,
       hosts: [
@@ -80,7 +80,7 @@ describe("VM failover settings", () => {
       ],
     });
     expect(plan).not.to.contain("\n");
-    const leased = await valueOf(buildRecoveryPlan({ ...recovery, lease: true }));
+    const leased = await resolveOutput(buildRecoveryPlan({ ...recovery, lease: true }));
     expect(JSON.parse(leased)).to.deep.equal({ afterSeconds: 5, lease: true, hosts: [] });
   });
 

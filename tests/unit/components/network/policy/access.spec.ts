@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { buildNetworkPolicySpec } from "../../../../../components/network/policy/networkPolicy";
 import type { OpenNebulaArgs } from "../../../../../index";
-import { settingsOf } from "../../../../support/podParts";
+import { resolveTestSettings } from "../../../../support/podParts";
 import { describeValidation } from "../../../../support/validation";
 
 const balanced = { type: "LoadBalancer" } as const;
@@ -17,13 +17,13 @@ const hypervisors = [
 
 describe("the access input", () => {
   it("is unrestricted by default, and enables the NetworkPolicy if set", () => {
-    expect(settingsOf({}).access).to.equal(undefined);
-    expect(settingsOf({ access: {} }).access).to.include({ networkPolicy: true });
+    expect(resolveTestSettings({}).access).to.equal(undefined);
+    expect(resolveTestSettings({ access: {} }).access).to.include({ networkPolicy: true });
   });
 
   it("sets the load balancer's source ranges if hypervisor and client ranges are both set", () => {
     const ranges = (args: Partial<OpenNebulaArgs>) =>
-      settingsOf(args).expose.loadBalancerSourceRanges;
+      resolveTestSettings(args).expose.loadBalancerSourceRanges;
     expect(ranges({ access, expose: local })).to.deep.equal([...hypervisorRanges, ...clientRanges]);
     expect(ranges({ access: { clientRanges }, expose: local })).to.equal(undefined);
     const customRanges = ["203.0.113.0/24"];
@@ -72,7 +72,7 @@ describeValidation("access", (args) => ({ access, ...args }), {
 describe("the ingress rules of the NetworkPolicy", () => {
   /** Formats each rule as "sources ports". */
   const formatRules = (args: Partial<OpenNebulaArgs>): string[] => {
-    const { ingress } = buildNetworkPolicySpec(settingsOf({ access, ...args }));
+    const { ingress } = buildNetworkPolicySpec(resolveTestSettings({ access, ...args }));
     return (ingress as { from?: unknown; ports?: { port: string }[] }[]).map(
       ({ from, ports }) =>
         `${JSON.stringify(from)} ${ports?.map(({ port }) => port).join(" ") ?? "all"}`,

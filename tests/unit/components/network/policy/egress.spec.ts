@@ -2,9 +2,9 @@ import { expect } from "chai";
 import { listExternalServers } from "../../../../../components/externalServers";
 import { buildNetworkPolicySpec } from "../../../../../components/network/policy/networkPolicy";
 import type { Access, OpenNebulaArgs, PowerControl } from "../../../../../index";
-import { settingsOf } from "../../../../support/podParts";
+import { resolveTestSettings } from "../../../../support/podParts";
 import { sampleKeys } from "../../../../support/sampleKeys";
-import { valueOf } from "../../../../support/settle";
+import { resolveOutput } from "../../../../support/settle";
 
 const hypervisorRanges = ["198.51.100.0/24"];
 
@@ -13,8 +13,8 @@ async function formatEgressRules(
   access: Access,
   args: Partial<OpenNebulaArgs> = {},
 ): Promise<string[]> {
-  const settings = settingsOf({ ...args, access });
-  const spec = await valueOf(buildNetworkPolicySpec(settings, listExternalServers(settings)));
+  const settings = resolveTestSettings({ ...args, access });
+  const spec = await resolveOutput(buildNetworkPolicySpec(settings, listExternalServers(settings)));
   return (spec.egress ?? []).map(({ to, ports }) => {
     const targets = to?.map(({ ipBlock, namespaceSelector }) => {
       const labels = Object.values(namespaceSelector?.matchLabels ?? {});

@@ -5,7 +5,7 @@ import {
   claimsNewAddresses,
 } from "../../../../../components/network/service/warnings";
 import type { Expose } from "../../../../../index";
-import { settingsOf } from "../../../../support/podParts";
+import { resolveTestSettings } from "../../../../support/podParts";
 
 describe("the warning about SSH access to nodes", () => {
   const balanced = { type: "LoadBalancer" } as const;
@@ -23,7 +23,7 @@ describe("the warning about SSH access to nodes", () => {
   ];
   for (const [start, expose] of cases) {
     it(`${start === "" ? "is omitted" : "is printed"} for ${JSON.stringify(expose)}`, () => {
-      const warnings = listNodeSshWarnings(settingsOf({ expose }).expose);
+      const warnings = listNodeSshWarnings(resolveTestSettings({ expose }).expose);
       expect(warnings).to.have.length(start === "" ? 0 : 1);
       for (const warning of warnings) {
         expect(warning.startsWith(start), warning).to.equal(true);

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { getExposedBackupsWarning } from "../../../../../components/backupReplication";
 import { checkBackupExposure } from "../../../../../components/updateGuards/inputChanges/backupExposure";
-import { unknownUntilUpdate } from "../../../../support/settle";
+import { createUnknownOutput } from "../../../../support/settle";
 import { describeGuard } from "../describeGuard";
 
 const endpoint = "https://s3.example.net";
@@ -45,8 +45,8 @@ describe("the front-end's backups", () => {
       withBuckets({ prefix: "one" }, { prefix: "one-machines" }),
       withBuckets({}, { endpoint: "https://s3.other.example", accessKeyId: "id-1" }),
       withBuckets({}, { endpoint: "https://s3.example.net:9000" }),
-      withBuckets({}, { bucket: unknownUntilUpdate }),
-      withBuckets({}, { prefix: unknownUntilUpdate }),
+      withBuckets({}, { bucket: createUnknownOutput }),
+      withBuckets({}, { prefix: createUnknownOutput }),
       { backup: {}, vmBackup: {} },
       { vmBackup: shared.vmBackup },
     ]) {

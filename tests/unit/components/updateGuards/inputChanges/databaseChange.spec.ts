@@ -1,5 +1,5 @@
 import { checkDatabaseChange } from "../../../../../components/updateGuards/inputChanges/databaseChange";
-import { unknownUntilUpdate } from "../../../../support/settle";
+import { createUnknownOutput } from "../../../../support/settle";
 import { describeGuard } from "../describeGuard";
 
 const sqlite = {};
@@ -34,7 +34,7 @@ describeGuard("the database change guard", checkDatabaseChange, {
     { facts: ["database.bundled replaces", "db.example.net"], updates: [[external, bundled]] },
   ],
   accepts: [
-    [external, { database: { ...external.database, port: unknownUntilUpdate() } }],
+    [external, { database: { ...external.database, port: createUnknownOutput() } }],
     [sqlite, migrated],
     [sqlite, { database: { ...external.database, migrateFrom: "sqlite" } }],
     // The content of another volume or of a backup is unknown, and a failed deployment may have no data.

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { checkImmutableClaimFields } from "../../../../../components/updateGuards/inputChanges/immutableClaimFields";
-import { unknownUntilUpdate } from "../../../../support/settle";
+import { createUnknownOutput } from "../../../../support/settle";
 import { describeGuard } from "../describeGuard";
 
 const deletable = { storage: { retain: false } };
@@ -49,7 +49,7 @@ describeGuard("the guard for immutable PVC fields", checkImmutableClaimFields, {
   accepts: [
     [{}, {}],
     // A preview doesn't know the class that another resource provides.
-    [{ storage: fast }, { storage: { storageClass: unknownUntilUpdate() } }],
+    [{ storage: fast }, { storage: { storageClass: createUnknownOutput() } }],
     [{ storage: fast }, { storage: { storageClass: pulumi.unknown } }],
     // The class may be the cluster's default, or a first `up` may have failed because there is no default.
     [{}, { storage: fast }],

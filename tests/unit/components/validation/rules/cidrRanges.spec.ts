@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { toNetworkCidr, unmapIPv4 } from "../../../../../components/validation/rules/cidrRanges";
-import { settingsOf } from "../../../../support/podParts";
+import { resolveTestSettings } from "../../../../support/podParts";
 
 describe("normalization of CIDR ranges", () => {
   const cases = {
@@ -35,7 +35,7 @@ describe("normalization of CIDR ranges", () => {
 
   it("applies to every input that is a range", () => {
     const range = "192.0.2.7/24";
-    const { access, expose } = settingsOf({
+    const { access, expose } = resolveTestSettings({
       access: {
         hypervisorRanges: [range],
         clientRanges: [range],

@@ -19,27 +19,27 @@ describe("checkOutCommit", () => {
     project.commit();
   });
   afterEach(() => {
-    expect(project.worktrees()).to.have.lengthOf(1);
+    expect(project.listWorktrees()).to.have.lengthOf(1);
   });
 
   it("checks out the commit's files and links unchanged dependencies", () => {
-    const { directory = "", remove } = checkOutCommit(project.folder, "first");
+    const { directory = "", remove } = checkOutCommit(project.directory, "first");
     try {
       expect(readdirSync(directory)).to.include("text");
       expect(readlinkSync(join(directory, "node_modules"))).to.equal(
-        join(project.folder, "node_modules"),
+        join(project.directory, "node_modules"),
       );
     } finally {
       remove();
     }
     expect(existsSync(directory)).to.equal(false);
-    expect(existsSync(join(project.folder, "node_modules"))).to.equal(true);
+    expect(existsSync(join(project.directory, "node_modules"))).to.equal(true);
   });
 
   it("returns the project's subdirectory", () => {
     project.write("cloud/Pulumi.yaml", "name: cloud\nruntime: nodejs\n");
     project.commit();
-    const { directory, remove } = checkOutCommit(join(project.folder, "cloud"), "HEAD");
+    const { directory, remove } = checkOutCommit(join(project.directory, "cloud"), "HEAD");
     remove();
     expect(directory).to.match(/\/cloud$/);
   });
@@ -50,7 +50,7 @@ describe("checkOutCommit", () => {
     project.git("mv", "old", "new");
     project.commit("moved");
     const found = ["HEAD~1", "first"].map((ref) => {
-      const { directory, remove } = checkOutCommit(join(project.folder, "new"), ref);
+      const { directory, remove } = checkOutCommit(join(project.directory, "new"), ref);
       remove();
       return directory?.split("/").at(-1);
     });
@@ -70,7 +70,7 @@ describe("checkOutCommit", () => {
       project.git("config", `filter.${name}.smudge`, smudge);
       project.git("config", `filter.${name}.required`, "true");
     }
-    const { directory = "", remove } = checkOutCommit(project.folder, "HEAD");
+    const { directory = "", remove } = checkOutCommit(project.directory, "HEAD");
     const found = ["text", "large"].map((name) => readFileSync(join(directory, name), "utf8"));
     remove();
     expect(found).to.deep.equal(["opened", "pointer"]);
@@ -78,30 +78,30 @@ describe("checkOutCommit", () => {
 
   it("leaves the user's index, hooks and other worktrees untouched", () => {
     const hook = project.write(".git/hooks/post-checkout", "#!/bin/sh\nexit 1\n", 0o755);
-    const elsewhere = `${project.folder}-unplugged`;
+    const elsewhere = `${project.directory}-unplugged`;
     project.git("worktree", "add", "--quiet", "--no-checkout", elsewhere, "first");
     rmSync(elsewhere, { recursive: true });
     // `git commit -a` passes these variables to a hook.
-    const index = project.at(".git/next-index-7.lock");
-    copyFileSync(project.at(".git/index"), index);
-    Object.assign(process.env, { GIT_INDEX_FILE: index, GIT_DIR: project.at(".git") });
+    const index = project.resolve(".git/next-index-7.lock");
+    copyFileSync(project.resolve(".git/index"), index);
+    Object.assign(process.env, { GIT_INDEX_FILE: index, GIT_DIR: project.resolve(".git") });
     try {
       project.write("text", "third");
       project.git("add", "text");
-      checkOutCommit(project.folder, "first").remove();
+      checkOutCommit(project.directory, "first").remove();
       expect(project.git("diff", "--cached", "--name-only").trim()).to.equal("text");
     } finally {
       for (const name of ["GIT_INDEX_FILE", "GIT_DIR"]) Reflect.deleteProperty(process.env, name);
     }
-    expect(project.worktrees()).to.have.lengthOf(2);
+    expect(project.listWorktrees()).to.have.lengthOf(2);
     project.git("worktree", "prune");
     rmSync(hook);
   });
 
   it("writes nothing to the repository, and supports git commands in the checkout", () => {
-    const all = () => readdirSync(project.at(".git"), { recursive: true }).sort();
+    const all = () => readdirSync(project.resolve(".git"), { recursive: true }).sort();
     const before = all();
-    const { directory = "", remove } = checkOutCommit(project.folder, "first");
+    const { directory = "", remove } = checkOutCommit(project.directory, "first");
     const tag = execFileSync("git", ["describe", "--tags"], { cwd: directory, encoding: "utf8" });
     expect(all()).to.deep.equal(before);
     remove();
@@ -113,10 +113,10 @@ describe("checkOutCommit", () => {
     const script = `#!/bin/sh\nfor word; do case $word in safe.directory*) set -- "$@" core.pager=;; *) set -- "$@" "$word";; esac; shift; done\nGIT_TEST_ASSUME_DIFFERENT_OWNER=1 PATH=\${PATH#*:} exec git "$@"\n`;
     project.write("node_modules/tools/git", script, 0o755);
     const originalPath = process.env["PATH"] ?? "";
-    process.env["PATH"] = `${project.at("node_modules/tools")}:${originalPath}`;
+    process.env["PATH"] = `${project.resolve("node_modules/tools")}:${originalPath}`;
     try {
-      expect(isDirty(project.folder)).to.equal(false);
-      checkOutCommit(project.folder, "first").remove();
+      expect(isDirty(project.directory)).to.equal(false);
+      checkOutCommit(project.directory, "first").remove();
     } finally {
       process.env["PATH"] = originalPath;
     }
@@ -126,13 +126,21 @@ describe("checkOutCommit", () => {
     const other = new DiffProject();
     other.write("address", "former");
     other.commit();
-    project.git("-c", "protocol.file.allow=always", "submodule", "add", "-q", other.folder, "lib");
+    project.git(
+      "-c",
+      "protocol.file.allow=always",
+      "submodule",
+      "add",
+      "-q",
+      other.directory,
+      "lib",
+    );
     project.commit();
     other.write("address", "new");
     other.commit();
     project.git("-C", "lib", "pull", "-q");
     project.commit();
-    const { directory = "", remove } = checkOutCommit(project.folder, "HEAD~1");
+    const { directory = "", remove } = checkOutCommit(project.directory, "HEAD~1");
     const text = readFileSync(join(directory, "lib", "address"), "utf8");
     remove();
     expect(text).to.equal("former");
@@ -144,7 +152,10 @@ describe("checkOutCommit", () => {
       ["--all", "git rev-parse"],
       ["0".repeat(40), "new branch"],
     ] as const) {
-      const { message } = expectError(() => checkOutCommit(project.folder, ref), "CommitNotFound");
+      const { message } = expectError(
+        () => checkOutCommit(project.directory, ref),
+        "CommitNotFound",
+      );
       expect(message).to.contain(`"${ref}"`).and.contain(hint);
     }
   });
@@ -152,12 +163,12 @@ describe("checkOutCommit", () => {
   it("returns no project before the first commit", () => {
     const other = new DiffProject();
     other.git("init", "--quiet");
-    expect(checkOutCommit(other.folder, "HEAD").directory).to.equal(undefined);
+    expect(checkOutCommit(other.directory, "HEAD").directory).to.equal(undefined);
   });
 
   it("suggests fetching a commit that a shallow clone lacks", () => {
-    const clone = `${project.folder}-clone`;
-    project.git("clone", "--quiet", "--depth=1", `file://${project.folder}`, clone);
+    const clone = `${project.directory}-clone`;
+    project.git("clone", "--quiet", "--depth=1", `file://${project.directory}`, clone);
     const { message } = expectError(() => checkOutCommit(clone, "HEAD~1"), "CommitNotFound");
     expect(message).to.contain("git fetch --unshallow");
     rmSync(clone, { recursive: true });
@@ -168,10 +179,10 @@ describe("checkOutCommit", () => {
   });
 
   it("isDirty detects changes to tracked files only", () => {
-    expect(isDirty(project.folder)).to.equal(false);
+    expect(isDirty(project.directory)).to.equal(false);
     project.write("untracked", "");
-    expect(isDirty(project.folder)).to.equal(false);
+    expect(isDirty(project.directory)).to.equal(false);
     project.write("text", "third");
-    expect(isDirty(project.folder)).to.equal(true);
+    expect(isDirty(project.directory)).to.equal(true);
   });
 });

@@ -4,15 +4,15 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { provideDependencies } from "../../../../../../cli/commands/diff/git/dependencies";
 import { expectError } from "../../../../../support/errors";
-import { scratchForEach } from "../../../../../support/scratch";
+import { useTempDir } from "../../../../../support/scratch";
 
 describe("provideDependencies", () => {
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   let workingTree: string;
   let checkout: string;
 
   beforeEach(() => {
-    [workingTree, checkout] = [scratch.at("here"), scratch.at("there")];
+    [workingTree, checkout] = [scratch.resolve("here"), scratch.resolve("there")];
     for (const tree of [workingTree, checkout]) fs.mkdirSync(tree);
   });
 

@@ -24,10 +24,10 @@ import { createPlan } from "../../../../../../cli/commands/quickstart/plan";
 import { normalizeProxyVariables, readProxy } from "../../../../../../cli/lib/images/buildProxy";
 import { findDockerProblem } from "../../../../../../cli/lib/images/dockerAccess";
 import { ProcessRunner } from "../../../../../../cli/lib/pulumi/cli/subprocess";
-import { operationOnCluster } from "../../../../../support/apiStub";
-import { outputOf } from "../../../../../support/command";
-import { projectFolder } from "../../../../../support/projectFiles";
-import { temporaryFolder } from "../../../../../support/scratch";
+import { useCliWithFakeCluster } from "../../../../../support/apiStub";
+import { runForOutput } from "../../../../../support/command";
+import { projectRoot } from "../../../../../support/projectFiles";
+import { createTempDir } from "../../../../../support/scratch";
 
 /** A fake Debian 12 host. Its commands return canned output, selected by the prefix of the command line. */
 class FakeHost extends Host {
@@ -65,7 +65,7 @@ class FakeHost extends Host {
 const options = { stack: "quick", disk: undefined, image: "one:1", registry: undefined };
 
 describe("the preflight checks of quickstart", () => {
-  const { operation } = operationOnCluster();
+  const { operation } = useCliWithFakeCluster();
   let host: FakeHost;
   beforeEach(() => {
     host = new FakeHost();
@@ -76,7 +76,7 @@ describe("the preflight checks of quickstart", () => {
     // The disk of the computer that runs the tests doesn't count for a stack that has hypervisors.
     operation.write("Pulumi.quick.yaml", "config:\n  opennebula-kubernetes:hypervisors: []\n");
     const place = {
-      cwd: operation.folder,
+      cwd: operation.directory,
       env: { ...operation.env, KUBECONFIG: "none", ...env },
     };
     host.answersSsh = (_, port) => Promise.resolve(port === 22);
@@ -135,7 +135,7 @@ describe("the preflight checks of quickstart", () => {
 
   it("accept exactly the Debian and Ubuntu releases of the hypervisor's installation script", () => {
     const script = readFileSync(
-      join(projectFolder, "docker/caretaker/enrolment/hypervisor-packages"),
+      join(projectRoot, "docker/caretaker/enrolment/hypervisor-packages"),
       "utf8",
     );
     const supported = new Set(script.match(/(debian|ubuntu)\/[\d.]+/g));
@@ -158,7 +158,7 @@ describe("the preflight checks of quickstart", () => {
   it("reject an invalid name, image reference or disk", () => {
     expect(checkOptions(options, "quick")).to.deep.equal([]);
     const problems = checkOptions(
-      { ...options, image: "One Two", disk: temporaryFolder() },
+      { ...options, image: "One Two", disk: createTempDir() },
       "My_Cloud",
     );
     expect(problems.join("\n")).to.match(/--stack.*\n--image.*\n--disk .* not a regular file/);
@@ -298,12 +298,12 @@ describe("the preflight checks of quickstart", () => {
     });
 
     it("give apt the proxy for OpenNebula's repository, unless apt has one", async () => {
-      const file = join(temporaryFolder(), "proxy");
+      const file = join(createTempDir(), "proxy");
       const env = { PATH: process.env["PATH"], https_proxy: "http://me:secret@proxy" };
       const configure = async (current: string) => {
         const asRoot = (command: string, ...args: readonly string[]) =>
           command === "bash"
-            ? outputOf(
+            ? runForOutput(
                 command,
                 args.map((arg) => (arg.startsWith("/etc/") ? file : arg)),
                 { env },
@@ -314,7 +314,7 @@ describe("the preflight checks of quickstart", () => {
           { packages: { version: "7.4.0" } },
           () => true,
         );
-        return outputOf("sh", ["-c", '[ ! -e "$0" ] || { stat -c %a "$0"; cat "$0"; }', file]);
+        return runForOutput("sh", ["-c", '[ ! -e "$0" ] || { stat -c %a "$0"; cat "$0"; }', file]);
       };
       expect(await configure('Acquire::http::Proxy "http://other";')).to.equal("");
       expect(await configure("")).to.equal(

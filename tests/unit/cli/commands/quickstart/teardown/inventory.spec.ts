@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import {
-  emptyCloud,
+  removeVmAndHostFiles,
   isNamespaceShared,
   listForeignObjects,
   findManagedNamespace,
@@ -9,10 +9,10 @@ import {
 } from "../../../../../../cli/commands/quickstart/teardown/inventory";
 import type { KubeApi } from "../../../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../../support/apiStub";
-import { outputOf } from "../../../../../support/command";
+import { useFakeApiServer } from "../../../../../support/apiStub";
+import { runForOutput } from "../../../../../support/command";
 import { FakeOneCommands, readText } from "../../../../../support/fakeOneCommands";
-import { Scratch, temporaryFolder } from "../../../../../support/scratch";
+import { TempDir, createTempDir } from "../../../../../support/scratch";
 
 const buildLabels = (name: string): JsonObject => ({
   "app.kubernetes.io/managed-by": "opennebula-kubernetes",
@@ -30,7 +30,7 @@ const buildObject = (kind: string, name: string, labels: JsonObject = {}): JsonO
 });
 
 describe("quickstart teardown", () => {
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
   const namespace = { apiVersion: "v1", kind: "Namespace" };
   const resources: readonly JsonObject[] = [
     { type: "kubernetes:batch/v1:Job", urn: "urn:pulumi:quick::quick-hypervisors" },
@@ -63,7 +63,7 @@ describe("quickstart teardown", () => {
     addNamespace();
     expect(await listForeignObjects(await connect(), stack)).to.deep.equal([]);
     const [vm, host] = [readText(one.all("vm")[0], "ID"), readText(one.all("host")[0], "ID")];
-    await emptyCloud(await connect(), stack);
+    await removeVmAndHostFiles(await connect(), stack);
     expect(one.changes.filter((command) => command.startsWith("one"))).to.deep.equal([
       `onevm terminate --hard ${vm}`,
       `onehost delete ${host}`,
@@ -82,7 +82,7 @@ describe("quickstart teardown", () => {
       addNamespace();
       one.add(kind, fields);
       expect(await listForeignObjects(await connect(), stack)).to.deep.equal([expected]);
-      expect(await emptyCloud(await connect(), stack).catch(String)).to.contain(
+      expect(await removeVmAndHostFiles(await connect(), stack).catch(String)).to.contain(
         "nothing was deleted",
       );
       expect(one.changes).to.deep.equal([]);
@@ -98,16 +98,16 @@ describe("quickstart teardown", () => {
   for (const failing of ["onevm", "onehost", "oneimage"]) {
     it(`deletes nothing if ${failing} can't reach oned`, async () => {
       addNamespace();
-      const scratch = new Scratch(temporaryFolder());
+      const scratch = new TempDir(createTempDir());
       const script = 'echo "Failed to open TCP connection to localhost:2633" >&2; exit 255';
       const failingScript = scratch.write(failing, `#!/bin/sh\n${script}\n`, 0o755);
       const api = await cluster.api();
       api.output = (pod, container, args) =>
-        args[0] === failing ? outputOf(failingScript, []) : one.output(pod, container, args);
+        args[0] === failing ? runForOutput(failingScript, []) : one.output(pod, container, args);
       expect(await listForeignObjects(api, stack).catch(String)).to.match(
         /localhost:2633.*nothing was deleted/s,
       );
-      expect(await emptyCloud(api, stack).catch(String)).to.contain("localhost:2633");
+      expect(await removeVmAndHostFiles(api, stack).catch(String)).to.contain("localhost:2633");
       expect(one.changes).to.deep.equal([]);
     });
   }
@@ -195,7 +195,7 @@ describe("quickstart teardown", () => {
     const api = await cluster.api();
     api.output = () => Promise.reject(new Error("the pod is gone"));
     expect(await listForeignObjects(api, stack)).to.deep.equal([]);
-    await emptyCloud(api, stack);
+    await removeVmAndHostFiles(api, stack);
     expect(await isNamespaceShared(api, stack)).to.equal(false);
   });
 });

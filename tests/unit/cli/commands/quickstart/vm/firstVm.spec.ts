@@ -8,9 +8,9 @@ import {
 } from "../../../../../../cli/commands/quickstart/vm/firstVm";
 import { OneClient } from "../../../../../../cli/commands/quickstart/vm/oneClient";
 import { InvalidXml, parseXml } from "../../../../../../cli/commands/quickstart/vm/xml";
-import { outputOf } from "../../../../../support/command";
+import { runForOutput } from "../../../../../support/command";
 import { FakeOneCommands, readText } from "../../../../../support/fakeOneCommands";
-import { temporaryFolder } from "../../../../../support/scratch";
+import { createTempDir } from "../../../../../support/scratch";
 
 const key = "ssh-ed25519 AAAAuser";
 
@@ -160,15 +160,15 @@ describe("the first VM of quickstart", () => {
   it("passes a template to a command as a file, without shell expansion", async () => {
     const api = {
       output: (_: unknown, __: string, [command = "", ...args]: readonly string[]) =>
-        outputOf(command, args),
+        runForOutput(command, args),
     };
-    const target = join(temporaryFolder(), "copy");
+    const target = join(createTempDir(), "copy");
     const one = new OneClient(api, { apiVersion: "v1", kind: "Pod", name: "quick-0" });
     await one.runWithTemplate(["sh", "-c", 'cat "$1" >"$0"', target], {
       A: '"$(id)"',
       B: { C: "$USER[X]" },
     });
-    expect(await outputOf("cat", [target])).to.equal('A="\\"$(id)\\""\nB=[C="$USER[X]"]\n');
+    expect(await runForOutput("cat", [target])).to.equal('A="\\"$(id)\\""\nB=[C="$USER[X]"]\n');
   });
 });
 

@@ -8,14 +8,18 @@ import {
   type InterruptibleSession,
 } from "../../../../../../cli/commands/twin/interrupt";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../../support/apiStub";
-import { frontEndOf, objectOf, stackOf } from "../../../../../support/declaredStack";
+import { useFakeApiServer } from "../../../../../support/apiStub";
+import {
+  buildFrontEndStatefulSet,
+  buildKubeObject,
+  createDesiredState,
+} from "../../../../../support/declaredStack";
 import { expectRejection } from "../../../../../support/errors";
 
 const silent = (): void => undefined;
 
 describe("FrontEndClone.waitUntilReady", () => {
-  const stub = clusterForEach();
+  const stub = useFakeApiServer();
   const createClone = async (session: InterruptibleSession): Promise<FrontEndClone> =>
     new FrontEndClone(await stub.api(), session, "one", "one-twin-1");
   const waitForUpgrade = async (session: InterruptibleSession): Promise<unknown> =>
@@ -26,7 +30,7 @@ describe("FrontEndClone.waitUntilReady", () => {
   });
 
   it("throws on an interrupt, even if npm repeats the signal", async () => {
-    stub.objects.push(objectOf("Namespace", "one-twin-1"));
+    stub.objects.push(buildKubeObject("Namespace", "one-twin-1"));
     const interrupted = runInterruptible(silent, (session) => {
       for (const _ of [1, 2]) process.emit("SIGHUP");
       return waitForUpgrade(session);
@@ -36,7 +40,7 @@ describe("FrontEndClone.waitUntilReady", () => {
 
   it("waits for the pod of the requested stage", async () => {
     const buildPod = (stage: string, status: string) =>
-      objectOf("Pod", "one-0", {
+      buildKubeObject("Pod", "one-0", {
         metadata: { namespace: "one-twin-1", annotations: { [stageAnnotation]: stage } },
         status: { conditions: [{ type: "Ready", status }] },
       });
@@ -48,13 +52,13 @@ describe("FrontEndClone.waitUntilReady", () => {
 });
 
 describe("FrontEndClone.rollOut", () => {
-  const stub = clusterForEach();
+  const stub = useFakeApiServer();
 
   it("streams the backup again for a rollback, because the clone keeps no backup with user passwords", async () => {
     const metadata = { namespace: "one-twin-1", annotations: { [stageAnnotation]: "back" } };
     const initContainerStatuses = [{ name: "twin", state: { running: {} } }];
     const status = { initContainerStatuses, conditions: [{ type: "Ready", status: "True" }] };
-    stub.objects.push(objectOf("Pod", "one-0", { metadata, status }));
+    stub.objects.push(buildKubeObject("Pod", "one-0", { metadata, status }));
     const api = Object.assign(await stub.api(), { run: () => Promise.resolve(0) });
     const backup = { time: "", version: "7.4.0", seconds: 1 };
     const sent: Writable[] = [];
@@ -73,17 +77,20 @@ describe("FrontEndClone.rollOut", () => {
 });
 
 describe("clone cleanup", () => {
-  const stub = clusterForEach();
-  const stack = stackOf(frontEndOf());
+  const stub = useFakeApiServer();
+  const stack = createDesiredState(buildFrontEndStatefulSet());
   const buildNamespace = (name: string, namespace: string) =>
-    objectOf("Namespace", name, {
+    buildKubeObject("Namespace", name, {
       metadata: { labels: { "opennebula-kubernetes/twin-of": namespace } },
     });
 
   it("deletes only the stack's clones and backup reader pods", async () => {
     const reader = { metadata: { labels: { "opennebula-kubernetes/reads-backup": "yes" } } };
     stub.objects.push(buildNamespace("one-twin-1", "one"), buildNamespace("two-twin-1", "two"));
-    stub.objects.push(objectOf("Pod", "one-twin-2", reader), objectOf("Pod", "one-0"));
+    stub.objects.push(
+      buildKubeObject("Pod", "one-twin-2", reader),
+      buildKubeObject("Pod", "one-0"),
+    );
     const api = await stub.api();
     const found = await findClones(api, stack);
     expect(found.map(({ kind, name }) => `${kind} ${name}`)).to.deep.equal([
@@ -101,7 +108,7 @@ describe("clone cleanup", () => {
 
   it("deletes dynamically provisioned volumes despite the Retain policy, and reports the others", async () => {
     const buildVolume = (name: string, annotations: JsonObject) => [
-      objectOf("PersistentVolumeClaim", `data-${name}`, {
+      buildKubeObject("PersistentVolumeClaim", `data-${name}`, {
         metadata: { namespace: "one-twin-1", uid: name },
         spec: { volumeName: name },
       }),

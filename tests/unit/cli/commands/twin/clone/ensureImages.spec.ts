@@ -5,14 +5,14 @@ import type { InterruptibleSession } from "../../../../../../cli/commands/twin/i
 import type { UpgradeTarget } from "../../../../../../cli/commands/twin/upgradeTargets";
 import { KubeApi } from "../../../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { buildOf } from "../../../../../support/declaredStack";
-import { kubeconfigOf } from "../../../../../support/operation";
-import { RegistryStub } from "../../../../../support/registryStub";
-import { scratchForEach } from "../../../../../support/scratch";
+import { buildImageBuild } from "../../../../../support/declaredStack";
+import { buildKubeconfig } from "../../../../../support/operation";
+import { FakeRegistry } from "../../../../../support/registryStub";
+import { useTempDir } from "../../../../../support/scratch";
 
 describe("ensureCloneImages", () => {
-  const scratch = scratchForEach();
-  const registry = new RegistryStub();
+  const scratch = useTempDir();
+  const registry = new FakeRegistry();
   let host = "";
 
   before(async () => {
@@ -26,10 +26,10 @@ describe("ensureCloneImages", () => {
   async function recordDockerCalls(image: string): Promise<string> {
     scratch.write(
       "bin/docker",
-      `#!/bin/sh\necho "$1 $2 $3 $4" >>"${scratch.at("calls")}"\n`,
+      `#!/bin/sh\necho "$1 $2 $3 $4" >>"${scratch.resolve("calls")}"\n`,
       0o755,
     );
-    const env = { ...process.env, PATH: `${scratch.at("bin")}:${process.env["PATH"] ?? ""}` };
+    const env = { ...process.env, PATH: `${scratch.resolve("bin")}:${process.env["PATH"] ?? ""}` };
     const release = { version: "7.4.0", image };
     const target: UpgradeTarget = {
       name: "one",
@@ -39,18 +39,20 @@ describe("ensureCloneImages", () => {
       running: release,
       declared: release,
     };
-    const images = [buildOf(image), buildOf(`${host}/another:1`)];
+    const images = [buildImageBuild(image), buildImageBuild(`${host}/another:1`)];
     const stack = { provider: {}, resources: [], images };
     const session: InterruptibleSession = {
       log: () => undefined,
       signal: new AbortController().signal,
     };
     // The image is pulled from a registry, so this cluster is never contacted.
-    const kubeconfig = JSON.parse(kubeconfigOf("https://127.0.0.1:1")) as JsonObject;
+    const kubeconfig = JSON.parse(buildKubeconfig("https://127.0.0.1:1")) as JsonObject;
     const login = { kubeconfig, context: "sample", server: "https://127.0.0.1:1" };
     const cluster = { api: await KubeApi.open(login), login };
     await ensureCloneImages(stack, [target], { cwd: scratch.path, env }, session, cluster);
-    return existsSync(scratch.at("calls")) ? readFileSync(scratch.at("calls"), "utf8") : "";
+    return existsSync(scratch.resolve("calls"))
+      ? readFileSync(scratch.resolve("calls"), "utf8")
+      : "";
   }
 
   it("builds and pushes an image only if the registry lacks it", async () => {

@@ -17,7 +17,7 @@ import {
   getObjects,
   getString,
 } from "../../../../../../cli/lib/util/json";
-import { evaluating } from "../../../../../support/inProcess";
+import { createInProcessRunner } from "../../../../../support/inProcess";
 
 const args = {
   settings: [{ file: "/etc/one/oned.conf", path: "LOG/DEBUG_LEVEL", value: "2" }],
@@ -57,7 +57,7 @@ describe("clone manifests", () => {
     const objects = await renderSimulation(
       "one",
       buildUpgradedArgs(target, identity, []),
-      evaluating(),
+      createInProcessRunner(),
     );
     all = buildCloneManifests(objects, options).map((object) =>
       withDatabasePassword(object, "a-password-2"),

@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { findUnintendedLoss } from "../../../../../../cli/commands/up/destroy/retentionGuard";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../../components/util";
-import { objectOf } from "../../../../../support/declaredStack";
-import { urnOf } from "../../../../../support/engineEvents";
+import { buildKubeObject } from "../../../../../support/declaredStack";
+import { buildStepUrn } from "../../../../../support/engineEvents";
 
 const buildMetadata = (instance: string): JsonObject => ({
   labels: { "app.kubernetes.io/instance": instance, "app.kubernetes.io/name": "opennebula" },
@@ -11,21 +11,21 @@ const buildMetadata = (instance: string): JsonObject => ({
 
 /** Returns the state resources of a front-end. */
 function buildStateResources(name: string): JsonObject[] {
-  const inputs = objectOf("StatefulSet", name, { metadata: buildMetadata(name) });
-  const component = { type: componentType, urn: urnOf({ type: componentType, name }) };
+  const inputs = buildKubeObject("StatefulSet", name, { metadata: buildMetadata(name) });
+  const component = { type: componentType, urn: buildStepUrn({ type: componentType, name }) };
   return [component, { type: "kubernetes:apps/v1:StatefulSet", inputs }];
 }
 
 describe("findUnintendedLoss", () => {
   it("rejects deleting a namespace in which another front-end of the stack keeps running", async () => {
-    const inputs = objectOf("Namespace", "one");
+    const inputs = buildKubeObject("Namespace", "one");
     const deleted = [
       ...buildStateResources("one"),
       { type: "kubernetes:core/v1:Namespace", inputs },
     ];
     const stateResources = [...deleted, ...buildStateResources("two")];
     const pods = ["one", "two"].map((name) =>
-      objectOf("Pod", `${name}-0`, { metadata: buildMetadata(name) }),
+      buildKubeObject("Pod", `${name}-0`, { metadata: buildMetadata(name) }),
     );
     const api = { list: () => Promise.resolve(pods) };
     const getDesiredState = () => Promise.resolve(undefined);

@@ -2,46 +2,50 @@ import { expect } from "chai";
 import { getKind } from "../../../../../../cli/lib/kubernetes/objectMeta";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../../components/util";
-import { operationOnCluster } from "../../../../../support/apiStub";
-import { frontEndOf, objectOf } from "../../../../../support/declaredStack";
-import { urnOf } from "../../../../../support/engineEvents";
+import { useCliWithFakeCluster } from "../../../../../support/apiStub";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../../support/declaredStack";
+import { buildStepUrn } from "../../../../../support/engineEvents";
 
 const tag = "opennebula-kubernetes:cluster";
-const service = objectOf("Service", "one");
+const service = buildKubeObject("Service", "one");
 const resources: JsonObject[] = [
-  { type: componentType, urn: urnOf({ type: componentType, name: "one" }) },
-  ...[frontEndOf(), service, objectOf("Namespace", "one")].map((inputs, uid) => ({
-    type: `kubernetes:core/v1:${getKind(inputs)}`,
-    inputs,
-    outputs: { metadata: { uid: String(uid) } },
-  })),
+  { type: componentType, urn: buildStepUrn({ type: componentType, name: "one" }) },
+  ...[buildFrontEndStatefulSet(), service, buildKubeObject("Namespace", "one")].map(
+    (inputs, uid) => ({
+      type: `kubernetes:core/v1:${getKind(inputs)}`,
+      inputs,
+      outputs: { metadata: { uid: String(uid) } },
+    }),
+  ),
 ];
 
 describe("cluster identity guard", () => {
-  const { operation, cluster } = operationOnCluster();
+  const { operation, cluster } = useCliWithFakeCluster();
   const { pulumi } = operation;
 
   beforeEach(() => {
-    pulumi.ran.length = 0;
+    pulumi.commands.length = 0;
     pulumi.backends["https://cloud"] = { dev: { resources } };
-    cluster.objects.push(objectOf("Namespace", "kube-system", { metadata: { uid: "here" } }));
+    cluster.objects.push(
+      buildKubeObject("Namespace", "kube-system", { metadata: { uid: "here" } }),
+    );
   });
   afterEach(() => Reflect.deleteProperty(pulumi.tags, tag));
 
   it("rejects up, preview and destroy if the stack is deployed to another cluster", async () => {
     pulumi.tags[tag] = "there https://there:6443";
     for (const line of ["up --yes", "up --yes --refresh", "preview", "destroy --yes"]) {
-      const { said: output } = await operation.run(line);
+      const { log: output } = await operation.run(line);
       expect(output, line).to.contain("is deployed to another cluster, https://there:6443, and");
     }
-    expect(pulumi.ran).to.deep.equal([]);
-    expect((await operation.run("refresh")).said).to.contain(
+    expect(pulumi.commands).to.deep.equal([]);
+    expect((await operation.run("refresh")).log).to.contain(
       "Continue only if that cluster is permanently lost",
     );
     expect((await operation.run("up --yes --refresh --new-cloud")).code).to.equal(0);
     expect(pulumi.tags[tag]).to.equal(`here ${cluster.address}`);
     // The stack now belongs to this cluster, even though its objects are missing.
-    expect((await operation.run("destroy --yes")).said).not.to.contain("Warning");
+    expect((await operation.run("destroy --yes")).log).not.to.contain("Warning");
   });
 
   it("selects the stack after a rejection, so that the suggested commands apply to it", async () => {
@@ -59,11 +63,11 @@ describe("cluster identity guard", () => {
   });
 
   it("only warns if the stack's cluster was never recorded", async () => {
-    expect((await operation.run("destroy --yes")).said).to.contain("If its front-end runs in an");
+    expect((await operation.run("destroy --yes")).log).to.contain("If its front-end runs in an");
     cluster.objects.push({
       ...service,
       metadata: { name: "one", namespace: "one", uid: "1" },
     });
-    expect((await operation.run("destroy --yes")).said).not.to.contain("Warning");
+    expect((await operation.run("destroy --yes")).log).not.to.contain("Warning");
   });
 });

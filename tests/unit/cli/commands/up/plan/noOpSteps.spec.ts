@@ -2,13 +2,13 @@ import type { StepEventMetadata } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
 import { areStepsNoOps } from "../../../../../../cli/commands/up/plan/noOpSteps";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../../support/apiStub";
-import { objectOf } from "../../../../../support/declaredStack";
+import { useFakeApiServer } from "../../../../../support/apiStub";
+import { buildKubeObject } from "../../../../../support/declaredStack";
 
 describe("areStepsNoOps", () => {
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
   const buildService = (port: number, extra: JsonObject = {}): JsonObject =>
-    objectOf("Service", "one-headless", { spec: { ports: [{ port, ...extra }] } });
+    buildKubeObject("Service", "one-headless", { spec: { ports: [{ port, ...extra }] } });
 
   const buildStep = (before: JsonObject, after: JsonObject): StepEventMetadata => {
     const type = "kubernetes:core/v1:Service";

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { buildUpdatePlan, formatUpdatePlan } from "../../../../../../cli/commands/up/plan/plan";
 import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/engineEvents";
 import { componentType } from "../../../../../../components/util";
-import { begins } from "../../../../../support/engineEvents";
+import { buildStepStartEvent } from "../../../../../support/engineEvents";
 
 describe("buildUpdatePlan", () => {
   it("reports a password change when the update generates the new password", () => {
@@ -13,14 +13,14 @@ describe("buildUpdatePlan", () => {
     const secret = { type: "kubernetes:core/v1:Secret", name: "one-credentials", frontEnd };
     const object = { kind: "Secret", metadata: { name: "one-credentials" } };
     for (const event of [
-      begins({
+      buildStepStartEvent({
         op: "update",
         type: componentType,
         name: frontEnd,
         planning,
         inputs: [args, { version: "7.4.0" }],
       }),
-      begins({ ...secret, op: "replace", planning, inputs: [object, object] }),
+      buildStepStartEvent({ ...secret, op: "replace", planning, inputs: [object, object] }),
     ]) {
       events.onEvent(event);
     }

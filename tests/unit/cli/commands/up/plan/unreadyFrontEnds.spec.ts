@@ -1,12 +1,12 @@
 import { expect } from "chai";
 import { describeUnreadyFrontEnds } from "../../../../../../cli/commands/up/plan/unreadyFrontEnds";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { frontEndOf, objectOf } from "../../../../../support/declaredStack";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../../support/declaredStack";
 
 describe("describeUnreadyFrontEnds", () => {
-  const stateResources = [{ inputs: frontEndOf() }];
+  const stateResources = [{ inputs: buildFrontEndStatefulSet() }];
   const buildPod = (status: JsonObject) =>
-    objectOf("Pod", "one-0", {
+    buildKubeObject("Pod", "one-0", {
       metadata: { labels: { "app.kubernetes.io/instance": "one" } },
       status,
     });
@@ -29,7 +29,7 @@ describe("describeUnreadyFrontEnds", () => {
   });
 
   it("ignores a front-end that is ready or has no pods", async () => {
-    expect(await getMessages([], frontEndOf())).to.deep.equal([]);
+    expect(await getMessages([], buildFrontEndStatefulSet())).to.deep.equal([]);
     const conditions = [{ type: "Ready", status: "True" }];
     expect(await getMessages([buildPod({ conditions })])).to.deep.equal([]);
   });

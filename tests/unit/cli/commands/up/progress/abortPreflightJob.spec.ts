@@ -1,15 +1,15 @@
 import { expect } from "chai";
 import { abortIfStuck } from "../../../../../../cli/commands/up/progress/abortPreflightJob";
-import { clusterForEach } from "../../../../../support/apiStub";
+import { useFakeApiServer } from "../../../../../support/apiStub";
 
 describe("abortIfStuck", () => {
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
   const job = { urn: "", parent: "", name: "one-trial-1", namespace: "one" };
   const isAborted = async (message: string, component = "trial"): Promise<boolean> => {
     cluster.bodies.length = 0;
     const labels = { "app.kubernetes.io/component": component };
     const status = { containerStatuses: [{ state: { waiting: { message } } }] };
-    cluster.makesApplied = true;
+    cluster.createsOnApply = true;
     await abortIfStuck(await cluster.api(), job, { metadata: { labels }, status });
     return cluster.bodies.some((body) => body.includes('"activeDeadlineSeconds":1'));
   };

@@ -5,11 +5,16 @@ import { expect } from "chai";
 import { AwaitedJobs } from "../../../../../../cli/commands/up/progress/engineEvents";
 import { JobLogPoller } from "../../../../../../cli/commands/up/progress/jobLogs";
 import { progressVariable } from "../../../../../../components/progress";
-import { operationOnCluster } from "../../../../../support/apiStub";
-import { begins, ends, fails, type Told } from "../../../../../support/engineEvents";
+import { useCliWithFakeCluster } from "../../../../../support/apiStub";
+import {
+  buildStepStartEvent,
+  buildStepDoneEvent,
+  buildStepFailedEvent,
+  type FakeStep,
+} from "../../../../../support/engineEvents";
 
 /** Builds an engine step for a Job of the front-end "one". */
-function buildJobStep(name: string, op: OpType = "create", planning = false): Told {
+function buildJobStep(name: string, op: OpType = "create", planning = false): FakeStep {
   const inputs = { metadata: { name: `${name}-1a2b3c4d`, namespace: "cloud" } };
   const type = "kubernetes:batch/v1:Job";
   return { op, planning, type, name, frontEnd: "one", inputs: [inputs, inputs] };
@@ -25,23 +30,28 @@ describe("AwaitedJobs", () => {
   };
 
   it("tracks a Job from its creation until it succeeds or fails", () => {
-    const started = [begins(enrollment), begins(buildJobStep("one-start", "create-replacement"))];
+    const started = [
+      buildStepStartEvent(enrollment),
+      buildStepStartEvent(buildJobStep("one-start", "create-replacement")),
+    ];
     expect(names(...started)).to.deep.equal(["one-hypervisors-1a2b3c4d", "one-start-1a2b3c4d"]);
-    for (const end of [ends, fails]) {
+    for (const end of [buildStepDoneEvent, buildStepFailedEvent]) {
       expect(names(...started, end(enrollment))).to.deep.equal(["one-start-1a2b3c4d"]);
     }
   });
 
   it("ignores previewed, unchanged and deleted Jobs", () => {
     const others = (["same", "delete", "delete-replaced"] as const).map((op) =>
-      begins(buildJobStep(`one-${op}`, op)),
+      buildStepStartEvent(buildJobStep(`one-${op}`, op)),
     );
-    expect(names(begins(buildJobStep("one-start", "create", true)), ...others)).to.deep.equal([]);
+    expect(
+      names(buildStepStartEvent(buildJobStep("one-start", "create", true)), ...others),
+    ).to.deep.equal([]);
   });
 });
 
 describe("JobLogPoller", () => {
-  const { operation, cluster } = operationOnCluster();
+  const { operation, cluster } = useCliWithFakeCluster();
   let time = 0;
   let poller: JobLogPoller;
   let reported: string[];
@@ -67,7 +77,7 @@ describe("JobLogPoller", () => {
       ({ name }, text) => void reported.push(`${name}: ${text}`),
       () => time,
     );
-    poller.onEvent(begins(enrollment));
+    poller.onEvent(buildStepStartEvent(enrollment));
   });
 
   /** Sets the log of the newest pod, and returns the lines that the next poll reports. */
@@ -101,15 +111,15 @@ describe("JobLogPoller", () => {
   });
 
   it("reports nothing after the Job has finished", async () => {
-    poller.onEvent(ends(enrollment));
+    poller.onEvent(buildStepDoneEvent(enrollment));
     expect(await poll("hypervisors: done\n")).to.deep.equal([]);
   });
 
   it("keeps polling after the cluster rejects a log request", async () => {
-    cluster.refuses = (request) =>
+    cluster.rejects = (request) =>
       request.endsWith("/log") ? { code: 403, message: "pods/log is forbidden" } : undefined;
     expect(await poll("hypervisors: preparing kvm1\n")).to.deep.equal([]);
-    cluster.refuses = () => undefined;
+    cluster.rejects = () => undefined;
     expect(await poll("hypervisors: preparing kvm1\n")).to.deep.equal(["preparing kvm1"]);
   });
 
@@ -117,9 +127,9 @@ describe("JobLogPoller", () => {
     cluster.logs.set("new", "hypervisors: preparing kvm1\n");
     const { pulumi } = operation;
     pulumi.backends["https://cloud"] = { dev: {} };
-    pulumi.events.up = [begins(enrollment)];
+    pulumi.events.up = [buildStepStartEvent(enrollment)];
     let [file, lines] = ["", ""];
-    pulumi.working = async ({ env }) => {
+    pulumi.onUpdate = async ({ env }) => {
       file = env[progressVariable] ?? "";
       while ((lines = readFileSync(file, "utf8")) === "") await setTimeout(10);
     };

@@ -1,16 +1,27 @@
 import { expect } from "chai";
 import { ProgressRenderer } from "../../../../../../cli/commands/up/progress/renderer";
 import type { Terminal } from "../../../../../../cli/lib/terminal/output";
-import { begins, ends, fails, says, type Told, urnOf } from "../../../../../support/engineEvents";
+import {
+  buildStepStartEvent,
+  buildStepDoneEvent,
+  buildStepFailedEvent,
+  buildDiagnosticEvent,
+  type FakeStep,
+  buildStepUrn,
+} from "../../../../../support/engineEvents";
 
-const job: Told = { op: "create-replacement", type: "kubernetes:batch/v1:Job", name: "one-start" };
-const pods: Told = { op: "update", type: "kubernetes:apps/v1:StatefulSet", name: "one" };
-const role: Told = {
+const job: FakeStep = {
+  op: "create-replacement",
+  type: "kubernetes:batch/v1:Job",
+  name: "one-start",
+};
+const pods: FakeStep = { op: "update", type: "kubernetes:apps/v1:StatefulSet", name: "one" };
+const role: FakeStep = {
   op: "create",
   type: "kubernetes:rbac.authorization.k8s.io/v1:Role",
   name: "r",
 };
-const secret = (name: string, op: Told["op"] = "create"): Told => {
+const secret = (name: string, op: FakeStep["op"] = "create"): FakeStep => {
   return { op, type: "kubernetes:core/v1:Secret", name };
 };
 
@@ -42,19 +53,20 @@ describe("ProgressRenderer", () => {
   it("logs each slow step on its own line, and batches fast steps", () => {
     const renderer = createRenderer(false);
     for (const step of [secret("a"), secret("b"), secret("c", "same"), job, pods]) {
-      renderer.onEvent(begins(step));
+      renderer.onEvent(buildStepStartEvent(step));
     }
     time = 2000;
     for (const step of [secret("a"), secret("b"), secret("c", "same")]) {
-      renderer.onEvent(ends(step));
+      renderer.onEvent(buildStepDoneEvent(step));
     }
     renderer.render();
-    for (const step of [secret("d"), role]) [begins(step), ends(step)].forEach(renderer.onEvent);
+    for (const step of [secret("d"), role])
+      [buildStepStartEvent(step), buildStepDoneEvent(step)].forEach(renderer.onEvent);
     renderer.render();
     time = 18_000;
-    renderer.onEvent(ends(pods));
+    renderer.onEvent(buildStepDoneEvent(pods));
     renderer.render();
-    renderer.onEvent(fails(job));
+    renderer.onEvent(buildStepFailedEvent(job));
     renderer.close();
     expect(output).to.deep.equal([
       "  created Secret a, b and d; Role r",
@@ -69,17 +81,27 @@ describe("ProgressRenderer", () => {
     const patch = { op: "create", type: "kubernetes:core/v1:NamespacePatch" } as const;
     const own = { ...patch, name: "one-namespace-exists", frontEnd: "one" };
     const other = { ...patch, name: "team" };
-    [begins(own), begins(other), ends(own), ends(other)].forEach(renderer.onEvent);
+    [
+      buildStepStartEvent(own),
+      buildStepStartEvent(other),
+      buildStepDoneEvent(own),
+      buildStepDoneEvent(other),
+    ].forEach(renderer.onEvent);
     renderer.close();
     expect(output).to.deep.equal(["  created Namespace team"]);
   });
 
   it("logs a heartbeat with the latest status every minute", () => {
     const renderer = createRenderer(false);
-    renderer.onEvent(begins(job));
+    renderer.onEvent(buildStepStartEvent(job));
     for (time = 0; time <= 150_000; time += 1000) {
       if (time === 90_000) {
-        renderer.onEvent(says("info", "preparing kvm1", { urn: urnOf(job), ephemeral: true }));
+        renderer.onEvent(
+          buildDiagnosticEvent("info", "preparing kvm1", {
+            urn: buildStepUrn(job),
+            ephemeral: true,
+          }),
+        );
       }
       renderer.render();
     }
@@ -91,8 +113,8 @@ describe("ProgressRenderer", () => {
 
   it("redraws a live display on a terminal, and erases it at the end", () => {
     const renderer = createRenderer(true, 34);
-    renderer.onEvent(begins(job));
-    renderer.onEvent(begins(pods));
+    renderer.onEvent(buildStepStartEvent(job));
+    renderer.onEvent(buildStepStartEvent(pods));
     time = 61_000;
     renderer.render();
     expect(getScreen()).to.deep.equal([
@@ -100,9 +122,12 @@ describe("ProgressRenderer", () => {
       "  Job one-start, 1 min 1 s",
       "  StatefulSet one, 1 min 1 s",
     ]);
-    renderer.onEvent(ends(pods));
+    renderer.onEvent(buildStepDoneEvent(pods));
     renderer.onEvent(
-      says("info", "waiting for\nkvm1 and kvm2", { urn: urnOf(job), ephemeral: true }),
+      buildDiagnosticEvent("info", "waiting for\nkvm1 and kvm2", {
+        urn: buildStepUrn(job),
+        ephemeral: true,
+      }),
     );
     renderer.render();
     expect(getScreen()).to.deep.equal([
@@ -115,7 +140,7 @@ describe("ProgressRenderer", () => {
 
   it("erases wrapped lines after the window has become narrower", () => {
     const renderer = createRenderer(true, 30);
-    renderer.onEvent(begins({ ...pods, name: "a-long-name" }));
+    renderer.onEvent(buildStepStartEvent({ ...pods, name: "a-long-name" }));
     renderer.render();
     window.columns = 20;
     renderer.close();
@@ -125,7 +150,7 @@ describe("ProgressRenderer", () => {
 
   it("erases the live display on a terminal that reports no width", () => {
     const renderer = createRenderer(true, 0);
-    renderer.onEvent(begins(pods));
+    renderer.onEvent(buildStepStartEvent(pods));
     renderer.render();
     renderer.close();
     expect(written)
@@ -135,21 +160,21 @@ describe("ProgressRenderer", () => {
 
   it("shows the deletion of a replaced resource while it runs, but doesn't log it as a change", () => {
     const renderer = createRenderer(false);
-    const old: Told = { ...pods, op: "delete-replaced" };
-    renderer.onEvent(begins(old));
+    const old: FakeStep = { ...pods, op: "delete-replaced" };
+    renderer.onEvent(buildStepStartEvent(old));
     time = 60_000;
     renderer.render();
-    renderer.onEvent(ends(old));
+    renderer.onEvent(buildStepDoneEvent(old));
     renderer.close();
     expect(output).to.deep.equal(["  waiting for old StatefulSet one, 1 min"]);
   });
 
   it("restarts the heartbeat interval for the last step of a replacement", () => {
     const renderer = createRenderer(false);
-    renderer.onEvent(begins(job));
+    renderer.onEvent(buildStepStartEvent(job));
     for (time = 0; time <= 70_000; time += 1000) renderer.render();
-    renderer.onEvent(ends(job));
-    renderer.onEvent(begins({ ...job, op: "delete-replaced" }));
+    renderer.onEvent(buildStepDoneEvent(job));
+    renderer.onEvent(buildStepStartEvent({ ...job, op: "delete-replaced" }));
     renderer.render();
     renderer.close();
     expect(output).to.deep.equal([
@@ -174,16 +199,16 @@ describe("DiagnosticPrinter", () => {
   };
 
   it("prints each diagnostic once with its resource, without colors or noise", () => {
-    const urn = urnOf(pods);
-    const warning = says("warning", "<{%fg 1%}>slow<{%reset%}>\n", { urn });
+    const urn = buildStepUrn(pods);
+    const warning = buildDiagnosticEvent("warning", "<{%fg 1%}>slow<{%reset%}>\n", { urn });
     expect(
       getDiagnostics(
         warning,
         warning,
-        says("error", "update failed"),
-        says("error", "Preview failed: context canceled\n"),
-        says("error", 'Resource operation was cancelled for "one-start-1"'),
-        says("info", " "),
+        buildDiagnosticEvent("error", "update failed"),
+        buildDiagnosticEvent("error", "Preview failed: context canceled\n"),
+        buildDiagnosticEvent("error", 'Resource operation was cancelled for "one-start-1"'),
+        buildDiagnosticEvent("info", " "),
       ),
     ).to.deep.equal(["Warning: StatefulSet one: slow"]);
   });
@@ -191,7 +216,7 @@ describe("DiagnosticPrinter", () => {
   it("adds the remedy to the warning about an outdated provider", () => {
     const text =
       "resource plugin kubernetes is expected to have version >=4.34.2, but has 4.25.0; the wrong version may be on your path";
-    const [output = ""] = getDiagnostics(says("warning", text));
+    const [output = ""] = getDiagnostics(buildDiagnosticEvent("warning", text));
     expect(output).to.contain(
       "provider kubernetes is version 4.25.0, but the program requires 4.34.2",
     );

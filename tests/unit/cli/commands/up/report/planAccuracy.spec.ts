@@ -13,8 +13,8 @@ import {
 import type { Downtime } from "../../../../../../cli/lib/frontend/downtimeMonitor";
 import { createItem } from "../../../../../../cli/lib/plan/planItem";
 import { componentType } from "../../../../../../components/util";
-import { begins } from "../../../../../support/engineEvents";
-import { made } from "../../../../../support/made";
+import { buildStepStartEvent } from "../../../../../support/engineEvents";
+import { requireInitialized } from "../../../../../support/made";
 
 const component = { type: componentType, name: "one" };
 const pods = { type: "kubernetes:apps/v1:StatefulSet", name: "one", frontEnd: "one" };
@@ -37,8 +37,13 @@ function buildTimeZoneChange(op: OpType, planning = false): EngineEventCollector
   });
   const [old, next] = zones.map((timeZone) => ({ timeZone }));
   return collectEvents([
-    begins({ ...component, op: "update", planning, inputs: [old, next] }),
-    begins({ ...pods, op, planning, inputs: [before, op === "same" ? before : after] }),
+    buildStepStartEvent({ ...component, op: "update", planning, inputs: [old, next] }),
+    buildStepStartEvent({
+      ...pods,
+      op,
+      planning,
+      inputs: [before, op === "same" ? before : after],
+    }),
   ]);
 }
 
@@ -98,9 +103,14 @@ describe("plan accuracy", () => {
   ] as const) {
     it(title, () => {
       const { steps } = plan();
-      const job = { ...made(steps[0]), key: "job", kind: "CronJob", name: "one-showback" };
+      const job = {
+        ...requireInitialized(steps[0]),
+        key: "job",
+        kind: "CronJob",
+        name: "one-showback",
+      };
       const items = [createItem(code, "Something changes.", [...steps, job])];
-      const planned = { steps: [...steps, job], sections: [{ frontEnd: "one", items: items }] };
+      const planned = { steps: [...steps, job], sections: [{ frontEnd: "one", items }] };
       const accuracy = measurePlanAccuracy(
         "sample",
         "dev",
@@ -116,7 +126,7 @@ describe("plan accuracy", () => {
     const { steps } = plan("replace");
     const text = "The front-end moves from the namespace a to b.";
     const items = [createItem("FrontEndMoved", text, steps, true)];
-    const planned = { steps, sections: [{ frontEnd: "one", items: items }] };
+    const planned = { steps, sections: [{ frontEnd: "one", items }] };
     const downtimes = [{ name: "one", restarted: true, seconds: 38 }];
     const { mismatches } = measurePlanAccuracy(
       "sample",

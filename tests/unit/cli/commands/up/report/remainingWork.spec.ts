@@ -2,7 +2,11 @@ import { expect } from "chai";
 import { buildUpdatePlan } from "../../../../../../cli/commands/up/plan/plan";
 import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/engineEvents";
 import { describeRemainingWork } from "../../../../../../cli/commands/up/report/remainingWork";
-import { begins, ends, fails } from "../../../../../support/engineEvents";
+import {
+  buildStepStartEvent,
+  buildStepDoneEvent,
+  buildStepFailedEvent,
+} from "../../../../../support/engineEvents";
 
 describe("describeRemainingWork", () => {
   const config = { op: "create", type: "kubernetes:core/v1:ConfigMap", name: "a" } as const;
@@ -16,17 +20,26 @@ describe("describeRemainingWork", () => {
     return collector;
   }
 
-  const plan = buildUpdatePlan("sample", "dev", collectEvents(begins(config), begins(job)));
+  const plan = buildUpdatePlan(
+    "sample",
+    "dev",
+    collectEvents(buildStepStartEvent(config), buildStepStartEvent(job)),
+  );
 
   it("lists the steps that didn't complete", () => {
-    const collector = collectEvents(begins(config), ends(config), begins(job), fails(job));
+    const collector = collectEvents(
+      buildStepStartEvent(config),
+      buildStepDoneEvent(config),
+      buildStepStartEvent(job),
+      buildStepFailedEvent(job),
+    );
     expect(describeRemainingWork(plan, collector, 61_000)).to.equal(
       "Stopped after 1 min 1 s. Remaining: Job one-start. Run `up` again to resume.",
     );
   });
 
   it("reports that nothing was changed if no step started", () => {
-    const collector = collectEvents(begins({ ...config, op: "same" }));
+    const collector = collectEvents(buildStepStartEvent({ ...config, op: "same" }));
     expect(describeRemainingWork(plan, collector, 1000)).to.equal(
       "Stopped after 1 s. Nothing was changed.",
     );

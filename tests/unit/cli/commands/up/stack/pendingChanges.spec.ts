@@ -6,9 +6,9 @@ import { trackPendingChanges } from "../../../../../../cli/commands/up/stack/pen
 import type { ExecOptions } from "../../../../../../cli/lib/pulumi/cli/runner";
 import { Backend } from "../../../../../../cli/lib/pulumi/state/backend";
 import { readUnfinished } from "../../../../../../cli/lib/pulumi/state/stackTags";
-import { PulumiStub } from "../../../../../support/pulumiStub";
+import { FakePulumiCli } from "../../../../../support/pulumiStub";
 
-class SlowPulumi extends PulumiStub {
+class SlowPulumi extends FakePulumiCli {
   override async query(args: readonly string[], execOptions: ExecOptions, input?: string) {
     await setImmediate();
     return super.query(args, execOptions, input);
@@ -21,7 +21,7 @@ describe("trackPendingChanges", () => {
     changed: { one: ["timeZone"] },
   };
 
-  function createBackend(pulumi: PulumiStub): Backend {
+  function createBackend(pulumi: FakePulumiCli): Backend {
     pulumi.backends["https://cloud"] = { dev: {} };
     return new Backend(pulumi, "dev", { cwd: ".", env: {} });
   }
@@ -45,8 +45,8 @@ describe("trackPendingChanges", () => {
   });
 
   it("warns and continues the update if the tags can't be written", async () => {
-    const pulumi = new PulumiStub();
-    pulumi.answer = { code: 255, stdout: "", stderr: "error: [403] forbidden" };
+    const pulumi = new FakePulumiCli();
+    pulumi.queryResult = { code: 255, stdout: "", stderr: "error: [403] forbidden" };
     const upContext = { backend: createBackend(pulumi), cluster: undefined };
     const write = process.stderr.write.bind(process.stderr);
     let warning = "";

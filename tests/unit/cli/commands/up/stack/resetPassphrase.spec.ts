@@ -9,7 +9,7 @@ import {
 import type { ExecOptions } from "../../../../../../cli/lib/pulumi/cli/runner";
 import { getArchiveName, isArchiveOf } from "../../../../../../cli/lib/pulumi/state/archivedStack";
 import { expectRejection } from "../../../../../support/errors";
-import { Operation } from "../../../../../support/operation";
+import { CliHarness } from "../../../../../support/operation";
 
 const settings = `config:
   sample:backup:
@@ -41,10 +41,10 @@ it("getArchiveName distinguishes two archives that are created in the same minut
 });
 
 describe("up --new-passphrase", () => {
-  let operation: Operation;
+  let operation: CliHarness;
   const output: string[] = [];
   const passphrase = (): string => join(operation.home, ".config/opennebula-kubernetes/passphrase");
-  const file = (): string => readFileSync(join(operation.folder, "Pulumi.dev.yaml"), "utf8");
+  const file = (): string => readFileSync(join(operation.directory, "Pulumi.dev.yaml"), "utf8");
   const stacks = (): string[] => Object.keys(operation.pulumi.backends["https://cloud"] ?? {});
 
   /** Resets the passphrase of the stack "dev". */
@@ -53,7 +53,7 @@ describe("up --new-passphrase", () => {
     overrides: Partial<UpOptions> = {},
     prompt = () => Promise.resolve(values),
   ): Promise<ExecOptions> {
-    const base = { cwd: operation.folder, env: { ...operation.env, ...env } };
+    const base = { cwd: operation.directory, env: { ...operation.env, ...env } };
     const upOptions = { isApproved: true, localState: false, ...overrides };
     const { pulumi } = operation;
     const evaluate = (): Promise<never> => Promise.reject(new Error("unexpected evaluation"));
@@ -67,23 +67,23 @@ describe("up --new-passphrase", () => {
 
   beforeEach(() => {
     output.length = 0;
-    operation = new Operation();
+    operation = new CliHarness();
     operation.writeKubeconfig("https://one.example.net:6443");
     operation.write("Pulumi.dev.yaml", `${settings}encryptionsalt: v1:lost\n`);
     operation.pulumi.backends["https://cloud"] = { dev: { isSealed: true } };
   });
 
   function expectSettings(): void {
-    const { typed } = operation.pulumi;
-    expect(Object.keys(typed)).to.deep.equal(encrypted);
-    expect(Object.values(typed)).to.deep.equal(values);
+    const { configValuesSet } = operation.pulumi;
+    expect(Object.keys(configValuesSet)).to.deep.equal(encrypted);
+    expect(Object.values(configValuesSet)).to.deep.equal(values);
     expect(file()).to.equal(settings);
   }
 
   it("recreates the state in the local backend, and encrypts the configuration secrets again", async () => {
     operation.pulumi.login = undefined;
-    mkdirSync(join(operation.folder, ".pulumi"));
-    operation.pulumi.backends[`file://${operation.folder}`] = { dev: { isSealed: true } };
+    mkdirSync(join(operation.directory, ".pulumi"));
+    operation.pulumi.backends[`file://${operation.directory}`] = { dev: { isSealed: true } };
     await reset();
     expectSettings();
     expect(output[0]).to.contain(
@@ -118,11 +118,11 @@ describe("up --new-passphrase", () => {
     expect(await getRejection(reset({}, {}, cancelPrompt))).to.contain("nothing was typed");
     expect(stacks()).to.deep.equal(["dev"]);
     expect(file()).to.contain("encryptionsalt: v1:lost");
-    expect(operation.pulumi.ran).to.deep.equal([]);
+    expect(operation.pulumi.commands).to.deep.equal([]);
   });
 
   it("restores the old state if the new stack can't be created", async () => {
-    operation.pulumi.codes["stack"] = 255;
+    operation.pulumi.exitCodes["stack"] = 255;
     await expectRejection(reset(), "StackResetFailed");
     expect(stacks()).to.include("dev").and.have.length(1);
     expect(file()).to.contain("encryptionsalt: v1:lost");
@@ -152,7 +152,7 @@ describe("up --new-passphrase", () => {
   });
 
   it("is rejected by commands other than up", async () => {
-    const { said: output } = await operation.run("preview --new-passphrase");
+    const { log: output } = await operation.run("preview --new-passphrase");
     expect(output).to.contain("npx opennebula-kubernetes up --new-passphrase");
   });
 });

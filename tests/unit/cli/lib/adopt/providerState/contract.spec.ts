@@ -9,13 +9,13 @@ import { supportedProviderMajors } from "../../../../../../cli/lib/adopt/provide
 import { type JsonObject, getString } from "../../../../../../cli/lib/util/json";
 import { readYaml } from "../../../../../../cli/lib/yaml/projectFile";
 import { expectRejection } from "../../../../../support/errors";
-import { projectFolder } from "../../../../../support/projectFiles";
+import { projectRoot } from "../../../../../support/projectFiles";
 import { sampleKeys } from "../../../../../support/sampleKeys";
 
 // fieldManagers.spec.ts compares Kubernetes objects with states recorded from the real provider.
 describe("the provider state adapter's contract with the providers", () => {
   it("supports the provider versions that the package depends on", () => {
-    const manifest = readYaml(join(projectFolder, "package.json"));
+    const manifest = readYaml(join(projectRoot, "package.json"));
     for (const [name, major] of Object.entries(supportedProviderMajors)) {
       expect(getString(manifest, "dependencies", `@pulumi/${name}`)).to.match(
         new RegExp(`^\\^${major}\\.`),
@@ -43,7 +43,7 @@ describe("the provider state adapter's contract with the providers", () => {
   ] as const) {
     it(`writes exactly the required outputs that the installed SDK declares for ${type}`, async () => {
       const source = readFileSync(
-        join(projectFolder, `node_modules/@pulumi/${declarations}.d.ts`),
+        join(projectRoot, `node_modules/@pulumi/${declarations}.d.ts`),
         "utf8",
       );
       const declared = [...source.matchAll(/readonly (\w+): pulumi\.Output<\w+>;/g)].map(

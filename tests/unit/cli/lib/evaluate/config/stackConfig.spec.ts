@@ -7,7 +7,7 @@ import {
 } from "../../../../../../cli/lib/evaluate/config/stackConfig";
 import { readProject, type Project } from "../../../../../../cli/lib/yaml/projectFile";
 import { expectError } from "../../../../../support/errors";
-import { scratchForEach } from "../../../../../support/scratch";
+import { useTempDir } from "../../../../../support/scratch";
 
 const declared = `
 name: sample
@@ -28,7 +28,7 @@ config:
 `;
 
 describe("readStackConfig", () => {
-  const folder = scratchForEach();
+  const folder = useTempDir();
   const project = (): Project => readProject(folder.path);
 
   beforeEach(() => {

@@ -2,10 +2,10 @@ import { expect } from "chai";
 import { preserveClaimTemplates } from "../../../../../../cli/lib/evaluate/manifests/claimTemplates";
 import { toYaml } from "../../../../../../cli/lib/yaml/dump";
 import { load } from "../../../../../../cli/lib/yaml/jsYaml";
-import { scratchForEach } from "../../../../../support/scratch";
+import { useTempDir } from "../../../../../support/scratch";
 
 describe("preserveClaimTemplates", () => {
-  const folder = scratchForEach();
+  const folder = useTempDir();
 
   const buildFile = (name: string, storage: string) => {
     const spec = { resources: { requests: { storage } } };

@@ -9,7 +9,7 @@ import {
 import type { Manifest } from "../../../../../../cli/lib/evaluate/manifests/render";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { expectError } from "../../../../../support/errors";
-import { scratchForEach } from "../../../../../support/scratch";
+import { useTempDir } from "../../../../../support/scratch";
 
 function manifest(kind: string, metadata: JsonObject, apiVersion = "v1"): Manifest {
   const content = { apiVersion, kind, metadata };
@@ -110,8 +110,8 @@ describe("manifest file names", () => {
 });
 
 describe("writeManifestFiles", () => {
-  const folder = scratchForEach();
-  const readText = (name: string): string => readFileSync(folder.at(name), "utf8");
+  const folder = useTempDir();
+  const readText = (name: string): string => readFileSync(folder.resolve(name), "utf8");
   const write = (...manifests: Manifest[]): void => {
     writeManifestFiles(folder.path, files(...manifests));
   };
@@ -136,31 +136,31 @@ describe("writeManifestFiles", () => {
     }, "UnmanagedFile");
     expect(message).to.contain("60-service-a.yaml");
     expect(readText("60-service-a.yaml")).to.equal("kind: Mine\n");
-    expect(existsSync(folder.at("40-secret-a.yaml"))).to.equal(false);
+    expect(existsSync(folder.resolve("40-secret-a.yaml"))).to.equal(false);
   });
 
   it("never deletes other files that the index lists", () => {
     folder.write("out/.rehearsal", "../outside.yaml\nPulumi.yaml\n");
     const others = ["outside.yaml", "out/Pulumi.yaml"].map((name) => folder.write(name));
-    writeManifestFiles(folder.at("out"), []);
+    writeManifestFiles(folder.resolve("out"), []);
     expect(others.filter((file) => !existsSync(file))).to.deep.equal([]);
   });
 
   it("skips up-to-date files and rewrites changed or missing ones", () => {
-    const inode = (): number => statSync(folder.at("60-service-a.yaml")).ino;
+    const inode = (): number => statSync(folder.resolve("60-service-a.yaml")).ino;
     write(service, secret);
     const before = inode();
     folder.write("40-secret-a.yaml", "kind: Changed\n");
     write(service, secret);
     expect(inode()).to.equal(before);
     expect(readText("40-secret-a.yaml")).to.contain("kind: Secret");
-    rmSync(folder.at("60-service-a.yaml"));
+    rmSync(folder.resolve("60-service-a.yaml"));
     write(service, secret);
     expect(readText("60-service-a.yaml")).to.contain("kind: Service");
   });
 
   it("makes files with secrets readable only by their owner", () => {
-    const mode = (file: string): number => statSync(folder.at(file)).mode & 0o777;
+    const mode = (file: string): number => statSync(folder.resolve(file)).mode & 0o777;
     write({ ...secret, confidential: false });
     write(secret, service);
     expect(mode("40-secret-a.yaml")).to.equal(0o600);

@@ -3,7 +3,7 @@ import { type Manifest, renderManifest } from "../../../../../../cli/lib/evaluat
 import { markSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
 import { getName } from "../../../../../../cli/lib/kubernetes/objectMeta";
 import { type JsonObject, getObject } from "../../../../../../cli/lib/util/json";
-import { requestOf } from "../../../../../support/resources";
+import { buildResourceRequest } from "../../../../../support/resources";
 
 const base = { apiVersion: "v1", kind: "ConfigMap" };
 const metadata = { name: "n" };
@@ -11,7 +11,7 @@ const type = "kubernetes:core/v1:Thing";
 
 const manifest = (inputs: JsonObject, withSecrets = false, namespace?: string): Manifest =>
   renderManifest(
-    requestOf(type, "thing", { inputs: { ...base, ...inputs } }),
+    buildResourceRequest(type, "thing", { inputs: { ...base, ...inputs } }),
     withSecrets,
     namespace,
   );

@@ -16,15 +16,15 @@ import { TransformRunner } from "../../../../../../cli/lib/evaluate/monitor/tran
 import { getString } from "../../../../../../cli/lib/util/json";
 import { readYaml } from "../../../../../../cli/lib/yaml/projectFile";
 import { expectError } from "../../../../../support/errors";
-import { projectFolder } from "../../../../../support/projectFiles";
-import { siteOf } from "../../../../../support/resources";
-import { scratchForEach } from "../../../../../support/scratch";
+import { projectRoot } from "../../../../../support/projectFiles";
+import { buildEvaluationContext } from "../../../../../support/resources";
+import { useTempDir } from "../../../../../support/scratch";
 
 describe("the mock monitor's contract with the Pulumi SDK", () => {
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
 
   it("handles every RPC of the installed SDK's ResourceMonitor service", () => {
-    const monitor = new MockMonitor(siteOf());
+    const monitor = new MockMonitor(buildEvaluationContext());
     const plugin = new ComponentPlugin(monitor.context, () => Promise.resolve(""));
     const handlers = createMonitorHandlers(monitor, plugin, new TransformRunner(monitor));
     // The component never calls existsResource, and offline evaluation has no answer for it.
@@ -35,7 +35,7 @@ describe("the mock monitor's contract with the Pulumi SDK", () => {
 
   it("finds the mock hooks and the program runner in the installed SDK", () => {
     checkMockApi(pulumi.runtime);
-    expect(readdirSync(findSdkRunner(projectFolder))).to.include("index.js");
+    expect(readdirSync(findSdkRunner(projectRoot))).to.include("index.js");
   });
 
   it("rejects an SDK without the mock hooks", () => {
@@ -46,7 +46,7 @@ describe("the mock monitor's contract with the Pulumi SDK", () => {
   });
 
   it("supports the same SDK versions as the package's peer dependency", () => {
-    const manifest = readYaml(join(projectFolder, "package.json"));
+    const manifest = readYaml(join(projectRoot, "package.json"));
     expect(getString(manifest, "peerDependencies", "@pulumi/pulumi")).to.equal(
       `^${oldestSdkVersion}`,
     );
@@ -65,7 +65,7 @@ describe("the mock monitor's contract with the Pulumi SDK", () => {
   }
 
   it("is the only part of the CLI that imports the SDK's internals", () => {
-    const cli = join(projectFolder, "cli");
+    const cli = join(projectRoot, "cli");
     const internals = /"(@pulumi\/pulumi\/(?!automation")|@grpc\/|google-protobuf)/;
     const outside = readdirSync(cli, { recursive: true, encoding: "utf8" })
       .filter((file) => file.endsWith(".ts") && !file.startsWith("lib/evaluate/monitor/"))

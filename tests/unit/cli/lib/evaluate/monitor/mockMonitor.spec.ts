@@ -3,21 +3,23 @@ import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockMoni
 import type { ResourceRequest } from "../../../../../../cli/lib/evaluate/resources/resource";
 import { markSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { requestOf, siteOf } from "../../../../../support/resources";
+import { buildResourceRequest, buildEvaluationContext } from "../../../../../support/resources";
 
 const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "m" } };
 const configMap = (more: Partial<ResourceRequest> = {}): ResourceRequest =>
-  requestOf("kubernetes:core/v1:ConfigMap", "m", { inputs: object, ...more });
+  buildResourceRequest("kubernetes:core/v1:ConfigMap", "m", { inputs: object, ...more });
 
 describe("MockMonitor", () => {
   let monitor: MockMonitor;
 
   beforeEach(() => {
-    monitor = new MockMonitor(siteOf());
+    monitor = new MockMonitor(buildEvaluationContext());
   });
 
   it("warns about a remote component of another package", () => {
-    monitor.registerRemoteComponent(requestOf("a:index:Front", "one", { custom: false }));
+    monitor.registerRemoteComponent(
+      buildResourceRequest("a:index:Front", "one", { custom: false }),
+    );
     expect(monitor.warnings).to.deep.equal([
       "Front one is constructed by another plugin, so its child resources aren't shown.",
     ]);
@@ -35,7 +37,7 @@ describe("MockMonitor", () => {
     for (const inputs of others) {
       monitor.register(configMap({ name: "other", inputs }));
     }
-    monitor.register(requestOf("aws:s3/bucket:Bucket", "b", { inputs: object }));
+    monitor.register(buildResourceRequest("aws:s3/bucket:Bucket", "b", { inputs: object }));
     expect(monitor.manifests.size).to.equal(1);
     expect(monitor.warnings).to.have.lengthOf(2);
     expect(monitor.warnings[0]).to.contain("ConfigMap other");
@@ -49,7 +51,7 @@ describe("MockMonitor", () => {
   it("implements known invokes and warns about others", async () => {
     const yaml = await monitor.invoke("kubernetes:yaml:decode", { text: "a: 1" });
     expect(yaml).to.deep.equal({ result: [{ a: 1 }] });
-    const { urn } = monitor.register(requestOf("cloud:index:Bucket", "b"));
+    const { urn } = monitor.register(buildResourceRequest("cloud:index:Bucket", "b"));
     expect(await monitor.invoke("pulumi:pulumi:getResource", { urn })).to.include({ urn });
     await monitor.invoke("cloud:index:find", {});
     expect(monitor.warnings[0]).to.contain("The program calls cloud:index:find");
@@ -64,9 +66,11 @@ describe("MockMonitor", () => {
     ["that is a Secret", { ...object, kind: "Secret" }, true, {}, false],
   ] as const) {
     it(`reports that a ConfigMap ${title} ${expected ? "changes" : "doesn't change"} in place`, () => {
-      monitor = new MockMonitor(siteOf({ config }));
+      monitor = new MockMonitor(buildEvaluationContext({ config }));
       const given = { inputs: { enableConfigMapMutable: "true" } };
-      const { urn } = monitor.register(requestOf("pulumi:providers:kubernetes", "p", given));
+      const { urn } = monitor.register(
+        buildResourceRequest("pulumi:providers:kubernetes", "p", given),
+      );
       const provider = hasProvider ? `${urn}::id` : "";
       const result = monitor.register(configMap({ inputs, provider }));
       expect(monitor.registrations.get(result.urn)?.changesInPlace).to.equal(expected);

@@ -16,7 +16,7 @@ import {
   resolveAliasUrns,
   type Registration,
 } from "../../../../../../cli/lib/evaluate/resources/resource";
-import { registrationOf, siteOf } from "../../../../../support/resources";
+import { buildRegistration, buildEvaluationContext } from "../../../../../support/resources";
 
 const stack = "urn:pulumi:dev::cloud";
 const parent = `${stack}::a:b:Parent::above`;
@@ -37,7 +37,10 @@ describe("resource aliases", () => {
     it(`resolve to ${urn}`, () => {
       const message = registration("new", parent);
       message.setAliasesList([alias instanceof Alias ? alias : new Alias().setSpec(alias)]);
-      const resource: Registration = { ...registrationOf("", ""), ...toResourceRequest(message) };
+      const resource: Registration = {
+        ...buildRegistration("", ""),
+        ...toResourceRequest(message),
+      };
       expect(resolveAliasUrns(resource, "dev", "cloud")).to.deep.equal([`${stack}::${urn}`]);
     });
   }
@@ -45,10 +48,10 @@ describe("resource aliases", () => {
 
 describe("a child resource of a component", () => {
   it("inherits protect, retainOnDelete and deletedWith unless it overrides them", async () => {
-    const monitor = new MockMonitor(siteOf());
+    const monitor = new MockMonitor(buildEvaluationContext());
     const transforms = new TransformRunner(monitor);
     const lifecycle = { isProtected: true, isRetained: true, deletedWith: "urn:other" };
-    const { urn } = monitor.register({ ...registrationOf("a:b:C", "one"), lifecycle });
+    const { urn } = monitor.register({ ...buildRegistration("a:b:C", "one"), lifecycle });
     const message = registration("child", urn).setRetainondelete(false);
     const found = toResourceRequest(message, await transforms.apply(message));
     expect(found.lifecycle).to.include({ ...lifecycle, isRetained: false });
@@ -72,7 +75,7 @@ describe("a child resource of a component", () => {
         resolve(bound);
       });
     });
-    const monitor = new MockMonitor(siteOf());
+    const monitor = new MockMonitor(buildEvaluationContext());
     const transforms = new TransformRunner(monitor);
     const register = async (message: RegisterResourceRequest): Promise<string> =>
       monitor.register(toResourceRequest(message, await transforms.apply(message))).urn;

@@ -18,8 +18,8 @@ import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockMoni
 import { promisifyRpc as answer } from "../../../../../../cli/lib/evaluate/monitor/promisify";
 import { serveMonitor } from "../../../../../../cli/lib/evaluate/monitor/server";
 import { packageName } from "../../../../../../components/util";
-import { projectFolder } from "../../../../../support/projectFiles";
-import { siteOf } from "../../../../../support/resources";
+import { projectRoot } from "../../../../../support/projectFiles";
+import { buildEvaluationContext } from "../../../../../support/resources";
 
 describe("the mock monitor's gRPC server", () => {
   let monitor: MockMonitor;
@@ -27,7 +27,7 @@ describe("the mock monitor's gRPC server", () => {
   let engine: EngineClient;
 
   beforeEach(async () => {
-    monitor = new MockMonitor(siteOf());
+    monitor = new MockMonitor(buildEvaluationContext());
     service = await serveMonitor(monitor);
     engine = new EngineClient(service.address, credentials.createInsecure());
   });
@@ -66,7 +66,7 @@ describe("the mock monitor's gRPC server", () => {
     const getSchema = (name: string): Promise<GetSchemaResponse> =>
       answer((done) => loader.getSchema(new GetSchemaRequest().setPackage(name), done));
     const found = Buffer.from((await getSchema(packageName)).getSchema_asU8());
-    expect(found.equals(readFileSync(join(projectFolder, "schema.json")))).to.equal(true);
+    expect(found.equals(readFileSync(join(projectRoot, "schema.json")))).to.equal(true);
     const error: unknown = await getSchema("unheard-of").catch((reason: unknown) => reason);
     loader.close();
     expect(String(error)).to.contain('"pulumi plugin install resource unheard-of"');

@@ -12,19 +12,19 @@ import {
 import { buildImage } from "../../../../../../cli/lib/images/build";
 import { ProcessRunner } from "../../../../../../cli/lib/pulumi/cli/subprocess";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { registrationOf } from "../../../../../support/resources";
-import { scratchForEach } from "../../../../../support/scratch";
+import { buildRegistration } from "../../../../../support/resources";
+import { useTempDir } from "../../../../../support/scratch";
 
-const image = (type: string) => (inputs: JsonObject) => registrationOf(type, "i", { inputs });
+const image = (type: string) => (inputs: JsonObject) => buildRegistration(type, "i", { inputs });
 const classic = image("docker:index/image:Image");
 const buildkit = image("docker-build:index:Image");
 
 describe("listImageBuilds", () => {
-  const folder = scratchForEach();
+  const folder = useTempDir();
 
   function builds(...resources: Registration[]): ImageBuild[] {
     for (const name of ["docker", "stack"]) folder.write(`${name}/file`);
-    return listImageBuilds(resources, folder.at("stack"), folder.path);
+    return listImageBuilds(resources, folder.resolve("stack"), folder.path);
   }
 
   it("lists the builds of both Docker providers by name, and no other resources", () => {
@@ -91,12 +91,12 @@ describe("listImageBuilds", () => {
     folder.write("bin/docker", '#!/bin/sh\necho "$* $https_proxy $TOKEN" >called\n', 0o755);
     const shell = new ProcessRunner({
       cwd: folder.path,
-      env: { PATH: folder.at("bin"), TOKEN: "own" },
+      env: { PATH: folder.resolve("bin"), TOKEN: "own" },
     });
     for (const build of builds(classic({ imageName: "a", build: { args } }))) {
       await buildImage(build, shell, () => undefined);
     }
-    expect(readFileSync(folder.at("called"), "utf8")).to.equal(
+    expect(readFileSync(folder.resolve("called"), "utf8")).to.equal(
       "build --tag a --build-arg TOKEN --build-arg https_proxy stack canary own\n",
     );
   });

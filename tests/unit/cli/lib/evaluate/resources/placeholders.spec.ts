@@ -7,10 +7,10 @@ import {
 } from "../../../../../../cli/lib/evaluate/resources/placeholders";
 import { isSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { requestOf } from "../../../../../support/resources";
+import { buildResourceRequest } from "../../../../../support/resources";
 
 const respondTo = (type: string, inputs: JsonObject, secretOutputs: string[] = []) =>
-  buildMockResponse(requestOf(type, "one", { inputs, secretOutputs }), undefined);
+  buildMockResponse(buildResourceRequest(type, "one", { inputs, secretOutputs }), undefined);
 
 describe("buildMockResponse", () => {
   it("uses placeholders for provider-computed outputs, and honors additionalSecretOutputs", () => {
@@ -34,7 +34,7 @@ describe("buildMockResponse", () => {
     };
     const manifest = { content, shown: content, confidential: false };
     const { id, state } = buildMockResponse(
-      requestOf("kubernetes:core/v1:Service", "one", { inputs: content }),
+      buildResourceRequest("kubernetes:core/v1:Service", "one", { inputs: content }),
       manifest,
     );
     expect(id).to.equal("default/one-udp");

@@ -12,15 +12,15 @@ import { startPluginProcess } from "../../../../../../cli/lib/evaluate/runtime/p
 import type { ProgramResult } from "../../../../../../cli/lib/evaluate/runtime/runProgram";
 import { readProject } from "../../../../../../cli/lib/yaml/projectFile";
 import { expectError, expectRejection } from "../../../../../support/errors";
-import { projectFolder } from "../../../../../support/projectFiles";
-import { siteOf } from "../../../../../support/resources";
-import { type Scratch, scratchForEach } from "../../../../../support/scratch";
+import { projectRoot } from "../../../../../support/projectFiles";
+import { buildEvaluationContext } from "../../../../../support/resources";
+import { type TempDir, useTempDir } from "../../../../../support/scratch";
 
 const address = "127.0.0.1:1";
 
 /** Writes a project and returns its launch settings. `program` defaults to the project's entry point. */
 function createLaunch(
-  folder: Scratch,
+  folder: TempDir,
   runtime: string,
   more = "",
   program?: string,
@@ -28,12 +28,16 @@ function createLaunch(
   folder.write("Pulumi.yaml", `name: cloud\nruntime: ${runtime}\n${more}`);
   const project = readProject(folder.path);
   const { folder: directory, entry } = resolveEntryPoint(project);
-  const site = siteOf({ cwd: directory, config: { "cloud:a": "b" }, secretKeys: ["cloud:a"] });
+  const site = buildEvaluationContext({
+    cwd: directory,
+    config: { "cloud:a": "b" },
+    secretKeys: ["cloud:a"],
+  });
   return { ...site, project, program: program ?? entry, traces: false };
 }
 
 describe("buildProgramCommand", () => {
-  const folder = scratchForEach();
+  const folder = useTempDir();
 
   function command(runtime: string, more = "", program?: string): ProgramCommand {
     const found = buildProgramCommand(createLaunch(folder, runtime, more, program), address);
@@ -59,7 +63,7 @@ describe("buildProgramCommand", () => {
     expect(env).to.include({ PATH: process.env["PATH"] }).and.not.have.property("GITHUB_TOKEN");
   });
 
-  const python = join(projectFolder, "cli/lib/evaluate/runtime/program.py");
+  const python = join(projectRoot, "cli/lib/evaluate/runtime/program.py");
   for (const [runtime, file, ...expected] of [
     ["go", "", "go", "run", "."],
     ["{ name: go, options: { binary: bin/cloud } }", "", "./bin/cloud"],
@@ -106,7 +110,7 @@ describe("buildProgramCommand", () => {
     const compiled = command("nodejs", "", "index.js");
     expect(compiled.env).not.to.have.property("PULUMI_NODEJS_TYPESCRIPT");
     expect(compiled.args).to.include(
-      join(projectFolder, "bin/cli/lib/evaluate/runtime/nodeRunner.js"),
+      join(projectRoot, "bin/cli/lib/evaluate/runtime/nodeRunner.js"),
     );
   });
 
@@ -124,7 +128,7 @@ describe("buildProgramCommand", () => {
     expect(getMessage("ProgramNotFound", "nodejs", "main: bin/index.js")).to.contain("Compile");
     folder.write("index.js");
     expect(getMessage("SdkNotFound", "nodejs")).to.contain("npm install");
-    rmSync(folder.at("index.js"));
+    rmSync(folder.resolve("index.js"));
     folder.write("index.ts");
     folder.write("node_modules/@pulumi/pulumi/package.json", "{}");
     folder.write("node_modules/typescript/package.json", '{ "version": "7.0.2" }');
@@ -137,7 +141,7 @@ describe("buildProgramCommand", () => {
     folder.write("deep/main.js");
     command("python", "main: deep");
     expect(resolveEntryPoint(readProject(folder.path))).to.deep.equal({
-      folder: folder.at("deep"),
+      folder: folder.resolve("deep"),
       entry: ".",
     });
     command("python", "main: deep/main.js");
@@ -148,7 +152,7 @@ describe("buildProgramCommand", () => {
 // A fake language host. Depending on the entry point, it succeeds, bails, or returns the request as its error.
 const host = `#!${process.execPath}
 const { createRequire } = require("node:module");
-const required = createRequire(${JSON.stringify(join(projectFolder, "package.json"))});
+const required = createRequire(${JSON.stringify(join(projectRoot, "package.json"))});
 const { Server, ServerCredentials } = required("@grpc/grpc-js");
 const { LanguageRuntimeService } = required("@pulumi/pulumi/proto/language_grpc_pb");
 const { RunResponse } = required("@pulumi/pulumi/proto/language_pb");
@@ -166,7 +170,7 @@ server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (_, port) =>
 `;
 
 describe("runWithLanguageHost", () => {
-  const folder = scratchForEach();
+  const folder = useTempDir();
   const run = (program: string): Promise<ProgramResult> => {
     const file = folder.write("host", host, 0o755);
     return runWithLanguageHost(file, createLaunch(folder, "cobol", "", program), address);

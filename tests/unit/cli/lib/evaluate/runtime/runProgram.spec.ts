@@ -5,7 +5,7 @@ import {
   runProgram,
 } from "../../../../../../cli/lib/evaluate/runtime/runProgram";
 import { expectRejection } from "../../../../../support/errors";
-import { siteOf } from "../../../../../support/resources";
+import { buildEvaluationContext } from "../../../../../support/resources";
 
 describe("extractErrorMessage", () => {
   const header = "Running program '/a/index.js' failed with an unhandled exception:\n";
@@ -65,7 +65,7 @@ describe("runProgram", () => {
   it("passes the environment, and returns the exit code and stderr", async () => {
     const result = await runProgram(
       node("console.error(process.env.TOLD); process.exit(3)"),
-      siteOf(),
+      buildEvaluationContext(),
       2,
     );
     expect(result).to.deep.equal({ code: 3, errorOutput: "this\n", findings: undefined });
@@ -76,13 +76,13 @@ describe("runProgram", () => {
       require("node:fs").writeFileSync(4, require("node:v8").serialize(found));
       process.exit();
     });`;
-    const site = siteOf({ key: "k" });
+    const site = buildEvaluationContext({ key: "k" });
     expect((await runProgram(node(script, true), site, 2)).findings).to.deep.equal(site);
     expect((await runProgram(node("process.exit(3)", true), site, 2)).findings).to.equal(undefined);
   });
 
   it("reports a runtime that isn't installed", async () => {
-    const result = runProgram({ ...node(""), file: "no-such-tool" }, siteOf(), 2);
+    const result = runProgram({ ...node(""), file: "no-such-tool" }, buildEvaluationContext(), 2);
     expect((await expectRejection(result, "RuntimeNotFound")).message).to.contain("no-such-tool");
   });
 });

@@ -7,12 +7,12 @@ import {
 } from "../../../../../../cli/lib/plan/compare/snapshot";
 import { computePlan } from "../../../../../../cli/lib/plan/plan";
 import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
-import { declared, sideOf } from "../../../../../support/sides";
+import { buildSnapshotResource, buildStackSnapshot } from "../../../../../support/sides";
 
 const resourceAt = (key: string, ...aliases: string[]): SnapshotResource =>
-  declared(key, {}, { aliases });
+  buildSnapshotResource(key, {}, { aliases });
 const childOf = (parent: string, key: string, ...aliases: string[]): SnapshotResource =>
-  declared(key, {}, { aliases, parent });
+  buildSnapshotResource(key, {}, { aliases, parent });
 
 describe("ResourceMatcher", () => {
   for (const [title, before, after, pairs] of [
@@ -52,7 +52,9 @@ describe("ResourceMatcher", () => {
     ],
   ] as const) {
     it(title, () => {
-      const matcher = new ResourceMatcher(sideOf(...before.map((key) => declared(key))));
+      const matcher = new ResourceMatcher(
+        buildStackSnapshot(...before.map((key) => buildSnapshotResource(key))),
+      );
       const found = [
         ...after.map((resource) => matcher.match(resource)),
         ...matcher.listUnmatched(),
@@ -73,7 +75,7 @@ describe("ResourceMatcher", () => {
 });
 
 const aliased = (type: string, name: string, oldName: string, inputs: JsonObject, more = {}) =>
-  declared(`${type}::${name}`, inputs, { aliases: [`${type}::${oldName}`], ...more });
+  buildSnapshotResource(`${type}::${name}`, inputs, { aliases: [`${type}::${oldName}`], ...more });
 const key = (rsaBits: number, name = "one-key", oldName = name): SnapshotResource =>
   aliased("tls:index/privateKey:PrivateKey", name, oldName, { rsaBits });
 const map = (
@@ -85,13 +87,13 @@ const map = (
   const inputs = { kind: "ConfigMap", data: { text } };
   return aliased("kubernetes:core/v1:ConfigMap", name, oldName, inputs, { generatedName });
 };
-const pod = (value: Json): SnapshotResource => declared("a:b:Pod::pod", { value });
+const pod = (value: Json): SnapshotResource => buildSnapshotResource("a:b:Pod::pod", { value });
 const placeholder = "placeholder-for-one-key-pem";
 const secret = (text: string): Json => createSecretMark("a mark", [text]);
 
 /** Returns the Pod's changed values. */
 function listPodChanges(before: SnapshotResource[], after: SnapshotResource[]): string[] {
-  const { steps } = computePlan(sideOf(...before), sideOf(...after));
+  const { steps } = computePlan(buildStackSnapshot(...before), buildStackSnapshot(...after));
   const { changes = [] } = steps.find(({ kind }) => kind === "Pod") ?? {};
   return changes.map(({ before: from, after: to }) => JSON.stringify([from, to]));
 }

@@ -11,7 +11,11 @@ import { toReadableValue } from "../../../../../../cli/lib/plan/compare/readable
 import { createSnapshot } from "../../../../../../cli/lib/plan/compare/snapshot";
 import { computePlan } from "../../../../../../cli/lib/plan/plan";
 import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
-import { rehearsalOf, requestOf, siteOf } from "../../../../../support/resources";
+import {
+  buildEvaluation,
+  buildResourceRequest,
+  buildEvaluationContext,
+} from "../../../../../support/resources";
 
 const signed = (kind: keyof typeof signatures, more: JsonObject): JsonObject => ({
   [signatureKey]: signatures[kind],
@@ -21,8 +25,11 @@ const urn = "urn:pulumi:dev::cloud::aws:ec2:Vpc::net";
 
 it("createSnapshot distinguishes ciphertexts at any path, including in arrays", () => {
   const encrypted = (secure: string) =>
-    createSnapshot(rehearsalOf(), { a: { b: { secure } }, list: ["x", { secure }], c: "d" }, "key")
-      .encrypted;
+    createSnapshot(
+      buildEvaluation(),
+      { a: { b: { secure } }, list: ["x", { secure }], c: "d" },
+      "key",
+    ).encrypted;
   expect(encrypted("v1")).to.have.all.keys("a.b", "list.1");
   expect(encrypted("v1")).to.deep.equal(encrypted("v1"));
   expect(encrypted("v1")["list.1"]).not.to.equal(encrypted("v2")["list.1"]);
@@ -54,7 +61,7 @@ describe("toReadableValue", () => {
 
   it("hides secrets and SDK signatures in the inputs of a remote component", () => {
     const snapshotWith = (word: string): ReturnType<typeof createSnapshot> => {
-      const monitor = new MockMonitor(siteOf());
+      const monitor = new MockMonitor(buildEvaluationContext());
       const inputs = {
         password: signed("outputValue", { value: `canary-${word}`, secret: true }),
         users: [
@@ -63,9 +70,9 @@ describe("toReadableValue", () => {
         vpc: signed("outputValue", { value: signed("resource", { urn: urn + word, id: word }) }),
         later: word === "a" ? "now" : signed("outputValue", {}),
       };
-      monitor.register(requestOf("eks:index:Cluster", "eks", { custom: false, inputs }));
+      monitor.register(buildResourceRequest("eks:index:Cluster", "eks", { custom: false, inputs }));
       return createSnapshot(
-        rehearsalOf({ resources: [...monitor.registrations.values()] }),
+        buildEvaluation({ resources: [...monitor.registrations.values()] }),
         {},
         "key",
       );

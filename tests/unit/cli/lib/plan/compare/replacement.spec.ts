@@ -10,8 +10,8 @@ import {
 } from "../../../../../../cli/lib/plan/compare/snapshot";
 import { computePlan } from "../../../../../../cli/lib/plan/plan";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { stepNames } from "../../../../../support/plans";
-import { declared, sideOf } from "../../../../../support/sides";
+import { listStepNames } from "../../../../../support/plans";
+import { buildSnapshotResource, buildStackSnapshot } from "../../../../../support/sides";
 
 const changed = (path: string, more: Partial<FieldChange> = {}): FieldChange => ({
   path,
@@ -108,7 +108,11 @@ describe("replaceOnChanges", () => {
       const before: JsonObject = {
         a: path === "a.b.c" && isReplaced ? { b: createSecretMark("x") } : a,
       };
-      const resource = declared("a:b:C::c", {}, { lifecycle: { replaceOnChanges: [path] } });
+      const resource = buildSnapshotResource(
+        "a:b:C::c",
+        {},
+        { lifecycle: { replaceOnChanges: [path] } },
+      );
       const found = isReplaced ? [`replaceOnChanges ${path}`] : [];
       const newInputs = JSON.parse(JSON.stringify(after)) as JsonObject;
       expect(findReplaceOnChanges(resource, before, newInputs)).to.deep.equal(found);
@@ -125,7 +129,11 @@ function buildSecret(
   lifecycle: SnapshotResource["lifecycle"] = {},
   metadata: JsonObject = named,
 ): SnapshotResource {
-  return declared(secretKey, { kind: "Secret", metadata, stringData: { text } }, { lifecycle });
+  return buildSnapshotResource(
+    secretKey,
+    { kind: "Secret", metadata, stringData: { text } },
+    { lifecycle },
+  );
 }
 
 /** An object whose first input depends on the Secret. */
@@ -136,7 +144,11 @@ function dependent(
   type = kind,
 ): SnapshotResource {
   const sources = { [Object.keys(inputs)[0] ?? ""]: [secretKey] };
-  return declared(`kubernetes:x/v1:${type}::it`, { kind, ...inputs }, { sources, lifecycle });
+  return buildSnapshotResource(
+    `kubernetes:x/v1:${type}::it`,
+    { kind, ...inputs },
+    { sources, lifecycle },
+  );
 }
 
 const job = dependent("Job", { spec: { template: {} } });
@@ -175,8 +187,8 @@ describe("a cascading replacement from a Secret", () => {
     ],
   ] as const) {
     it(`${isReplaced ? "replaces" : "doesn't replace"} ${title}`, () => {
-      const before = sideOf(buildSecret("a"), resource);
-      const steps = stepNames(computePlan(before, sideOf(secret, resource)));
+      const before = buildStackSnapshot(buildSecret("a"), resource);
+      const steps = listStepNames(computePlan(before, buildStackSnapshot(secret, resource)));
       expect(steps.some((step) => step.endsWith(" it"))).to.equal(isReplaced, steps.join());
     });
   }

@@ -2,15 +2,15 @@ import { expect } from "chai";
 import type { SnapshotResource } from "../../../../../../cli/lib/plan/compare/snapshot";
 import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { describePlanItems } from "../../../../../support/planItems";
-import { changeOf } from "../../../../../support/plans";
-import { declared, objectIn } from "../../../../../support/sides";
+import { planResourceChange } from "../../../../../support/plans";
+import { buildSnapshotResource, buildFrontEndResource } from "../../../../../support/sides";
 
 const service = (spec: JsonObject, annotations: JsonObject = {}): SnapshotResource =>
-  objectIn("Service", { metadata: { annotations }, spec });
+  buildFrontEndResource("Service", { metadata: { annotations }, spec });
 const ports = (...entries: [name: string, port: Json][]): SnapshotResource =>
   service({ ports: entries.map(([name, port]) => ({ name, port })) });
 const policy = (cidr: string, to: string, component = "front-end"): SnapshotResource =>
-  objectIn("NetworkPolicy", {
+  buildFrontEndResource("NetworkPolicy", {
     spec: {
       podSelector: { matchLabels: { "app.kubernetes.io/component": component } },
       ingress: [{ from: [{ ipBlock: { cidr } }] }],
@@ -42,7 +42,7 @@ describePlanItems("networking", [
 
 describe("plan items", () => {
   const listItems = (before: SnapshotResource, after: SnapshotResource) =>
-    changeOf(before, after).sections.flatMap((section) => section.items);
+    planResourceChange(before, after).sections.flatMap((section) => section.items);
   const listCodes = (before: SnapshotResource, after: SnapshotResource) =>
     listItems(before, after).map(({ code }) => code);
 
@@ -53,7 +53,8 @@ describe("plan items", () => {
   });
 
   it("report an unknown value only if the field was known before", () => {
-    const map = (text: string): SnapshotResource => objectIn("ConfigMap", { data: { text } });
+    const map = (text: string): SnapshotResource =>
+      buildFrontEndResource("ConfigMap", { data: { text } });
     const [value, address] = [map("placeholder-for-a-x"), map("one.load-balancer.invalid")];
     for (const unknown of [value, address]) {
       const [item] = listItems(map("a"), unknown);
@@ -66,7 +67,11 @@ describe("plan items", () => {
 });
 
 const password = (name: string): SnapshotResource =>
-  declared(`random:index/randomPassword:RandomPassword::${name}`, {}, { frontEnd: "one" });
+  buildSnapshotResource(
+    `random:index/randomPassword:RandomPassword::${name}`,
+    {},
+    { frontEnd: "one" },
+  );
 
 describePlanItems("generated passwords", [
   ["a new oneadmin password", undefined, password("one-password"), "PasswordChanged"],
@@ -88,8 +93,8 @@ function enrolled(version: string, count: number, updatesAtOnce = 1): SnapshotRe
   const hosts = Array.from({ length: count }, (_, index) => ({ name: `kvm${index + 1}` }));
   const plan = JSON.stringify({ hosts, login: { version, updatesAtOnce } });
   return [
-    objectIn("ConfigMap", { data: { "hypervisors.json": plan } }, "one-hypervisors"),
-    objectIn("Job", { metadata: { labels: { version } } }, "one-hypervisors"),
+    buildFrontEndResource("ConfigMap", { data: { "hypervisors.json": plan } }, "one-hypervisors"),
+    buildFrontEndResource("Job", { metadata: { labels: { version } } }, "one-hypervisors"),
   ];
 }
 

@@ -1,22 +1,22 @@
 import type { SnapshotResource } from "../../../../../../cli/lib/plan/compare/snapshot";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { describePlanItems } from "../../../../../support/planItems";
-import { declared, objectIn } from "../../../../../support/sides";
+import { buildSnapshotResource, buildFrontEndResource } from "../../../../../support/sides";
 
 const pvc = (storageClassName: string, name = "one-data"): SnapshotResource =>
-  objectIn("PersistentVolumeClaim", { spec: { storageClassName } }, name);
+  buildFrontEndResource("PersistentVolumeClaim", { spec: { storageClassName } }, name);
 const size = (storage: string): JsonObject => ({ spec: { resources: { requests: { storage } } } });
 const sized = (storage: string, name = "one-data"): SnapshotResource =>
-  objectIn("PersistentVolumeClaim", size(storage), name);
+  buildFrontEndResource("PersistentVolumeClaim", size(storage), name);
 const retainedPvc = (provider: SnapshotResource): SnapshotResource => {
   const inputs = { kind: "PersistentVolumeClaim", metadata: { name: "data" } };
   const patch = "kubernetes:core/v1:PersistentVolumeClaimPatch::one-data";
-  return declared(patch, inputs, { frontEnd: "one", provider });
+  return buildSnapshotResource(patch, inputs, { frontEnd: "one", provider });
 };
 const provider = (activeCluster: string): SnapshotResource =>
-  declared("pulumi:providers:kubernetes::p", { activeCluster });
+  buildSnapshotResource("pulumi:providers:kubernetes::p", { activeCluster });
 const statefulSet = (pod: JsonObject, spec: JsonObject = {}, version = "7.4.0"): SnapshotResource =>
-  objectIn("StatefulSet", {
+  buildFrontEndResource("StatefulSet", {
     metadata: { labels: { "app.kubernetes.io/version": version } },
     spec: { template: { spec: pod }, ...spec },
   });
@@ -29,17 +29,17 @@ const pods = (replicas: number, image: string, version?: string): SnapshotResour
   statefulSet({ containers: [{ name: "oned", image }] }, { replicas }, version);
 
 const service = (spec: JsonObject, annotations: JsonObject = {}): SnapshotResource =>
-  objectIn("Service", { metadata: { annotations }, spec });
+  buildFrontEndResource("Service", { metadata: { annotations }, spec });
 const target = (targetPort: string | number): SnapshotResource =>
   service({ ports: [{ name: "oned", port: 2633, targetPort }] });
 
 const secret = (suffix: string, field: string, text: string): SnapshotResource =>
-  objectIn("Secret", { stringData: { [field]: text } }, `one-${suffix}`);
+  buildFrontEndResource("Secret", { stringData: { [field]: text } }, `one-${suffix}`);
 const sshKey = (text: string): SnapshotResource => secret("credentials", "ssh-private-key", text);
 const hostKey = (text: string): SnapshotResource => secret("host-key", "ssh_host_key", text);
 const certificate = (text: string): SnapshotResource => secret("tls", "tls.crt", text);
 const frontEndResource = (key: string, inputs: JsonObject = {}): SnapshotResource =>
-  declared(key, inputs, { frontEnd: "one" });
+  buildSnapshotResource(key, inputs, { frontEnd: "one" });
 const ca = (hours: number): SnapshotResource =>
   frontEndResource("tls:index/selfSignedCert:SelfSignedCert::one-tls-ca", { hours });
 const key = (rsaBits: number): SnapshotResource =>
@@ -51,19 +51,26 @@ const role = (
   lifecycle: SnapshotResource["lifecycle"] = {},
   name = "one",
 ): SnapshotResource => ({
-  ...objectIn("Role", inputs, name),
+  ...buildFrontEndResource("Role", inputs, name),
   lifecycle,
 });
 const protect = { isProtected: true };
 const team = (name: string, ...roles: string[]): SnapshotResource[] =>
   roles.map((roleName) => role({ metadata: { labels: { team: name } } }, {}, roleName));
 const secretAndDependent = (text: string, isProtected: boolean): SnapshotResource[] => {
-  const host = objectIn("Secret", { metadata: { name: "s" }, stringData: { text } }, "host");
+  const host = buildFrontEndResource(
+    "Secret",
+    { metadata: { name: "s" }, stringData: { text } },
+    "host",
+  );
   const deletedWith = `urn:pulumi:dev::cloud::${host.key}`;
   return [host, role({}, { deletedWith, isProtected }, "guest")];
 };
 const namespacePatch = (name: string): SnapshotResource =>
-  declared("kubernetes:core/v1:NamespacePatch::one", { kind: "Namespace", metadata: { name } });
+  buildSnapshotResource("kubernetes:core/v1:NamespacePatch::one", {
+    kind: "Namespace",
+    metadata: { name },
+  });
 const eightRoles = (letter: string, oldLetter = letter): SnapshotResource[] =>
   Array.from({ length: 8 }, (_, i) => {
     const aliases = [role({}, {}, `${oldLetter}${i}`).key];
@@ -174,14 +181,14 @@ describePlanItems("certificates and keys", [
 describePlanItems("other resources", [
   [
     "a deleted enrollment Job",
-    objectIn("Job", {}, "one-hypervisors"),
+    buildFrontEndResource("Job", {}, "one-hypervisors"),
     undefined,
     "EnrollmentChanged",
   ],
   [
     "an unknown address in the enrollment Job",
-    objectIn("Job", { address: "192.0.2.1" }, "one-hypervisors"),
-    objectIn("Job", { address: "placeholder-for-the-update" }, "one-hypervisors"),
+    buildFrontEndResource("Job", { address: "192.0.2.1" }, "one-hypervisors"),
+    buildFrontEndResource("Job", { address: "placeholder-for-the-update" }, "one-hypervisors"),
     "UnknownValue",
   ],
   ["a new image tag", image("a:1"), image("a:2"), "ImageChanged"],
@@ -198,10 +205,14 @@ describePlanItems("other resources", [
   ["one changed field", role({ a: 1 }), role({ a: 2 }), "ResourceChanged"],
   ["many changed fields", role({ a: 1, b: 1, c: 1, d: 1 }), role({}), "ResourceChanged"],
   ["a deleted Role", role({}), undefined, "!ResourceDestroyed"],
-  ["a deleted ConfigMap", objectIn("ConfigMap"), undefined, "ResourceChanged"],
+  ["a deleted ConfigMap", buildFrontEndResource("ConfigMap"), undefined, "ResourceChanged"],
   [
     "a retained resource",
-    declared("random:index/randomPet:RandomPet::pet", {}, { lifecycle: { isRetained: true } }),
+    buildSnapshotResource(
+      "random:index/randomPet:RandomPet::pet",
+      {},
+      { lifecycle: { isRetained: true } },
+    ),
     undefined,
     "ResourceChanged",
   ],
@@ -214,7 +225,7 @@ const [oldName, newName] = [{ metadata: { name: "r" } }, { metadata: { name: "s"
 describePlanItems("protected resources", [
   [
     "a deletion",
-    [role({}, protect), { ...objectIn("ConfigMap"), lifecycle: protect }],
+    [role({}, protect), { ...buildFrontEndResource("ConfigMap"), lifecycle: protect }],
     undefined,
     "!UpdateRejected",
     "!ResourceDestroyed",

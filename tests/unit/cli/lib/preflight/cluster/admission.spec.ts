@@ -1,22 +1,22 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { expect } from "chai";
 import {
-  checkBarePods,
+  checkBarePodAdmission,
   checkPodAdmission,
 } from "../../../../../../cli/lib/preflight/cluster/admission";
 import { type JsonObject, getObject } from "../../../../../../cli/lib/util/json";
-import { ApiStub } from "../../../../../support/apiStub";
-import { frontEndOf } from "../../../../../support/declaredStack";
+import { FakeApiServer } from "../../../../../support/apiStub";
+import { buildFrontEndStatefulSet } from "../../../../../support/declaredStack";
 
 /** A fake API server that records the user of each request. */
-class AdmissionStub extends ApiStub {
+class AdmissionStub extends FakeApiServer {
   readonly users: string[] = [];
   allowsImpersonation = true;
   rejectsBarePods = false;
   /** The message with which every pod is rejected. */
   rejection: string | undefined;
 
-  protected override answer(
+  protected override handle(
     request: IncomingMessage,
     response: ServerResponse,
     body: string,
@@ -24,8 +24,8 @@ class AdmissionStub extends ApiStub {
     const user = String(request.headers["impersonate-user"] ?? "me");
     this.users.push(user.split(":").at(-1) ?? "");
     const message = this.getRejection(user, body);
-    this.refuses = () => (message === undefined ? undefined : { code: 403, message });
-    super.answer(request, response, body);
+    this.rejects = () => (message === undefined ? undefined : { code: 403, message });
+    super.handle(request, response, body);
   }
 
   private getRejection(user: string, body: string): string | undefined {
@@ -49,7 +49,11 @@ describe("the pod admission check", () => {
   });
 
   it("impersonates the StatefulSet controller and sets an owner reference", async () => {
-    const { verdict } = await checkPodAdmission(await cluster.api(), "one", frontEndOf());
+    const { verdict } = await checkPodAdmission(
+      await cluster.api(),
+      "one",
+      buildFrontEndStatefulSet(),
+    );
     expect(verdict).to.equal("ok");
     expect(new Set(cluster.users)).to.deep.equal(new Set(["statefulset-controller"]));
     expect(cluster.bodies.join("")).to.match(/"ownerReferences":\[\{[^}]*"kind":"StatefulSet"/);
@@ -57,7 +61,11 @@ describe("the pod admission check", () => {
 
   it("falls back to the current user without permission to impersonate", async () => {
     cluster.allowsImpersonation = false;
-    const { verdict } = await checkPodAdmission(await cluster.api(), "one", frontEndOf());
+    const { verdict } = await checkPodAdmission(
+      await cluster.api(),
+      "one",
+      buildFrontEndStatefulSet(),
+    );
     expect([verdict, cluster.users.at(-1)]).to.deep.equal(["ok", "me"]);
   });
 
@@ -65,25 +73,33 @@ describe("the pod admission check", () => {
     const api = await cluster.api();
     cluster.rejectsBarePods = true;
     expect(
-      await checkBarePods(api, "one", [{ metadata: { name: "one-trial" }, spec: {} }]),
+      await checkBarePodAdmission(api, "one", [{ metadata: { name: "one-trial" }, spec: {} }]),
     ).to.deep.equal([]);
     expect(cluster.users.at(-1)).to.equal("job-controller");
     cluster.rejectsBarePods = false;
   });
 
   it("reports an injected mesh sidecar, and how to opt out", async () => {
-    cluster.grows = (pod: JsonObject) => ({
+    cluster.onCreate = (pod: JsonObject) => ({
       ...pod,
       spec: { ...getObject(pod, "spec"), initContainers: [{ name: "istio-proxy" }] },
     });
-    const { text } = await checkPodAdmission(await cluster.api(), "one", frontEndOf());
+    const { text } = await checkPodAdmission(
+      await cluster.api(),
+      "one",
+      buildFrontEndStatefulSet(),
+    );
     expect(text).to.contain('Set `labels: { sidecar.istio.io/inject: "false" }`');
   });
 
   it("suggests containerLimits if a LimitRange's default is below the requests", async () => {
     cluster.rejection =
       'Invalid value: "512Mi": must be less than or equal to memory limit of 256Mi';
-    const { code, text } = await checkPodAdmission(await cluster.api(), "one", frontEndOf());
+    const { code, text } = await checkPodAdmission(
+      await cluster.api(),
+      "one",
+      buildFrontEndStatefulSet(),
+    );
     cluster.rejection = undefined;
     expect(code).to.equal("PolicyRejection");
     expect(text).to.contain('such as `containerLimits: { cpu: "2", memory: 2Gi }`');
@@ -91,7 +107,11 @@ describe("the pod admission check", () => {
 
   it("suggests the opt-out if Pod Security rejects a mesh's init container", async () => {
     cluster.rejection = 'violates PodSecurity "restricted": capabilities (container "istio-init")';
-    const { verdict, text } = await checkPodAdmission(await cluster.api(), "one", frontEndOf());
+    const { verdict, text } = await checkPodAdmission(
+      await cluster.api(),
+      "one",
+      buildFrontEndStatefulSet(),
+    );
     cluster.rejection = undefined;
     expect(verdict).to.equal("fails");
     expect(text).to.match(/Pod Security forbids\. Set `labels: .*istio.io.inject: "false" }`\.$/);

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { findUnschedulablePod } from "../../../../../../cli/lib/preflight/cluster/capacity";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../../support/apiStub";
-import { objectOf, stackOf } from "../../../../../support/declaredStack";
+import { useFakeApiServer } from "../../../../../support/apiStub";
+import { buildKubeObject, createDesiredState } from "../../../../../support/declaredStack";
 
 const labels = { app: "one" };
 const containers = (cpu: string, memory = "1Gi") => [
@@ -13,7 +13,7 @@ const containers = (cpu: string, memory = "1Gi") => [
 function frontEnd(replicas: number, cpu: string, more: JsonObject = {}): JsonObject {
   const template = { metadata: { labels }, spec: { containers: containers(cpu), ...more } };
   const spec = { replicas, selector: { matchLabels: labels }, template };
-  return objectOf("StatefulSet", "one", { spec });
+  return buildKubeObject("StatefulSet", "one", { spec });
 }
 
 function node(
@@ -25,24 +25,24 @@ function node(
   const labels = { "kubernetes.io/hostname": name, "kubernetes.io/arch": architecture, disk: name };
   const nodeInfo = { architecture };
   const status = { nodeInfo, allocatable: { cpu, memory: "8Gi", pods: "110" } };
-  return objectOf("Node", name, { metadata: { labels }, status, spec: more });
+  return buildKubeObject("Node", name, { metadata: { labels }, status, spec: more });
 }
 
 function pod(name: string, nodeName: string, cpu: string, more: JsonObject = {}): JsonObject {
   const spec = { nodeName, containers: containers(cpu) };
   const metadata: JsonObject = name.startsWith("one-") ? { labels } : {};
-  return objectOf("Pod", name, { metadata, spec, status: { phase: "Running" }, ...more });
+  return buildKubeObject("Pod", name, { metadata, spec, status: { phase: "Running" }, ...more });
 }
 
 describe("the node capacity check", () => {
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
 
   async function findProblem(
     desired: JsonObject,
     ...live: JsonObject[]
   ): Promise<string | undefined> {
     cluster.objects.splice(0, cluster.objects.length, ...live);
-    return findUnschedulablePod(await cluster.api(), stackOf(desired));
+    return findUnschedulablePod(await cluster.api(), createDesiredState(desired));
   }
 
   it("reports the pod that fits on no node, with the reason", async () => {
@@ -56,7 +56,7 @@ describe("the node capacity check", () => {
 
   it("reports that no node has the image's architecture", async () => {
     const nodeInfo = { architecture: "arm64" };
-    const arm = objectOf("Node", "a", { metadata: {}, status: { nodeInfo } });
+    const arm = buildKubeObject("Node", "a", { metadata: {}, status: { nodeInfo } });
     const desired = frontEnd(1, "1", { nodeSelector: { "kubernetes.io/arch": "amd64" } });
     expect(await findProblem(desired, arm)).to.match(
       /built for amd64, but the nodes are arm64\. Set `image.build.platform` to linux\/arm64/,
@@ -107,10 +107,12 @@ describe("the node capacity check", () => {
 
   it("respects the node affinity of a pod's volume", async () => {
     const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
-    const pvc = objectOf("PersistentVolumeClaim", "data", { spec: { volumeName: "local" } });
+    const pvc = buildKubeObject("PersistentVolumeClaim", "data", { spec: { volumeName: "local" } });
     const matchExpressions = [{ key: "disk", operator: "In", values: ["a"] }];
     const required = { nodeSelectorTerms: [{ matchExpressions }] };
-    const volume = objectOf("PersistentVolume", "local", { spec: { nodeAffinity: { required } } });
+    const volume = buildKubeObject("PersistentVolume", "local", {
+      spec: { nodeAffinity: { required } },
+    });
     const [desired, nodes] = [frontEnd(1, "2", { volumes }), [node("a", "1"), node("b", "4")]];
     expect(await findProblem(desired, ...nodes)).to.equal(undefined);
     expect(await findProblem(desired, ...nodes, pvc, volume)).to.contain(

@@ -1,24 +1,24 @@
 import { expect } from "chai";
 import { findQuotaViolations } from "../../../../../../cli/lib/preflight/cluster/quotas";
-import { clusterForEach } from "../../../../../support/apiStub";
-import { objectOf, stackOf } from "../../../../../support/declaredStack";
+import { useFakeApiServer } from "../../../../../support/apiStub";
+import { buildKubeObject, createDesiredState } from "../../../../../support/declaredStack";
 
 const quota =
   'services "one" is forbidden: exceeded quota: team, requested: services.loadbalancers=1';
 
 describe("the quota check", () => {
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
 
   for (const [message, expected] of [
     [quota, [`rejects Service one: ${quota}`]],
     ["the server is busy", []],
   ] as const) {
     it(`${expected.length === 0 ? "ignores" : "reports"} the rejection: ${message}`, async () => {
-      cluster.refuses = (request) =>
+      cluster.rejects = (request) =>
         request.startsWith("PATCH") ? { code: 403, message } : undefined;
       const texts = await findQuotaViolations(
         await cluster.api(),
-        stackOf(objectOf("Service", "one")),
+        createDesiredState(buildKubeObject("Service", "one")),
       );
       expect(texts).to.have.length(expected.length);
       for (const [index, fragment] of expected.entries()) expect(texts[index]).to.contain(fragment);

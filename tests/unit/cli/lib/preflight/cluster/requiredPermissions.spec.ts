@@ -4,7 +4,11 @@ import {
   listRequiredPermissions,
 } from "../../../../../../cli/lib/preflight/cluster/requiredPermissions";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { objectOf, resourceOf, stackOf } from "../../../../../support/declaredStack";
+import {
+  buildKubeObject,
+  buildDesiredResource,
+  createDesiredState,
+} from "../../../../../support/declaredStack";
 
 describe("listRequiredPermissions", () => {
   const patch = { type: "kubernetes:core/v1:PersistentVolumeClaimPatch" };
@@ -12,29 +16,31 @@ describe("listRequiredPermissions", () => {
   for (const [title, resource, kind, verbs] of [
     [
       "access to all objects of the kind for an auto-named object",
-      resourceOf(objectOf("ConfigMap", "one-settings-0a1b2c3d"), { isUnnamed: true }),
+      buildDesiredResource(buildKubeObject("ConfigMap", "one-settings-0a1b2c3d"), {
+        isUnnamed: true,
+      }),
       "ConfigMap",
       "create, get, patch, delete",
     ],
     [
       "access by name for an explicitly named object",
-      resourceOf(objectOf("Service", "one")),
+      buildDesiredResource(buildKubeObject("Service", "one")),
       "Service",
       "create, get one, patch one, delete one, list, watch",
     ],
     [
       "no delete permission for a patch",
-      resourceOf(objectOf("PersistentVolumeClaim", "data-one-0"), patch),
+      buildDesiredResource(buildKubeObject("PersistentVolumeClaim", "data-one-0"), patch),
       "PersistentVolumeClaim",
       "create, get data-one-0, patch data-one-0",
     ],
     [
       "list and watch on the objects that the provider awaits",
-      resourceOf(objectOf("StatefulSet", "one")),
+      buildDesiredResource(buildKubeObject("StatefulSet", "one")),
       "Pod",
       "list, watch",
     ],
-    ["only get for a resource that is read", resourceOf({}, read), "ConfigMap", "get"],
+    ["only get for a resource that is read", buildDesiredResource({}, read), "ConfigMap", "get"],
   ] as const) {
     it(`requires ${title}`, () => {
       const permissions = listRequiredPermissions({
@@ -57,7 +63,9 @@ describe("listGrantedPermissions", () => {
       { apiGroups: [""], resources: ["configmaps"], resourceNames: ["r"], verbs: ["get", "patch"] },
       { apiGroups: [""], resources: ["events"], verbs: ["create"] },
     ];
-    const granted = listGrantedPermissions(stackOf(objectOf("Role", "one-hypervisors", { rules })));
+    const granted = listGrantedPermissions(
+      createDesiredState(buildKubeObject("Role", "one-hypervisors", { rules })),
+    );
     expect(granted.map(({ verb, resource, name }) => [verb, resource, name])).to.deep.equal([
       ["get", "configmaps", "r"],
       ["patch", "configmaps", "r"],

@@ -2,29 +2,33 @@ import { checkCertificates } from "../../../../../../cli/lib/preflight/network/c
 import { checkIngress } from "../../../../../../cli/lib/preflight/network/ingress";
 import { checkIssuers } from "../../../../../../cli/lib/preflight/network/issuers";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { Authority, type CertificateFiles } from "../../../../../support/authority";
-import { frontEndOf, objectOf } from "../../../../../support/declaredStack";
-import { doctorSays, type Look, type Special } from "../../../../../support/looks";
+import { TestCa, type CertificateFiles } from "../../../../../support/authority";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../../support/declaredStack";
+import {
+  describePreflightCheck,
+  type PreflightCase,
+  type ApiServerOverrides,
+} from "../../../../../support/looks";
 
 const ingress = (spec: JsonObject, annotations: JsonObject = {}): JsonObject =>
-  objectOf("Ingress", "one", { metadata: { annotations }, spec });
+  buildKubeObject("Ingress", "one", { metadata: { annotations }, spec });
 const ingressClass = (name: string, annotations: JsonObject = {}): JsonObject =>
-  objectOf("IngressClass", name, { metadata: { annotations } });
+  buildKubeObject("IngressClass", name, { metadata: { annotations } });
 const route = (parent: JsonObject): JsonObject =>
-  objectOf("HTTPRoute", "one", { spec: { parentRefs: [{ name: "public", ...parent }] } });
+  buildKubeObject("HTTPRoute", "one", { spec: { parentRefs: [{ name: "public", ...parent }] } });
 const gateway = (namespace: string, status = "True", message = ""): JsonObject =>
-  objectOf("Gateway", "public", {
+  buildKubeObject("Gateway", "public", {
     metadata: { namespace },
     spec: { listeners: [{ name: "https" }] },
     status: { conditions: [{ type: "Programmed", status, message }] },
   });
-const withoutApi = (group: string): Special => ({ refuses: [group, 404, "not found"] });
+const withoutApi = (group: string): ApiServerOverrides => ({ refuses: [group, 404, "not found"] });
 const defaultClass = ingressClass("nginx", {
   "ingressclass.kubernetes.io/is-default-class": "true",
 });
 
-doctorSays("Ingress and Gateway", checkIngress, [
-  [objectOf("Service", "one"), [], ""],
+describePreflightCheck("Ingress and Gateway", checkIngress, [
+  [buildKubeObject("Service", "one"), [], ""],
   [
     ingress({ ingressClassName: "haproxy" }),
     ingressClass("haproxy"),
@@ -46,18 +50,18 @@ doctorSays("Ingress and Gateway", checkIngress, [
 ]);
 
 const certificate = (kind: string, more: JsonObject = {}, ...dnsNames: string[]): JsonObject =>
-  objectOf("Certificate", "one-tls", {
+  buildKubeObject("Certificate", "one-tls", {
     spec: { issuerRef: { name: "letsencrypt", kind, group: "cert-manager.io", ...more }, dnsNames },
   });
 const issuer = (kind: string, status = "True", spec: JsonObject = {}): JsonObject =>
-  objectOf(kind, "letsencrypt", {
+  buildKubeObject(kind, "letsencrypt", {
     spec,
     status: { conditions: [{ type: "Ready", status, message: "no account" }] },
   });
 const acme = issuer("Issuer", "True", { acme: { server: "https://acme.example.net" } });
 const signedBy = (annotation: string): JsonObject => ingress({}, { [annotation]: "web" });
 
-doctorSays("cert-manager issuers", checkIssuers, [
+describePreflightCheck("cert-manager issuers", checkIssuers, [
   [ingress({}), [], ""],
   [certificate("ClusterIssuer"), issuer("ClusterIssuer"), /^ok .*: ClusterIssuer letsencrypt is/],
   [certificate("Issuer"), issuer("Issuer"), /^ok .*: Issuer letsencrypt in namespace one is ready/],
@@ -80,9 +84,9 @@ doctorSays("cert-manager issuers", checkIssuers, [
   [certificate("Own", { group: "awspca" }), [], /^ok .*Skipped .* Own letsencrypt \(awspca\)/],
 ]);
 
-const ca = new Authority();
+const ca = new TestCa();
 
-const frontEnd = frontEndOf({
+const frontEnd = buildFrontEndStatefulSet({
   volumes: [
     { name: "credentials", secret: { secretName: "one-credentials" } },
     { name: "certificate", secret: { secretName: "web" } },
@@ -93,7 +97,7 @@ const tlsSpec = { tls: [{ hosts: ["cloud.example.net"], secretName: "web" }] };
 function buildSecret(files: Partial<CertificateFiles>): JsonObject {
   const entries = Object.entries(files);
   const data = entries.map(([key, text]) => [key, Buffer.from(text).toString("base64")]);
-  return objectOf("Secret", "web", { data: Object.fromEntries(data) as JsonObject });
+  return buildKubeObject("Secret", "web", { data: Object.fromEntries(data) as JsonObject });
 }
 const validFor =
   (days: number, name = "cloud.example.net") =>
@@ -109,14 +113,14 @@ const withAnotherKey = async (): Promise<JsonObject> =>
   buildSecret({ ...(await ca.issue(["a.example"])), "tls.key": (await good())["tls.key"] });
 
 const withoutUserSecret: readonly (JsonObject | JsonObject[])[] = [
-  frontEndOf(),
-  [frontEnd, objectOf("Certificate", "one-tls", { spec: { secretName: "web" } })],
-  [frontEnd, objectOf("Secret", "web")],
+  buildFrontEndStatefulSet(),
+  [frontEnd, buildKubeObject("Certificate", "one-tls", { spec: { secretName: "web" } })],
+  [frontEnd, buildKubeObject("Secret", "web")],
   ingress(tlsSpec, { "cert-manager.io/cluster-issuer": "letsencrypt" }),
 ];
 
-doctorSays("user-supplied certificates", checkCertificates, [
-  ...withoutUserSecret.map((desired): Look => [desired, [], ""]),
+describePreflightCheck("user-supplied certificates", checkCertificates, [
+  ...withoutUserSecret.map((desired): PreflightCase => [desired, [], ""]),
   [frontEnd, valid, /^ok .*Secret web in namespace one is valid until \d{4}-\d\d-\d\d\.\n$/],
   [ingress(tlsSpec), valid, /^ok /],
   [

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { findBlockedTraffic } from "../../../../../../cli/lib/preflight/network/networkPolicies";
 import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../../support/apiStub";
-import { objectOf, stackOf } from "../../../../../support/declaredStack";
+import { useFakeApiServer } from "../../../../../support/apiStub";
+import { buildKubeObject, createDesiredState } from "../../../../../support/declaredStack";
 
 const labels = (component: string): JsonObject => ({ "app.kubernetes.io/component": component });
 const workloadSpec = (component: string): JsonObject => ({
@@ -10,7 +10,9 @@ const workloadSpec = (component: string): JsonObject => ({
 });
 
 function policy(name: string, policyTypes: string[], more: JsonObject = {}): JsonObject {
-  return objectOf("NetworkPolicy", name, { spec: { podSelector: {}, policyTypes, ...more } });
+  return buildKubeObject("NetworkPolicy", name, {
+    spec: { podSelector: {}, policyTypes, ...more },
+  });
 }
 
 const both = ["Ingress", "Egress"];
@@ -20,7 +22,7 @@ const accessPolicy = policy("one", ["Ingress"], { podSelector: frontEnd, ingress
 const rule = (port: Json): JsonObject => ({ ports: [{ port }] });
 
 describe("findBlockedTraffic", () => {
-  const cluster = clusterForEach();
+  const cluster = useFakeApiServer();
   const [ingress, egress] = ["blocks all ingress to the front-end", "blocks egress"];
 
   for (const [title, live, desired, expected] of [
@@ -54,10 +56,12 @@ describe("findBlockedTraffic", () => {
   ] as const) {
     it(title, async () => {
       cluster.objects.splice(0, cluster.objects.length, ...live, ...desired);
-      const statefulSet = objectOf("StatefulSet", "one", { spec: workloadSpec("front-end") });
-      const stack = stackOf(
+      const statefulSet = buildKubeObject("StatefulSet", "one", {
+        spec: workloadSpec("front-end"),
+      });
+      const stack = createDesiredState(
         statefulSet,
-        objectOf("Job", "one-start", { spec: workloadSpec("start") }),
+        buildKubeObject("Job", "one-start", { spec: workloadSpec("start") }),
         ...desired,
       );
       const found = await findBlockedTraffic(await cluster.api(), stack);

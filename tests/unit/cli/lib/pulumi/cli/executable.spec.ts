@@ -6,10 +6,10 @@ import { setTimeout } from "node:timers/promises";
 import { expect } from "chai";
 import { findPulumi } from "../../../../../../cli/lib/pulumi/cli/executable";
 import { pulumi } from "../../../../../../cli/lib/pulumi/cli/runner";
-import { scratchForEach } from "../../../../../support/scratch";
+import { useTempDir } from "../../../../../support/scratch";
 
 describe("Pulumi from the npm package", () => {
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   const launcher = resolve("node_modules/pulumi/run.js");
   const version = "3.999.0";
 
@@ -20,19 +20,19 @@ describe("Pulumi from the npm package", () => {
 
   /** Links the real launcher into `directory`, and puts a fake engine where the launcher would download one. */
   function install(directory = "node_modules/.bin") {
-    mkdirSync(scratch.at(directory), { recursive: true });
-    symlinkSync(launcher, scratch.at(directory, "pulumi"));
-    mkdirSync(scratch.at("tools"));
+    mkdirSync(scratch.resolve(directory), { recursive: true });
+    symlinkSync(launcher, scratch.resolve(directory, "pulumi"));
+    mkdirSync(scratch.resolve("tools"));
     for (const tool of [process.execPath, "/bin/sleep", "/usr/bin/touch"]) {
-      symlinkSync(tool, scratch.at("tools", tool.split("/").at(-1) ?? ""));
+      symlinkSync(tool, scratch.resolve("tools", tool.split("/").at(-1) ?? ""));
     }
     const file = scratch.write(`home/versions/${version}/bin/pulumi`, engine, 0o755);
-    const PATH = `${scratch.at(directory)}:${scratch.at("tools")}`;
-    return { file, env: { PATH, PULUMI_HOME: scratch.at("home"), PULUMI_VERSION: version } };
+    const PATH = `${scratch.resolve(directory)}:${scratch.resolve("tools")}`;
+    return { file, env: { PATH, PULUMI_HOME: scratch.resolve("home"), PULUMI_VERSION: version } };
   }
 
   async function waitFor(name: string): Promise<void> {
-    while (!existsSync(scratch.at(name))) await setTimeout(20);
+    while (!existsSync(scratch.resolve(name))) await setTimeout(20);
   }
 
   /** Starts a command, and calls the signal handler that it has added to this process. */
@@ -48,7 +48,7 @@ describe("Pulumi from the npm package", () => {
     it(`resolves to the executable that the launcher in ${directory} starts`, async () => {
       const { file, env } = install(directory);
       scratch.write(`home/versions/${version}/bin/pulumi`, '#!/bin/sh\necho "$0 $PATH"');
-      const child = spawn(scratch.at(directory, "pulumi"), { env });
+      const child = spawn(scratch.resolve(directory, "pulumi"), { env });
       const [output] = (await once(child.stdout.setEncoding("utf8"), "data")) as [string];
       const found = findPulumi(env);
       expect(found.file).to.equal(file);
@@ -60,7 +60,7 @@ describe("Pulumi from the npm package", () => {
   it("is found behind pnpm's shell script, and needs a download for another version", () => {
     const { file, env } = install("unused");
     const PATH = dirname(scratch.write("node_modules/.bin/pulumi", "#!/bin/sh\n", 0o755));
-    symlinkSync(dirname(launcher), scratch.at("node_modules/pulumi"));
+    symlinkSync(dirname(launcher), scratch.resolve("node_modules/pulumi"));
     expect(findPulumi({ ...env, PATH })).to.include({ file, needsDownload: false });
     expect(findPulumi({ ...env, PATH, PULUMI_VERSION: "" })).to.include({ needsDownload: true });
   });
@@ -71,7 +71,10 @@ describe("Pulumi from the npm package", () => {
       const { code } = await interrupt(signal, () =>
         pulumi.observe(["up"], execOptions, { captureOutput: true }),
       );
-      expect([code, readFileSync(scratch.at("ended"), "utf8")]).to.deep.equal([8, "cancelled\n"]);
+      expect([code, readFileSync(scratch.resolve("ended"), "utf8")]).to.deep.equal([
+        8,
+        "cancelled\n",
+      ]);
     });
   }
 
@@ -83,7 +86,7 @@ describe("Pulumi from the npm package", () => {
   it("gets the signal behind a wrapper script that doesn't forward it", async () => {
     const { file, env } = install("unused");
     const wrapper = scratch.write("bin/pulumi", `#!/bin/sh\ntrap : INT\n'${file}'\nexit`, 0o755);
-    const PATH = `${dirname(wrapper)}:${scratch.at("tools")}`;
+    const PATH = `${dirname(wrapper)}:${scratch.resolve("tools")}`;
     const execOptions = { cwd: scratch.path, env: { ...env, PATH } };
     const { code } = await interrupt("SIGINT", () =>
       pulumi.observe(["up"], execOptions, { captureOutput: true }),

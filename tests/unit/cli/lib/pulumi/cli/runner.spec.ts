@@ -7,10 +7,10 @@ import {
   parseJsonOutput,
   pulumi,
 } from "../../../../../../cli/lib/pulumi/cli/runner";
-import { scratchForEach } from "../../../../../support/scratch";
+import { useTempDir } from "../../../../../support/scratch";
 
 describe("Pulumi CLI runner", () => {
-  const scratch = scratchForEach();
+  const scratch = useTempDir();
   const withPath = (PATH: string) => ({ cwd: scratch.path, env: { PATH } });
 
   /** Writes a fake `pulumi` script, and returns its directory. */
@@ -31,18 +31,18 @@ describe("Pulumi CLI runner", () => {
   });
 
   it("downloads the CLI only once for concurrent calls", async () => {
-    const script = `echo "$1" >>${scratch.at("calls")}; [ "$1" != version ] || sleep 0.2`;
+    const script = `echo "$1" >>${scratch.resolve("calls")}; [ "$1" != version ] || sleep 0.2`;
     const execOptions = withPath(`${install("node_modules/own", script)}:/usr/bin:/bin`);
     scratch.write("node_modules/own/package.json", '{ "name": "pulumi", "version": "0.0.1" }');
     await Promise.all(["config", "stack"].map((command) => pulumi.query([command], execOptions)));
-    const [first, ...others] = readFileSync(scratch.at("calls"), "utf8").trim().split("\n");
+    const [first, ...others] = readFileSync(scratch.resolve("calls"), "utf8").trim().split("\n");
     expect([first, others.sort()]).to.deep.equal(["version", ["config", "stack"]]);
   });
 
   it("runs a command in the foreground and returns its exit code", async () => {
     const execOptions = withPath(install("run", 'echo "$PWD $@" >called; exit 7'));
     expect(await pulumi.run(["up", "--yes"], execOptions)).to.equal(7);
-    expect(readFileSync(scratch.at("called"), "utf8")).to.equal(`${scratch.path} up --yes\n`);
+    expect(readFileSync(scratch.resolve("called"), "utf8")).to.equal(`${scratch.path} up --yes\n`);
   });
 
   it("formats output lines if stdout isn't a terminal", async () => {
@@ -67,7 +67,7 @@ describe("Pulumi CLI runner", () => {
       printf '{"sequence":1}\\n{"sequ' >"$2"; sleep 0.5; printf 'ence":2}\\n' >>"$2"
       sleep 0.5; printf '{"sequence":3}\\n' >"$2"; echo out; echo err >&2; exit 4`;
     const execOptions = withPath(`${install("events", script)}:${process.env["PATH"] ?? ""}`);
-    for (const logFlags of [[], ["--event-log", scratch.at("log")]]) {
+    for (const logFlags of [[], ["--event-log", scratch.resolve("log")]]) {
       const sequences: number[] = [];
       scratch.write("log", '{"sequence":9}\n');
       const onEvent = ({ sequence }: EngineEvent): void => void sequences.push(sequence);
@@ -78,7 +78,7 @@ describe("Pulumi CLI runner", () => {
       expect([code, output.split("\n").sort()]).to.deep.equal([4, ["", "err", "out"]]);
       expect(sequences).to.deep.equal([1, 2, 3]);
     }
-    expect(readFileSync(scratch.at("log"), "utf8")).to.equal('{"sequence":3}\n');
+    expect(readFileSync(scratch.resolve("log"), "utf8")).to.equal('{"sequence":3}\n');
   });
 
   it("explains how to install a missing CLI", async () => {

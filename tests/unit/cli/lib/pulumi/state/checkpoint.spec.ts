@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { Backend } from "../../../../../../cli/lib/pulumi/state/backend";
 import { clearInterruptedJobs } from "../../../../../../cli/lib/pulumi/state/checkpoint";
 import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
-import { PulumiStub } from "../../../../../support/pulumiStub";
+import { FakePulumiCli } from "../../../../../support/pulumiStub";
 
 const operation = (type: string, resource: string) => ({ type, resource: { type: resource } });
 const job = operation("creating", "kubernetes:batch/v1:Job");
@@ -25,7 +25,7 @@ async function clearJobs(pending: Json, code = 0) {
     written = JSON.parse(input) as JsonObject;
     return Promise.resolve({ code, stdout: "", stderr: "error: locked" });
   };
-  const pulumi = Object.assign(new PulumiStub(), { query });
+  const pulumi = Object.assign(new FakePulumiCli(), { query });
   const count = await clearInterruptedJobs(new Backend(pulumi, "dev", { cwd: ".", env: {} }));
   return { count, written, state };
 }

@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
 import { parseLocks, describeLocks } from "../../../../../../cli/lib/pulumi/state/lock";
-import { Operation } from "../../../../../support/operation";
+import { CliHarness } from "../../../../../support/operation";
 
 const { pid: exitedPid } = spawnSync("true");
 const time = "2026-12-23T21:23:00Z";
@@ -27,15 +27,15 @@ describe("stack locks", () => {
   }
 
   it("fails before the preview, unless the lock belongs to another project's stack", async () => {
-    const operation = new Operation();
-    const url = `file://${operation.folder}`;
+    const operation = new CliHarness();
+    const url = `file://${operation.directory}`;
     operation.pulumi.backends[url] = operation.pulumi.backends["https://cloud"] = { dev: {} };
     const lock = JSON.stringify({ hostname: hostname(), pid: exitedPid, username: "ann" });
     const up = () => operation.run("up --yes --stack dev", { PULUMI_BACKEND_URL: url });
     const locks = join(".pulumi", "locks", "organization");
     operation.write(join(locks, "other", "dev", "1.json"), lock);
-    expect((await up()).said).to.not.contain("lock");
+    expect((await up()).log).to.not.contain("lock");
     operation.write(join(locks, "sample", "dev", "1.json"), lock);
-    expect((await up()).said).to.contain("The stack has a stale lock");
+    expect((await up()).log).to.contain("The stack has a stale lock");
   });
 });
