@@ -11,7 +11,7 @@ requiredPulumiVersion: ">=3.248.0"
 # value for every declared key, so inputs whose empty value has a meaning aren't declared here (`backup: {}` enables backups).
 config:
   name:
-    description: Name of the front-end; StatefulSet, Services and namespace are called so.
+    description: Name of the front-end, and of its StatefulSet, Services and namespace.
     default: opennebula
   version:
     description: 'OpenNebula version, 7.0 or later: a release series such as "7.4", or an exact release such as "7.4.0".'

@@ -3,14 +3,14 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import { packageName, packageRoot } from "../components/util";
 import { suggestCommand, commandRegistry } from "./commands/registry";
-import { buildCommand, commandName, resolveSubcommand } from "./lib/args/commander";
+import { buildCommand, commandName, resolveSubcommand } from "./lib/args/commanderAdapter";
 import { pulumi } from "./lib/pulumi/cli/runner";
 import {
   type CommandResult,
   toErrorResult,
   type CommandContext,
 } from "./lib/pulumi/commandContext";
-import { exitOnOutputError, print, warn } from "./lib/terminal/output";
+import { exitOnOutputError, print, warn } from "./lib/terminal/sanitizedOutput";
 import { UsageError } from "./lib/util/errors";
 
 /** Runs a command line, prints the result, and exits. */
@@ -20,7 +20,7 @@ export function run(args: readonly string[]): void {
     pulumi,
     // Loading the Pulumi SDK dominates startup time, and few commands need it.
     evaluate: async (options) =>
-      (await import("./lib/pulumi/desiredState.js")).evaluateDesiredState(options),
+      (await import("./lib/pulumi/evaluateDesiredState.js")).evaluateDesiredState(options),
     log: (text) => {
       warn(`${text}\n`);
     },

@@ -14,9 +14,9 @@ import {
 } from "./runner/results";
 import { countTests, type MochaOptions, runMocha } from "./runner/runMocha";
 import { startTimer } from "./runner/timer";
-import { runCommand } from "./support/command";
-import { findDockerClient } from "./support/needs";
-import { shareImage } from "./support/testImage";
+import { shareImage } from "./support/image/testImage";
+import { findDockerClient } from "./support/mocha/prerequisites";
+import { runCommand } from "./support/util/runCommand";
 
 /** Directory with other specs, for the tests of this runner. */
 const customDirectory = process.env["OPENNEBULA_TEST_FOLDER"];

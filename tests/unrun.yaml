@@ -1,5 +1,5 @@
 # Commands in the manual that no test runs verbatim, with the reason: by page, then by heading or symptom. To test one, read it
-# with tests/support/manual.ts and remove its line here.
+# with tests/support/util/manualCommands.ts and remove its line here.
 operations/runbook.md:
   The API and Sunstone are down, but the pod runs: &reads the command is read-only
   The certificate has expired: &cluster cluster tests cover the same commands with other names

@@ -20,13 +20,17 @@ import {
 } from "../kubernetes";
 import type { Network } from "../network";
 import { type FrontEnd, buildSshClientEnv, sshClientMounts, buildSshClientVolumes } from "../pod";
-import { type LastBackup, parseLastBackup } from "./lastBackup";
-import { retainedPasswordsMount, buildRetainedPasswordsVolume } from "./passwords";
-import { createRepositoryClaim, repositoryMountPath } from "./repository";
-import { createRepositoryAccess, type RepositoryAccess, getSnapshotHost } from "./repositoryAccess";
-import { formatRetentionFlags } from "./retention";
+import { type LastBackup, parseLastBackup } from "./parseLastBackupResult";
+import {
+  createRepositoryAccess,
+  type RepositoryAccess,
+  getSnapshotHost,
+} from "./repositoryCredentialsSecret";
+import { retainedPasswordsMount, buildRetainedPasswordsVolume } from "./repositoryPasswords";
+import { createRepositoryClaim, repositoryMountPath } from "./repositorySettingsAndPvc";
+import { formatRetentionFlags } from "./retentionPolicy";
 import { type BackupSettings, datastores } from "./settings";
-import { createBackupWatchdog } from "./watchdog";
+import { createBackupWatchdog } from "./stuckJobWatchdog";
 
 /** Component label of the backup resources. The label keeps Job pods out of the Services. */
 const component = "backup";

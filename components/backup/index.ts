@@ -1,15 +1,19 @@
 // Scheduled restic backups of the front-end, and restores from those backups.
-export { createRestore, restoreContainerName } from "./restore";
+export { createRestore, restoreContainerName } from "./restoreJobAndInitContainer";
 export { type Restore, resolveRestore } from "./restoreSettings";
 export { type Backup, type BackupVerification, resolveBackup } from "./settings";
 export { createBackupResult, createBackups } from "./cronJobs";
-export { type LastBackup, parseLastBackup, type LastDatastores } from "./lastBackup";
+export { type LastBackup, parseLastBackup, type LastDatastores } from "./parseLastBackupResult";
 export {
   createVmBackupPassword,
   createBackupPasswords,
   buildRetainedPasswordsVolumes,
   getRetainedPasswordsName,
-} from "./passwords";
-export { type Repository, listRepositoryServers, type RepositoryVolume } from "./repository";
+} from "./repositoryPasswords";
+export {
+  type Repository,
+  listRepositoryServers,
+  type RepositoryVolume,
+} from "./repositorySettingsAndPvc";
 export { checkPodServiceAccount, withPodServiceAccount } from "./podServiceAccount";
-export type { Retention } from "./retention";
+export type { Retention } from "./retentionPolicy";

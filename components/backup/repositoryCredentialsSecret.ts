@@ -2,7 +2,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { getTargetStore } from "../backupReplication";
 import type { JobArgs } from "../image";
 import { buildClaimVolume, createSecret, type Scope, buildSecretVolume } from "../kubernetes";
-import { repositoryMountPath, type RepositorySettings, getResticLocation } from "./repository";
+import {
+  repositoryMountPath,
+  type RepositorySettings,
+  getResticLocation,
+} from "./repositorySettingsAndPvc";
 
 /** A restic repository and the credentials that open it. */
 export interface RepositoryAccess {

@@ -25,8 +25,8 @@ import {
 } from "../kubernetes";
 import { type PodPart, podNameVariable } from "../pod";
 import type { PodVolumes } from "../storage";
-import { retainedPasswordsMount, buildRetainedPasswordsVolume } from "./passwords";
-import { createRepositoryAccess, getSnapshotHost } from "./repositoryAccess";
+import { createRepositoryAccess, getSnapshotHost } from "./repositoryCredentialsSecret";
+import { retainedPasswordsMount, buildRetainedPasswordsVolume } from "./repositoryPasswords";
 import { formatRestoreRequest, type RestoreSettings } from "./restoreSettings";
 
 // A restore has two steps. A Job copies the backup's credentials into a Secret, because other Pulumi resources need

@@ -7,7 +7,7 @@ import {
   type RepositorySettings,
   resolveRepository,
   getResticLocation,
-} from "./repository";
+} from "./repositorySettingsAndPvc";
 import { type Backup, snapshotHostRule } from "./settings";
 
 /**

@@ -11,8 +11,8 @@ import {
   type Repository,
   type RepositorySettings,
   resolveRepository,
-} from "./repository";
-import { resolveRetention, type Retention } from "./retention";
+} from "./repositorySettingsAndPvc";
+import { resolveRetention, type Retention } from "./retentionPolicy";
 
 /**
  * Scheduled restic backups of the front-end's database, one_key, credentials, SSH keys and active configuration. Use

@@ -20,9 +20,9 @@ import {
 } from "../kubernetes";
 import type { Network } from "../network";
 import { buildSshClientEnv, sshClientMounts, buildSshClientVolumes } from "../pod";
-import type { BackupInputs } from "./bucketIsolation";
-import { withSubdirectory } from "./remoteTarget";
+import { withSubdirectory } from "./resolveBackupTarget";
 import type { ReplicationSettings } from "./settings";
+import type { BackupInputs } from "./warnAboutSharedBuckets";
 
 /** Creates the ConfigMap that records replication results. Returns undefined if replication is disabled. */
 export function createReplicationResult(

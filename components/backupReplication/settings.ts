@@ -1,8 +1,8 @@
 import { scheduleRule } from "../kubernetes";
 import type { S3Bucket, SftpFolder } from "../network";
 import { checkFields, type Problems, wholeNumberRule, type WithDefaults } from "../validation";
-import { type BackupInputs, getBucketId, isSameKnownString } from "./bucketIsolation";
-import { resolveBackupTarget } from "./remoteTarget";
+import { resolveBackupTarget } from "./resolveBackupTarget";
+import { type BackupInputs, getBucketId, isSameKnownString } from "./warnAboutSharedBuckets";
 
 /** A secondary repository, with credentials that no hypervisor has. It uses the primary repository's password. */
 export interface BackupCopy {

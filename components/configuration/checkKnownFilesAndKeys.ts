@@ -1,7 +1,7 @@
 import { daemons } from "../daemons";
 import { findNearestName } from "../util";
 import { isAtLeast, packagedDrivers, type Violation } from "../validation";
-import { parseOnecfgKey } from "./onecfgKey";
+import { parseOnecfgKey } from "./parseOnecfgKeyPath";
 
 // Files that the packages of 7.0 to 7.4 install, according to their sources.
 

@@ -9,4 +9,4 @@ export {
   type Setting,
   SettingAction,
   warnAboutUnknownSettings,
-} from "./settings";
+} from "./onecfgPatchSettings";

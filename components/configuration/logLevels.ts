@@ -1,7 +1,7 @@
 import { type DaemonSettings, listEnabledDaemons, getDaemonSettings } from "../daemons";
 import type { Problems } from "../validation";
-import { isKeyWithin } from "./onecfgKey";
-import { type ResolvedSetting, SettingAction } from "./settings";
+import { type ResolvedSetting, SettingAction } from "./onecfgPatchSettings";
+import { isKeyWithin } from "./parseOnecfgKeyPath";
 
 /** Settings that may set the daemons' log levels. */
 export interface LogSettings extends DaemonSettings {

@@ -9,8 +9,8 @@ import {
   type Rule,
   formatViolation,
 } from "../validation";
-import { isKeyWithin, parseOnecfgKey, onecfgKeyRule } from "./onecfgKey";
-import { checkPackagedFile, checkPackagedKey, suggestFullPath } from "./packagedFiles";
+import { checkPackagedFile, checkPackagedKey, suggestFullPath } from "./checkKnownFilesAndKeys";
+import { isKeyWithin, parseOnecfgKey, onecfgKeyRule } from "./parseOnecfgKeyPath";
 import { checkReservedKey } from "./reservedKeys";
 
 /** Actions of `onecfg patch` on a key. */

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { KeyRotationSettings, FrontEndSecrets } from "../credentials";
 import { buildAutonamedMetadata, createSecret, type Scope, buildSecretVolume } from "../kubernetes";
 import { type LogSettings, listPublicSettings } from "./logLevels";
-import { propagateSecrecy, type ResolvedSetting, formatSettings } from "./settings";
+import { propagateSecrecy, type ResolvedSetting, formatSettings } from "./onecfgPatchSettings";
 
 type Data = Record<string, pulumi.Input<string>>;
 type EnvVar = k8s.types.input.core.v1.EnvVar;

@@ -4,7 +4,7 @@ import * as tls from "@pulumi/tls";
 import type { Scope } from "../kubernetes";
 import { CodedError } from "../util";
 import { getCurrentGeneration, getGenerationName, type KeyRotationSettings } from "./keyRotation";
-import type { RestoredCredentials } from "./restoredCredentials";
+import type { RestoredCredentials } from "./readRestoredCredentials";
 import type { Credentials } from "./settings";
 
 /** A key pair in OpenSSH format. */

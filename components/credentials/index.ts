@@ -2,11 +2,11 @@
 export { type Credentials, resolveCredentials } from "./settings";
 export { privateKeyInput, publicKeyRule } from "./sshKeyValidation";
 export * from "./keyRotation";
-export { derivePublicKey } from "./publicKey";
+export { derivePublicKey } from "./derivePublicKey";
 export {
   createCredentials,
   createRandomPassword,
   createRandomPasswords,
   type FrontEndSecrets,
-} from "./secrets";
-export { type RestoredCredentials, readRestoredCredentials } from "./restoredCredentials";
+} from "./generateCredentials";
+export { type RestoredCredentials, readRestoredCredentials } from "./readRestoredCredentials";

@@ -1,5 +1,5 @@
 import { oned, sshAgent, sshd, tls, getTlsPorts } from "./coreDaemons";
-import type { Daemon, DaemonConfiguration, DaemonPort } from "./definition";
+import type { Daemon, DaemonConfiguration, DaemonPort } from "./daemonTypes";
 import { buildPortProbes } from "./probes";
 
 /** Path of Sunstone in FireEdge. */

@@ -1,8 +1,8 @@
 import { isAtLeast, type Problems, wholeNumberRule, type WithDefaults } from "../validation";
 import { FailurePolicy, type OptionalLoggingRole, type Services } from "./args";
-import type { Daemon } from "./definition";
-import { type DaemonName, daemons } from "./registry";
-import { checkResources } from "./resources";
+import { type DaemonName, daemons } from "./daemonCatalog";
+import type { Daemon } from "./daemonTypes";
+import { checkResources } from "./validateRequestsAndLimits";
 
 type ResolvedDaemonArgs = WithDefaults<OptionalLoggingRole, "enabled" | "onFailure" | "resources">;
 

@@ -12,7 +12,7 @@ import {
 import { createClaim } from "../storage";
 import { createDatabaseCredentials } from "./bundledCredentials";
 import { buildDatabasePodSpec, type DatabasePodVolumes } from "./bundledServerPod";
-import { buildDatabaseAccess, type DeployedDatabase } from "./connection";
+import { buildDatabaseAccess, type DeployedDatabase } from "./connectionEnvAndCheckJob";
 import {
   type BundledServer,
   type BundledDatabaseSettings,

@@ -8,6 +8,6 @@ export {
   resolveDatabase,
 } from "./settings";
 export { buildDatabaseInitSql } from "./bundledCredentials";
-export { createDatabaseCheck, type DatabaseAccess } from "./connection";
-export { reportMigration } from "./sqliteMigration";
+export { createDatabaseCheck, type DatabaseAccess } from "./connectionEnvAndCheckJob";
+export { reportMigration } from "./detectFinishedSqliteMigration";
 export { createDatabase } from "./bundledServer";

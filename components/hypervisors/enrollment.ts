@@ -13,7 +13,6 @@ import {
   buildEnrollmentPlan,
 } from "./enrollmentJob";
 import { type RecoverySettings, getRecoveryWarnings } from "./fencing/settings";
-import { createPreviousKeysVolume, createLoginVolume, createPatchCronJob } from "./hostAccess";
 import { buildEnrollCommand } from "./hostSetupScript";
 import {
   getEnrollmentAttempt,
@@ -21,8 +20,13 @@ import {
   type HypervisorState,
   type EnrollmentResult,
   parseHypervisorStates,
-} from "./hypervisorStates";
+} from "./parseEnrollmentResult";
 import type { HypervisorSettings } from "./settings";
+import {
+  createPreviousKeysVolume,
+  createLoginVolume,
+  createPatchCronJob,
+} from "./sshKeysAndPatchCronJob";
 
 /** Settings that determine whether hypervisors need configuration from the front-end. */
 interface HostConfigSettings extends EnrollmentJobSettings {

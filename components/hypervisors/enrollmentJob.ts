@@ -16,9 +16,9 @@ import { type FrontEnd, buildSshClientEnv, sshClientMounts, buildSshClientVolume
 import { getIfKnown, mapInput } from "../validation";
 import type { EnrollmentSettings } from "./enrollmentSettings";
 import type { RecoverySettings } from "./fencing/settings";
-import { buildKeysMount } from "./hostAccess";
 import { buildHostSetupScript } from "./hostSetupScript";
 import { type HypervisorSettings, defaultSshPort } from "./settings";
+import { buildKeysMount } from "./sshKeysAndPatchCronJob";
 
 /** Component label of the enrollment resources. The label keeps the Job's pod out of the Services. */
 export const enrollmentComponent = "enrolment";

@@ -7,10 +7,10 @@ export {
   buildPackageInstallScript,
   buildPrepareCommand,
 } from "./hostSetupScript";
-export { type HypervisorState, parseHypervisorStates } from "./hypervisorStates";
+export { type HypervisorState, parseHypervisorStates } from "./parseEnrollmentResult";
 export * from "./settings";
 export type { PowerControl } from "./fencing/deviceSettings";
-export { listFencingServers } from "./fencing/deviceEndpoints";
+export { listFencingServers } from "./fencing/listBmcAndPduServers";
 export {
   listFencingRoles,
   type Recovery,

@@ -13,7 +13,7 @@ import {
   type Rule,
   type WithDefaults,
 } from "../validation";
-import { normalizeDeviceAddress, isSameServer } from "./fencing/deviceIdentity";
+import { normalizeDeviceAddress, isSameServer } from "./fencing/detectDuplicateDevices";
 import { type PowerControl, resolvePowerControl } from "./fencing/deviceSettings";
 
 /** A KVM host outside the Kubernetes cluster that this front-end manages. */

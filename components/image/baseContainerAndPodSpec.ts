@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { listOptInDaemons, checkLimits, type DaemonSettings } from "../daemons";
 import type { Scope } from "../kubernetes";
 import { parseQuantity, getIfKnown, mapInput, type Problems } from "../validation";
-import { createImage, type ImageSettings } from "./image";
+import { architectureLabel, getImageArchitecture, type Scheduling } from "./podSchedulingSettings";
 import type { ProxySettings } from "./proxyEnvironment";
-import { architectureLabel, getImageArchitecture, type Scheduling } from "./scheduling";
+import { createImage, type ImageSettings } from "./resolveAndBuildImage";
 
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;

@@ -1,6 +1,6 @@
 // The front-end's container image, and the specs of the containers, pods and Jobs that run it.
-export { buildFrontEndAffinity, resolveScheduling, type Scheduling } from "./scheduling";
-export * from "./container";
+export { buildFrontEndAffinity, resolveScheduling, type Scheduling } from "./podSchedulingSettings";
+export * from "./baseContainerAndPodSpec";
 export {
   checkPackageUrl,
   type Image,
@@ -8,7 +8,7 @@ export {
   officialPackages,
   PullPolicy,
   resolveImage,
-} from "./image";
+} from "./resolveAndBuildImage";
 export {
   createCronJob,
   createJob,
@@ -21,4 +21,4 @@ export {
 export { buildProxyVariables } from "./proxyEnvironment";
 export { findPublishedImage } from "./publishedImages";
 export { imageReferenceRule, splitNameAndTag, versionRule } from "./referenceValidation";
-export { warnAboutUntestedVersion } from "./testedVersions";
+export { warnAboutUntestedVersion } from "./warnAboutUntestedVersion";

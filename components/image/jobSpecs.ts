@@ -12,7 +12,7 @@ import {
   buildContainerSpec,
   applyContainerLimits,
   type Runtime,
-} from "./container";
+} from "./baseContainerAndPodSpec";
 
 type Affinity = k8s.types.input.core.v1.Affinity;
 type CronJobSpec = k8s.types.input.batch.v1.CronJobSpec;

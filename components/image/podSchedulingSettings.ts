@@ -10,8 +10,8 @@ import {
   type Problems,
   type Rule,
 } from "../validation";
-import type { ImageSettings } from "./image";
 import { findPublishedImage } from "./publishedImages";
+import type { ImageSettings } from "./resolveAndBuildImage";
 
 type Toleration = k8s.types.input.core.v1.Toleration;
 type Affinity = k8s.types.input.core.v1.Affinity;

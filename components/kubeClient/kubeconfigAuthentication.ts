@@ -1,7 +1,7 @@
 import { type Json, type JsonObject, getObject, getObjects, getString } from "../util";
 import type { KubeConfig } from "./clientNode.mjs" with { "resolution-mode": "import" };
 import { type AuthRequestOptions, type Authenticator, getAuthenticator } from "./execCredential";
-import { getProxyUrl } from "./proxy";
+import { getProxyUrl } from "./httpProxyFromEnvironment";
 
 /** Name of the auth provider that selects the authenticator registered in `loadKubeconfigInto`. */
 const provider = "opennebula-kubernetes";

@@ -3,8 +3,12 @@ import { type IncomingMessage, request as httpRequest } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import { text } from "node:stream/consumers";
 import { tryParseJson } from "../util";
-import { loadKubeconfigInto } from "./connection";
-import { resolveKubeContext, type ProviderEnvironment, type ProviderSettings } from "./kubeconfig";
+import { loadKubeconfigInto } from "./kubeconfigAuthentication";
+import {
+  resolveKubeContext,
+  type ProviderEnvironment,
+  type ProviderSettings,
+} from "./resolveKubeconfigContext";
 
 const timeoutMilliseconds = 20_000;
 

@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { packageName } from "../util";
-import type { Scope, ScopeSettings } from "./scope";
+import type { Scope, ScopeSettings } from "./resourceOptionsScope";
 
 type ObjectMeta = k8s.types.input.meta.v1.ObjectMeta;
 

@@ -10,8 +10,7 @@ import {
   valueAt,
 } from "../validation";
 import { explainExistingObject } from "./alreadyExistsHint";
-import { transferFieldsAfterCreate } from "./fieldOwnership";
-import { checkBarePods } from "./liveState/barePods";
+import { checkBarePods } from "./liveState/detectBarePodRejection";
 import {
   getPodSecurityLevel,
   hasOwnerLabels,
@@ -20,7 +19,8 @@ import {
   namespaceNameLabel,
   getNamespaceLabels,
 } from "./namespaceOwnership";
-import type { Scope, ScopeSettings } from "./scope";
+import type { Scope, ScopeSettings } from "./resourceOptionsScope";
+import { transferFieldsAfterCreate } from "./transferFieldOwnership";
 
 interface Volume {
   readonly existingClaim?: pulumi.Input<string> | undefined;

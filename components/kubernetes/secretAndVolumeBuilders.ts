@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { buildAutonamedMetadata } from "./metadata";
-import type { Scope } from "./scope";
+import { buildAutonamedMetadata } from "./labelsAndObjectMetadata";
+import type { Scope } from "./resourceOptionsScope";
 
 type Volume = k8s.types.input.core.v1.Volume;
 

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { Scope } from "./scope";
+import type { Scope } from "./resourceOptionsScope";
 
 /** Binds a Role with `rules` to a new ServiceAccount, or to `existing`. Returns the ServiceAccount's name. */
 export function createServiceAccount(

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type ResolvedSetting, SettingAction } from "../configuration";
 import { createSecret, type Scope, buildSecretVolume } from "../kubernetes";
 import type { PodPart } from "../pod";
-import { authConfigFiles } from "./configFiles";
+import { authConfigFiles } from "./authFileNamesAndRules";
 import { type LdapSettings, buildLdapServerEntry, getLdapServerNames } from "./ldap";
 import { buildSamlProviderEntries, type SamlSettings } from "./saml";
 import type { LoginSettings } from "./settings";

@@ -1,6 +1,6 @@
 import { getMaxIntervalSeconds } from "../kubernetes";
 import { shell } from "../util";
-import type { Alert } from "./alert";
+import type { Alert } from "./alertTypeAndRunbookUrl";
 
 /** Schedules of a backup and of its replication to a secondary repository. */
 export interface BackupSchedules {

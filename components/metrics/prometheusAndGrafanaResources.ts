@@ -12,8 +12,13 @@ import {
 import { type AccessSettings, allowPeers } from "../network";
 import type { PodPart } from "../pod";
 import { buildAlertRules, type AlertRuleSettings } from "./alertRules";
-import { buildDashboard } from "./dashboard";
-import { buildExporterPart, getFrontEndLabel, type ExporterSources, metricsPort } from "./exporter";
+import {
+  buildExporterPart,
+  getFrontEndLabel,
+  type ExporterSources,
+  metricsPort,
+} from "./exporterContainer";
+import { buildDashboard } from "./grafanaDashboard";
 import type { MetricsSettings } from "./settings";
 
 interface MonitoringSettings extends AlertRuleSettings {

@@ -1,4 +1,4 @@
-import type { Alert } from "./alert";
+import type { Alert } from "./alertTypeAndRunbookUrl";
 
 /** Alerts for a front-end with several replicas. Only the leader is scraped, so each expression drops its labels. */
 export const quorumAlerts: readonly Alert[] = [

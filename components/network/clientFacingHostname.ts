@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { auto, isDnsName, mapInput } from "../validation";
-import { hasExternalAddress } from "./service/expose";
+import { hasIngressOrGateway } from "./passwordlessAuthGuard";
+import { hasExternalAddress } from "./service/exposeSettings";
 import type { NetworkSettings } from "./settings";
-import { hasIngressOrGateway } from "./trustedProxy";
 
 /** Returns the host for the `endpoints` output. A name wins if the certificate may not cover the Service's address. */
 export function getClientHost(

@@ -4,15 +4,15 @@ import type { Endpoints } from "../daemons";
 import type { Runtime } from "../image";
 import type { Scope } from "../kubernetes";
 import { auto } from "../validation";
-import { type Addresses, resolveAddresses } from "./addresses";
-import { getClientHost } from "./clientHost";
-import { buildEndpoints } from "./endpoints";
-import type { EgressServer } from "./policy/destinations";
+import { buildEndpoints } from "./buildEndpointsOutput";
+import { getClientHost } from "./clientFacingHostname";
 import { createNetworkPolicy, buildNetworkPolicySpec } from "./policy/networkPolicy";
-import { createPlaceholderEndpoint } from "./service/placeholderPod";
+import type { EgressServer } from "./policy/parseEgressServerUrl";
+import { type Addresses, resolveAddresses } from "./resolveFrontEndAddresses";
+import { createPlaceholderEndpoint } from "./service/loadBalancerPlaceholderPod";
 import { createHeadlessService, createServices } from "./service/services";
 import type { NetworkSettings } from "./settings";
-import { buildProxyEntries } from "./tproxy";
+import { buildProxyEntries } from "./transparentProxySettings";
 
 type EnvVar = k8s.types.input.core.v1.EnvVar;
 

@@ -1,17 +1,22 @@
 // Network of the front-end: Services, addresses, endpoints, OneGate's proxy.
-export * from "./policy/access";
-export type { Addresses } from "./addresses";
-export { listPublicHosts, isPublicName, listCertificateNameWarnings } from "./clientHost";
-export * from "./policy/destinations";
-export * from "./service/expose";
+export * from "./policy/accessSettings";
+export type { Addresses } from "./resolveFrontEndAddresses";
+export { listPublicHosts, isPublicName, listCertificateNameWarnings } from "./clientFacingHostname";
+export * from "./policy/parseEgressServerUrl";
+export * from "./service/exposeSettings";
 export { listLoopbackDaemons } from "./service/externalPorts";
-export { listGkeAddressWarnings } from "./service/warnings";
-export { createNetwork, omitAutoAddress, type Network, serializeProxyEntries } from "./network";
+export { listGkeAddressWarnings } from "./service/loadBalancerWarnings";
+export {
+  createNetwork,
+  omitAutoAddress,
+  type Network,
+  serializeProxyEntries,
+} from "./createServicesAndPolicy";
 export { allowPeers } from "./policy/networkPolicy";
 export type { AccessPeer } from "./policy/peers";
-export * from "./tproxyValidation";
-export * from "./s3";
+export * from "./transparentProxyValidation";
+export * from "./s3RepositorySettings";
 export type { NetworkSettings } from "./settings";
-export * from "./sftp";
-export * from "./tproxy";
-export { checkTrustedProxy, hasIngressOrGateway } from "./trustedProxy";
+export * from "./sftpRepositorySettings";
+export * from "./transparentProxySettings";
+export { checkTrustedProxy, hasIngressOrGateway } from "./passwordlessAuthGuard";

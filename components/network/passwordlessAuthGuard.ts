@@ -1,6 +1,6 @@
 import { getDaemonSettings } from "../daemons";
 import { getIfKnown, type Problems } from "../validation";
-import { isExternal, TrafficPolicy } from "./service/expose";
+import { isExternal, TrafficPolicy } from "./service/exposeSettings";
 import type { NetworkSettings } from "./settings";
 
 /** Returns true if an Ingress or a Gateway routes to Sunstone. */

@@ -11,10 +11,14 @@ import {
   proxyAddressRule,
   mapInput,
 } from "../validation";
-import { hasExternalIps, isExternal, ServiceType } from "./service/expose";
-import { getLoadBalancerAddress } from "./service/loadBalancer";
+import { hasExternalIps, isExternal, ServiceType } from "./service/exposeSettings";
+import { getLoadBalancerAddress } from "./service/readLoadBalancerAddress";
 import type { NetworkSettings } from "./settings";
-import { onegateServicePort, proxiedOnegateUrl, listProxiedPorts } from "./tproxy";
+import {
+  onegateServicePort,
+  proxiedOnegateUrl,
+  listProxiedPorts,
+} from "./transparentProxySettings";
 
 /** Addresses of the front-end and of its OneGate server. */
 export interface Addresses {

@@ -7,7 +7,11 @@ import {
   type Rule,
   urlRule,
 } from "../validation";
-import { type EgressServer, resolveServerUrl, type RemoteStore } from "./policy/destinations";
+import {
+  type EgressServer,
+  resolveServerUrl,
+  type RemoteStore,
+} from "./policy/parseEgressServerUrl";
 
 /** An S3 bucket. The first backup creates it if it is missing and the credentials permit that. */
 export interface S3Bucket {

@@ -8,7 +8,7 @@ import {
   type Rule,
   userNameRule,
 } from "../validation";
-import type { RemoteStore } from "./policy/destinations";
+import type { RemoteStore } from "./policy/parseEgressServerUrl";
 
 /** A directory on an SFTP server. */
 export interface SftpFolder {

@@ -12,7 +12,7 @@ import {
   urlRule,
   type WithDefaults,
 } from "../validation";
-import { parseServerUrl } from "./policy/destinations";
+import { parseServerUrl } from "./policy/parseEgressServerUrl";
 
 /** A port that VMs connect to at 169.254.16.9, and the target that the hypervisor's proxy forwards it to. */
 export interface ProxiedService {

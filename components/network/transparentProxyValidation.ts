@@ -1,9 +1,9 @@
 import { isIPv6 } from "node:net";
 import { getDaemonSettings, listEnabledDaemons, getPortNumber } from "../daemons";
 import { auto, type Problems } from "../validation";
-import { hasExternalAddress } from "./service/expose";
+import { hasExternalAddress } from "./service/exposeSettings";
 import type { NetworkSettings } from "./settings";
-import { onegateServicePort, listProxiedPorts } from "./tproxy";
+import { onegateServicePort, listProxiedPorts } from "./transparentProxySettings";
 
 /** Checks that the transparent proxy can reach OneGate. Without a load balancer, the user must set its address. */
 export function checkProxyTarget(

@@ -24,7 +24,12 @@ import { omitIfEmpty, runMount } from "../kubernetes";
 import type { Network } from "../network";
 import type { PodVolumes } from "../storage";
 import { auto } from "../validation";
-import { type ContainerPart, mergeContainerParts, mergeDisjoint, type PodPart } from "./podPart";
+import {
+  type ContainerPart,
+  mergeContainerParts,
+  mergeDisjoint,
+  type PodPart,
+} from "./mergePodFragments";
 
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { imageApiVersionFile } from "./imageApiVersion";
+import { imageApiVersionFile } from "./checkImageApiVersion";
 
 type Volume = k8s.types.input.core.v1.Volume;
 type VolumeProjection = k8s.types.input.core.v1.VolumeProjection;

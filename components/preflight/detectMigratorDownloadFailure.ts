@@ -1,6 +1,6 @@
 import { compareVersions, valueAt } from "../validation";
-import { noPodStopped } from "./podResult";
-import type { PreflightPodState } from "./podState";
+import { noPodStopped } from "./interpretPodOutcome";
+import type { PreflightPodState } from "./podStatusTypes";
 
 const versionLabel = "app.kubernetes.io/version";
 

@@ -1,7 +1,7 @@
 import { arrayAt, formatViolation, valueAt } from "../validation";
-import { parseImageApiVersion, listUnsupportedInputs } from "./imageApiVersion";
-import type { TerminatedState, PreflightPodState } from "./podState";
-import { preflightExitCode } from "./requiredObjects";
+import { parseImageApiVersion, listUnsupportedInputs } from "./checkImageApiVersion";
+import { preflightExitCode } from "./checkSecretsAndConfigMaps";
+import type { TerminatedState, PreflightPodState } from "./podStatusTypes";
 
 // Errors that may clear when the kubelet retries. Older kubelets omit the cause from the back-off message.
 const transientErrors = [

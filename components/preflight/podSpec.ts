@@ -10,7 +10,7 @@ import {
 } from "../image";
 import { buildClaimVolume, type Scope } from "../kubernetes";
 import { claimSuffix } from "../storage";
-import type { RequiredObjectSettings, ObjectCheck } from "./requiredObjects";
+import type { RequiredObjectSettings, ObjectCheck } from "./checkSecretsAndConfigMaps";
 
 type Container = k8s.types.input.core.v1.Container;
 

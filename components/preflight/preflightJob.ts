@@ -12,10 +12,10 @@ import {
   legacyImageApiVersions,
   imageApiVersionFile,
   listUnsupportedInputs,
-} from "./imageApiVersion";
-import { describeOutdatedImage, noPodStopped } from "./podResult";
+} from "./checkImageApiVersion";
+import { preflightExitCode, buildObjectCheck } from "./checkSecretsAndConfigMaps";
+import { describeOutdatedImage, noPodStopped } from "./interpretPodOutcome";
 import { type PreflightPodSettings, buildPreflightPodSpec } from "./podSpec";
-import { preflightExitCode, buildObjectCheck } from "./requiredObjects";
 
 // The engine sees the output of a Job's pod only on failure, so the pod has to check the API version itself.
 const versionScript = `

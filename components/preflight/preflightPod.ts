@@ -13,17 +13,17 @@ import {
 } from "../kubernetes";
 import { GuardError } from "../util";
 import { beforeChange, mergeHooks, onFailure } from "../validation";
-import { findMigratorsFailure } from "./migrators";
+import { buildObjectCheck } from "./checkSecretsAndConfigMaps";
+import { findMigratorsFailure } from "./detectMigratorDownloadFailure";
 import {
   findOutdatedImage,
   listWorkloadImages,
   findContainerFailure,
   waitForOutcome,
-} from "./podResult";
+} from "./interpretPodOutcome";
 import { type PreflightPodSettings, buildPreflightPodSpec } from "./podSpec";
-import type { PreflightPodState } from "./podState";
+import type { PreflightPodState } from "./podStatusTypes";
 import { createPreflightJob } from "./preflightJob";
-import { buildObjectCheck } from "./requiredObjects";
 
 /**
  * Runs a preflight pod that verifies the images and user-supplied objects before any running pod is stopped. Returns a

@@ -1,3 +1,7 @@
 // Custom drivers, hooks and probes in OpenNebula's remotes directory.
-export { type RemotesFile, resolveRemotes, getUnknownRemotesWarnings } from "./settings";
-export { createRemotes } from "./projectedVolume";
+export {
+  type RemotesFile,
+  resolveRemotes,
+  getUnknownRemotesWarnings,
+} from "./customDriverSettings";
+export { createRemotes } from "./mountCustomDriverFiles";

@@ -4,7 +4,11 @@ import { buildAutonamedMetadata, type Scope } from "../kubernetes";
 import type { PodPart } from "../pod";
 import { CodedError } from "../util";
 import { checkDeferredInput, formatSecretViolation, isDeferred } from "../validation";
-import { remotesContentRule, type RemotesFileSettings, getSizeViolation } from "./settings";
+import {
+  remotesContentRule,
+  type RemotesFileSettings,
+  getSizeViolation,
+} from "./customDriverSettings";
 
 type KeyToPath = k8s.types.input.core.v1.KeyToPath;
 type Projection = k8s.types.input.core.v1.VolumeProjection;

@@ -1,8 +1,8 @@
 import type { Cluster } from "../kubernetes";
 import { startComponent } from "../pod";
 import { valueAt } from "../validation";
-import { readReplicas, type Replica } from "./availability";
-import type { ObjectReader, ObjectReference, Pod, StatefulSet } from "./liveObjects";
+import { readReplicas, type Replica } from "./diagnoseReplicaAvailability";
+import type { ObjectReader, ObjectReference, Pod, StatefulSet } from "./podAndNodeHelpers";
 
 /** Marks a StatefulSet whose update strategy is OnDelete only while an unavailable replica is repaired. */
 export const pausedAnnotation = "opennebula-kubernetes/rollout-paused";

@@ -15,9 +15,9 @@ import {
 } from "../kubernetes";
 import { podNameVariable, type PodPart } from "../pod";
 import type { PodVolumes } from "../storage";
-import { createRolloutGuard, type RolloutSettings } from "./rolloutGuard";
+import { createRolloutGuard, type RolloutSettings } from "./quorumRolloutGuard";
 import type { RaftSettings } from "./settings";
-import { getSpreadRules } from "./spread";
+import { getSpreadRules } from "./spreadAcrossNodesAndZones";
 
 type EnvVar = k8s.types.input.core.v1.EnvVar;
 

@@ -1,5 +1,6 @@
 import { leaderLabel, getPodName } from "../kubernetes";
 import { shell } from "../util";
+import { findStrandedVolume } from "./findStrandedVolume";
 import {
   allowForbidden,
   findCondition,
@@ -8,9 +9,8 @@ import {
   type Node,
   type ObjectReader,
   type Pod,
-} from "./liveObjects";
-import { exclusiveLabels, zoneLabel } from "./spread";
-import { findStrandedVolume } from "./volumeNodes";
+} from "./podAndNodeHelpers";
+import { exclusiveLabels, zoneLabel } from "./spreadAcrossNodesAndZones";
 
 // docker/library/raft/replica_monitor.rb writes these annotations. Older images don't.
 const unreachableAnnotation = "opennebula-kubernetes/unreachable-replicas";

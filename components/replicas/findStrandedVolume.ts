@@ -8,7 +8,7 @@ import {
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
-} from "./liveObjects";
+} from "./podAndNodeHelpers";
 
 /** A volume of a pod that no schedulable node can mount. */
 export interface StrandedVolume {

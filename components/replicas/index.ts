@@ -1,7 +1,12 @@
 // High availability: several front-end replicas with a Raft leader.
-export { describeOutage, rankCommandPods, readReplicas, type Replica } from "./availability";
-export { describeCriticalDomains, getQuorum } from "./failureDomains";
-export { pausedAnnotation } from "./liveStatefulSet";
+export {
+  describeOutage,
+  rankCommandPods,
+  readReplicas,
+  type Replica,
+} from "./diagnoseReplicaAvailability";
+export { describeCriticalDomains, getQuorum } from "./quorumCriticalFailureDomains";
+export { pausedAnnotation } from "./controlStatefulSetRollout";
 export {
   checkReplicas,
   type Raft,
@@ -9,6 +14,6 @@ export {
   resolveRaft,
   resolveReplicas,
 } from "./settings";
-export { createReplicas } from "./replicas";
-export { zoneLabel } from "./spread";
-export { findStrandedVolume } from "./volumeNodes";
+export { createReplicas } from "./createRaftResources";
+export { zoneLabel } from "./spreadAcrossNodesAndZones";
+export { findStrandedVolume } from "./findStrandedVolume";

@@ -1,4 +1,4 @@
-import type { Replica } from "./availability";
+import type { Replica } from "./diagnoseReplicaAvailability";
 
 /** A node or zone whose failure would leave the front-end without quorum. */
 export interface CriticalDomain {

@@ -13,11 +13,11 @@ import {
   onFailure,
   valueAt,
 } from "../validation";
-import { describeOutage } from "./availability";
-import { describeCriticalDomains } from "./failureDomains";
-import { LiveStatefulSet } from "./liveStatefulSet";
+import { LiveStatefulSet } from "./controlStatefulSetRollout";
+import { describeOutage } from "./diagnoseReplicaAvailability";
+import { describeCriticalDomains } from "./quorumCriticalFailureDomains";
+import { RolloutSupervisor } from "./replaceUnavailableReplicas";
 import { planRollout, buildRejection } from "./rolloutPlan";
-import { RolloutSupervisor } from "./rolloutSupervisor";
 
 /** Settings of the rollout guard. */
 export interface RolloutSettings {

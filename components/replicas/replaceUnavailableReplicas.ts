@@ -1,6 +1,6 @@
-import { describeOutage, type Replica } from "./availability";
-import { isReady } from "./liveObjects";
-import type { LiveStatefulSet } from "./liveStatefulSet";
+import type { LiveStatefulSet } from "./controlStatefulSetRollout";
+import { describeOutage, type Replica } from "./diagnoseReplicaAvailability";
+import { isReady } from "./podAndNodeHelpers";
 import { isOutdated, selectReplaceable } from "./rolloutPlan";
 
 // Longer than an election or a cold start leaves the replicas without a leader.

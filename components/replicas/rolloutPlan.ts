@@ -1,5 +1,5 @@
-import { describeOutage, type Replica } from "./availability";
-import { getQuorum } from "./failureDomains";
+import { describeOutage, type Replica } from "./diagnoseReplicaAvailability";
+import { getQuorum } from "./quorumCriticalFailureDomains";
 
 /** A change of a StatefulSet that restarts its pods. */
 export interface Restart {

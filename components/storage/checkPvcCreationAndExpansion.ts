@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Cluster, findLive, type LiveFrontEnd } from "../kubernetes";
 import { GuardError, shell } from "../util";
 import { parseQuantity, stringAt, valueAt } from "../validation";
-import { describeReattachment, findReleasedVolume } from "./retention";
+import { describeReattachment, findReleasedVolume } from "./retainPersistentVolumes";
 
 // The same program may create or change the StorageClass, so a preview only warns about it.
 

@@ -11,7 +11,7 @@ import {
   stringAt,
   formatViolation,
 } from "../validation";
-import { checkExpansion, checkNewClaim, sizePath } from "./claimChecks";
+import { checkExpansion, checkNewClaim, sizePath } from "./checkPvcCreationAndExpansion";
 import type { VolumeSettings } from "./settings";
 
 type ObjectMeta = k8s.types.input.meta.v1.ObjectMeta;

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Cluster, getObjectPath, type Scope } from "../kubernetes";
 import { packageName, shell } from "../util";
 import { awaitKnownString, stringAt, valueAt } from "../validation";
-import { type LiveClaim, readBoundClaim } from "./binding";
+import { type LiveClaim, readBoundClaim } from "./waitForPvcBinding";
 
 /** Annotation on a PersistentVolume with the reclaim policy that it had before the component set `Retain`. */
 const previousPolicy = `${packageName}/previous-reclaim-policy`;

@@ -2,4 +2,4 @@
 export { checkPublicNames } from "./certificateNames";
 export { resolveTls } from "./settings";
 export type { SelfSigned, Tls } from "./settings";
-export { createTls } from "./termination";
+export { createTls } from "./tlsTerminationProxy";

@@ -1,3 +1,3 @@
 // Guards that reject unsafe updates. Pulumi runs them in the preview, and again in the update.
-export { Guards, guardTypePrefix, getVolumeRecordName } from "./guards";
-export { listUpdateRejections } from "./updateChecks";
+export { Guards, guardTypePrefix, getVolumeRecordName } from "./registerDataLossGuards";
+export { listUpdateRejections } from "./runInputChangeChecks";

@@ -11,11 +11,11 @@ import {
 import { retainVolumes } from "../storage";
 import { packageName } from "../util";
 import { beforeCreate, beforeUpdate, isEngineAttached, mergeHooks } from "../validation";
-import { rejectRecreation, rejectSecondOwner } from "./existingFrontEnd";
 import { withRestoreGuards, type LastUpdate } from "./inputChanges/restoreChange";
-import { rejectUnmigratedDatabase, rejectOutdatedState } from "./liveStatefulSet";
-import { createUpdateHooks } from "./updateChecks";
-import { createVolumeRecord, type VolumeRecordSettings } from "./volumeRecord";
+import { rejectRecreation, rejectSecondOwner } from "./rejectRecreatingRunningFrontEnd";
+import { createUpdateHooks } from "./runInputChangeChecks";
+import { rejectUnmigratedDatabase, rejectOutdatedState } from "./staleStateAndMigrationGuards";
+import { createVolumeRecord, type VolumeRecordSettings } from "./trackDataPvcUids";
 
 /** Prefix of the types of the guard resources. They exist only in the Pulumi state. */
 export const guardTypePrefix = `${packageName}:guards:`;

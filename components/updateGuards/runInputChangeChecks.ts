@@ -4,7 +4,6 @@ import { GuardError } from "../util";
 import { beforeChange, beforeUpdate, type HookInputs, mergeHooks } from "../validation";
 import { checkBackupExposure } from "./inputChanges/backupExposure";
 import { checkBackupPassword } from "./inputChanges/backupPassword";
-import { hasLastUpdateFailed } from "./inputChanges/compareInputs";
 import { checkDatabaseChange } from "./inputChanges/databaseChange";
 import { checkDatabaseDowngrade } from "./inputChanges/databaseDowngrade";
 import {
@@ -13,6 +12,7 @@ import {
   type RemovalInputs,
 } from "./inputChanges/dataRemoval";
 import { checkImmutableClaimFields } from "./inputChanges/immutableClaimFields";
+import { hasLastUpdateFailed } from "./inputChanges/inputComparisonHelpers";
 import { checkKeyRotation, checkPasswordRotation } from "./inputChanges/keyRotation";
 import { checkDatastoresRemoval, checkFederationRemoval } from "./inputChanges/removedInputs";
 import { checkRestoreRemoval, type LastUpdate } from "./inputChanges/restoreChange";

@@ -23,7 +23,7 @@ import {
   type ObservedClaim,
   rejectLostVolume,
   rejectTerminatingClaims,
-} from "./volumeLoss";
+} from "./rejectLostVolumes";
 
 /** Settings that decide which PVCs hold the front-end's data, and whether they may be empty. */
 export interface VolumeRecordSettings {

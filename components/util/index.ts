@@ -13,7 +13,7 @@ export {
 } from "./errors";
 export { getUserHomeDir } from "./homeDir";
 export * from "./json";
-export { containsUnknowns, isOutput } from "./outputChecks";
+export { containsUnknowns, isOutput } from "./detectOutputsAndUnknowns";
 export { shell } from "./shellQuote";
 export { repairStackTrace } from "./stackTraceWorkaround";
 export { compareVersions, isAtLeast, isNewerThanTested, newestTestedVersion } from "./versions";
@@ -37,7 +37,7 @@ export function packageRoot(from: string = __dirname): string {
   }
   return packageRoot(parent);
 }
-export { normalizeName, findNearestName } from "./nearestName";
+export { normalizeName, findNearestName } from "./suggestClosestName";
 export { findUnknownConfigKeys } from "./unknownConfigKeys";
 
 /** Reads a JSON file under docker/ that is shared with the image's scripts. */

@@ -1,5 +1,5 @@
 import { distance } from "fastest-levenshtein";
-import { normalizeName, findNearestName } from "./nearestName";
+import { normalizeName, findNearestName } from "./suggestClosestName";
 
 /** Configuration keys of the Pulumi Kubernetes provider. */
 const kubernetesKeys: readonly string[] = [

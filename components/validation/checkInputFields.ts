@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import { CodedError } from "../util";
-import { checkWhenKnown, isDeferred } from "./deferred";
 import {
   formatViolation,
   type InputRule,
   type Problems,
   type Rule,
   formatSecretViolation,
-} from "./problems";
+} from "./collectValidationErrors";
+import { checkWhenKnown, isDeferred } from "./deferredInputHelpers";
+import { getInputType } from "./lookUpSchemaTypes";
 import { withoutFinalDot } from "./rules/addresses";
-import { getInputType } from "./schema";
 
 /**
  * Validates and normalizes a string input, and marks it as secret if required. A plain value is checked immediately. A

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { CodedError } from "../util";
-import { Problems } from "./problems";
+import { Problems } from "./collectValidationErrors";
 
 /** Returns true for an Output or a Promise. */
 export function isDeferred(value: unknown): value is pulumi.Output<unknown> | Promise<unknown> {

@@ -2,13 +2,13 @@
 export * from "./rules/addresses";
 export { certificateInput, certificateRule, normalizePem } from "./rules/certificates";
 export { isDefault, parseDefaultLiteral, splitDefault } from "./documentedDefaults";
-export * from "./deferred";
+export * from "./deferredInputHelpers";
 export * from "./resourceHooks";
-export * from "./inputs";
+export * from "./checkInputFields";
 export * from "./rules/names";
 export { compareVersions, isAtLeast } from "../util";
-export * from "./problems";
+export * from "./collectValidationErrors";
 export * from "./rules/quantity";
 export { createCidrMatcher } from "./rules/cidrRanges";
-export { getArgsSpec, resolveTypeRef, getInputType, type TypeSpec } from "./schema";
-export { validateSchema } from "./validateSchema";
+export { getArgsSpec, resolveTypeRef, getInputType, type TypeSpec } from "./lookUpSchemaTypes";
+export { validateSchema } from "./validateInputsAgainstSchema";

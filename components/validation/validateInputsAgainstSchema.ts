@@ -1,9 +1,9 @@
 import { findNearestName } from "../util";
-import { checkWhenKnown, isDeferred } from "./deferred";
+import type { Problems } from "./collectValidationErrors";
+import { checkWhenKnown, isDeferred } from "./deferredInputHelpers";
 import { describeMissingInput } from "./hints/requiredProperty";
 import { joinPath, suggestProperty } from "./hints/unknownProperty";
-import type { Problems } from "./problems";
-import { getArgsSpec, type ObjectSpec, resolveTypeRef, type TypeSpec } from "./schema";
+import { getArgsSpec, type ObjectSpec, resolveTypeRef, type TypeSpec } from "./lookUpSchemaTypes";
 
 /** Inputs for which "" is a value: the value of a setting, and the fields of Kubernetes types. */
 const allowsEmptyString =

@@ -1,6 +1,6 @@
 import { quantile } from "simple-statistics";
-import { callAsOneadmin, type RpcValue } from "../image/xmlRpc";
-import type { TestFrontEnd } from "../support/frontEnd";
+import { callAsOneadmin, type RpcValue } from "../image/support/xmlRpc";
+import type { TestFrontEnd } from "../support/cluster/testFrontEnd";
 import { formatFigure, repeat } from "./figure";
 import type { Benchmark } from "./run";
 import { measureSizes } from "./simulatedHosts";

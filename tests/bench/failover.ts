@@ -1,13 +1,13 @@
 import { loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { TestFrontEnd } from "../support/frontEnd";
-import { forceDeletePod } from "../support/kubectl";
-import { coreServices, replicaTestArgs } from "../support/members";
+import { coreServices, replicaTestArgs } from "../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../support/cluster/testFrontEnd";
+import { forceDeletePod } from "../support/kubernetes/kubectl";
+import { Cleanup } from "../support/mocha/cleanup";
 import { createFault, type Outage } from "../support/nodeFaults/faults";
 import { Scenario } from "../support/nodeFaults/scenario";
+import { workerNodesGap } from "../support/nodeFaults/workerNodes";
 import { WriteLoad } from "../support/nodeFaults/writeLoad";
-import { Cleanup } from "../support/remains";
-import { workerNodesGap } from "../support/workerNodes";
 import { formatFigure, measureRounds } from "./figure";
 import type { Benchmark } from "./run";
 

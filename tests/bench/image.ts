@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { docker } from "../support/docker";
-import { projectRoot } from "../support/projectFiles";
+import { docker } from "../support/image/docker";
 import {
   getPackageBuildArgs,
   type PackageRepository,
   startRepository,
-} from "../support/repository";
+} from "../support/image/packageRepository";
+import { projectRoot } from "../support/projectFiles";
 import { formatFigure, measureRounds, measureSeconds } from "./figure";
 import type { Benchmark } from "./run";
 

@@ -1,9 +1,9 @@
-import { eventually } from "../support/docker";
-import { TestFrontEnd } from "../support/frontEnd";
-import { forceDeletePod } from "../support/kubectl";
-import { replicaTestArgs } from "../support/members";
-import { Writers } from "../support/writers";
-import { forceDeletionFault, RaftCluster } from "../support/zone";
+import { forceDeletionFault, RaftCluster } from "../support/cluster/leaderFailover";
+import { replicaTestArgs } from "../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../support/cluster/testFrontEnd";
+import { Writers } from "../support/cluster/writers";
+import { eventually } from "../support/image/docker";
+import { forceDeletePod } from "../support/kubernetes/kubectl";
 import { formatFigure, measureRounds } from "./figure";
 import type { Benchmark } from "./run";
 

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { runForOutput } from "../support/command";
-import { getInstalledScriptsDir } from "../support/imageScripts";
-import { kubectl, readJsonPath } from "../support/kubectl";
+import { kubectl, readJsonPath } from "../support/kubernetes/kubectl";
 import { projectRoot } from "../support/projectFiles";
+import { getInstalledScriptsDir } from "../support/scripts/imageScripts";
+import { runForOutput } from "../support/util/runCommand";
 
 /** Runs a benchmark script in tests/fixtures with these object counts, and parses its JSON output. */
 export async function runBenchmarkScript<T>(

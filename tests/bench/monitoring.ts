@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { TestFrontEnd } from "../support/frontEnd";
-import { kubectl } from "../support/kubectl";
-import { ExternalHost } from "../support/outsideHost";
-import { isReady } from "../support/pods";
-import { MonitorLog, MonitoringSimulation } from "../support/simulation";
+import { TestFrontEnd } from "../support/cluster/testFrontEnd";
+import { ExternalHost } from "../support/hosts/externalHost";
+import { MonitorLog, MonitoringSimulation } from "../support/hosts/monitoringSimulation";
+import { kubectl } from "../support/kubernetes/kubectl";
+import { isReady } from "../support/kubernetes/podStatus";
 import { formatFigure, repeat } from "./figure";
 import type { Benchmark } from "./run";
 

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { Pod } from "../image/pod";
-import { docker, eventually } from "../support/docker";
-import { TestFrontEnd } from "../support/frontEnd";
-import { applyManifests, kubectl, tryExecInPod } from "../support/kubectl";
-import type { Manifest } from "../support/rehearsed";
+import { Pod } from "../image/support/pod";
+import { TestFrontEnd } from "../support/cluster/testFrontEnd";
+import { docker, eventually } from "../support/image/docker";
+import { applyManifests, kubectl, tryExecInPod } from "../support/kubernetes/kubectl";
+import type { Manifest } from "../support/pulumi/renderedManifests";
 import { formatFigure, measureRounds, measureSeconds } from "./figure";
 import type { Benchmark } from "./run";
 

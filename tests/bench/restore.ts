@@ -1,4 +1,4 @@
-import { BusyFrontEnd } from "../image/busyFrontEnd";
+import { BusyFrontEnd } from "../image/support/busyFrontEnd";
 import { formatFigure, measureRounds, measureSeconds } from "./figure";
 import type { Benchmark } from "./run";
 

@@ -1,6 +1,6 @@
 import { availableParallelism, cpus, loadavg, totalmem } from "node:os";
-import { findDockerClient } from "../support/needs";
-import { getConfiguredRepository } from "../support/repository";
+import { getConfiguredRepository } from "../support/image/packageRepository";
+import { findDockerClient } from "../support/mocha/prerequisites";
 
 /** A benchmark module and its default number of rounds. */
 export interface Benchmark {

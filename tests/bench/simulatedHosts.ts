@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { callAsOneadmin } from "../image/xmlRpc";
-import { TestFrontEnd } from "../support/frontEnd";
-import { lowCpuServices } from "../support/members";
-import { pushDatabaseImage } from "../support/otherImages";
-import { ExternalHost } from "../support/outsideHost";
-import { getConfiguredRepository } from "../support/repository";
-import { MonitoringSimulation } from "../support/simulation";
+import { callAsOneadmin } from "../image/support/xmlRpc";
+import { lowCpuServices } from "../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../support/cluster/testFrontEnd";
+import { ExternalHost } from "../support/hosts/externalHost";
+import { MonitoringSimulation } from "../support/hosts/monitoringSimulation";
+import { pushDatabaseImage } from "../support/image/auxiliaryImages";
+import { getConfiguredRepository } from "../support/image/packageRepository";
 
 /** A monitoring driver that reports success for every host. The simulation sends the monitoring data. */
 const driver = `#!/bin/bash

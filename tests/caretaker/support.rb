@@ -3,7 +3,7 @@ require 'json'
 require 'minitest/autorun'
 require 'tmpdir'
 
-# The scripts of the image, as tests/support/library.ts has them: what they read and write as "/run/one" and the like is in a folder of its own.
+# The scripts of the image, as tests/support/scripts/scriptSandbox.ts has them: what they read and write as "/run/one" and the like is in a folder of its own.
 module Image
   PROJECT = File.expand_path('../..', __dir__)
   SCRIPTS = 'usr/local/lib/opennebula-kubernetes'.freeze
@@ -61,7 +61,7 @@ module Image
   end
 end
 
-# Writes for tests/unit/caretaker.spec.ts what became of each test: nil, or what is wrong.
+# Writes for tests/unit/docker/caretaker/minitest.spec.ts what became of each test: nil, or what is wrong.
 class Outcomes < Minitest::AbstractReporter
   def initialize(path)
     super()

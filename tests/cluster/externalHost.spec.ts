@@ -1,18 +1,22 @@
 import { expect } from "chai";
 import { getListeningPorts } from "../../components/daemons/ports";
 import { resolveSettings } from "../../components/resolve";
-import { callAsOneadmin } from "../image/xmlRpc";
-import { findFreeLoadBalancerIp } from "../support/balancer";
-import { eventually } from "../support/docker";
-import { kubectl, tryExecInPod } from "../support/kubectl";
-import { ExternalAccessFixture, ExternalApiProbe } from "../support/outsideView";
+import { callAsOneadmin } from "../image/support/xmlRpc";
+import { findFreeLoadBalancerIp } from "../support/cluster/loadBalancer";
+import { ExternalAccessFixture, ExternalApiProbe } from "../support/hosts/externalAccess";
+import {
+  firstSequenceNumber,
+  MonitorLog,
+  MonitoringSimulation,
+} from "../support/hosts/monitoringSimulation";
+import { eventually } from "../support/image/docker";
+import { kubectl, tryExecInPod } from "../support/kubernetes/kubectl";
 import {
   isReady,
   killMainProcessScript,
   getRestartCounts,
   listRunningContainers,
-} from "../support/pods";
-import { firstSequenceNumber, MonitorLog, MonitoringSimulation } from "../support/simulation";
+} from "../support/kubernetes/podStatus";
 
 // The tests share one front-end and depend on their order.
 describe("A front-end with a host outside the cluster", () => {

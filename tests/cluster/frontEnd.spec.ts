@@ -1,15 +1,15 @@
 import { expect } from "chai";
-import type { StackStatus } from "../../cli/commands/status/stackStatus";
-import { parseLastBackup, type LastBackup } from "../../components/backup/lastBackup";
+import type { StackStatus } from "../../cli/commands/status/readStackStatus";
+import { parseLastBackup, type LastBackup } from "../../components/backup/parseLastBackupResult";
 import { getListeningPorts } from "../../components/daemons/ports";
 import { resolveSettings } from "../../components/resolve";
-import { ClientPod } from "../support/client";
-import { TestFrontEnd } from "../support/frontEnd";
-import { findKubeObject, kubectl, tryExecInPod, runJob } from "../support/kubectl";
-import { exposedServices } from "../support/members";
-import { pushDatabaseImage } from "../support/otherImages";
-import { isReady, killMainProcessScript, getRestartCounts } from "../support/pods";
-import { runJsonReport } from "../support/toldBy";
+import { ClientPod } from "../support/cluster/clientPod";
+import { runJsonReport } from "../support/cluster/jsonReport";
+import { exposedServices } from "../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../support/cluster/testFrontEnd";
+import { pushDatabaseImage } from "../support/image/auxiliaryImages";
+import { findKubeObject, kubectl, tryExecInPod, runJob } from "../support/kubernetes/kubectl";
+import { isReady, killMainProcessScript, getRestartCounts } from "../support/kubernetes/podStatus";
 
 // A schedule that doesn't fire during the test.
 const never = "0 0 1 1 *";

@@ -1,11 +1,16 @@
 import { expect } from "chai";
-import { applyManifests, serializeList, useNamespace, tryKubectl } from "../support/kubectl";
+import {
+  applyManifests,
+  serializeList,
+  useNamespace,
+  tryKubectl,
+} from "../support/kubernetes/kubectl";
 import {
   isBuiltInKind,
   renderStackManifests,
   listShippedStacks,
   type Manifest,
-} from "../support/rehearsed";
+} from "../support/pulumi/renderedManifests";
 
 interface StatefulSet extends Manifest {
   spec: { template: { metadata: object; spec: object } };

@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { getLoadBalancerSkipReason } from "../support/balancer";
-import { serverDescription } from "../support/members";
+import { getLoadBalancerSkipReason } from "../support/cluster/loadBalancer";
+import { serverDescription } from "../support/cluster/replicaSettings";
+import { Cleanup } from "../support/mocha/cleanup";
+import { skipBecause } from "../support/mocha/skip";
 import { createFault } from "../support/nodeFaults/faults";
 import { Scenario } from "../support/nodeFaults/scenario";
-import { Cleanup } from "../support/remains";
-import { skipBecause } from "../support/skip";
-import { workerNodesGap } from "../support/workerNodes";
+import { workerNodesGap } from "../support/nodeFaults/workerNodes";
 
 // This runs beside other tests, so it sets no time limits. tests/long/cluster/faults/nodes.spec.ts does.
 describe(`three replicas of ${serverDescription} on three nodes`, () => {

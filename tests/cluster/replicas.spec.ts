@@ -1,14 +1,14 @@
 import { expect } from "chai";
-import { eventually } from "../support/docker";
-import { TestFrontEnd } from "../support/frontEnd";
-import { forceDeletePod, readJsonPath } from "../support/kubectl";
 import {
   replicaPodNames,
   exposedServicesWithoutUi,
   replicaTestArgs,
   waitForLeaderPod,
   serverDescription,
-} from "../support/members";
+} from "../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../support/cluster/testFrontEnd";
+import { eventually } from "../support/image/docker";
+import { forceDeletePod, readJsonPath } from "../support/kubernetes/kubectl";
 
 describe(`a front-end with several replicas of ${serverDescription}`, () => {
   let frontEnd: TestFrontEnd;

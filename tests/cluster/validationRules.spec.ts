@@ -1,6 +1,11 @@
 import { expect } from "chai";
-import { serializeList, useNamespace, readJsonPath, tryKubectl } from "../support/kubectl";
-import { kubernetesValues, nodePortValues } from "../support/kubernetesValues";
+import {
+  serializeList,
+  useNamespace,
+  readJsonPath,
+  tryKubectl,
+} from "../support/kubernetes/kubectl";
+import { kubernetesValues, nodePortValues } from "../support/validation/kubernetesValues";
 
 /** An object that contains the value under test. The name is generated unless it is set. */
 interface TestObject {

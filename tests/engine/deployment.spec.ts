@@ -1,8 +1,12 @@
 import { expect } from "chai";
-import { recordResourceChanges } from "../support/changes";
-import { readJsonPath } from "../support/kubectl";
-import { type EngineProject, useEngineProject, testImageServicesConfig } from "../support/project";
-import { isPortOpen, getStringOutput } from "../support/reachability";
+import { isPortOpen, getStringOutput } from "../support/cluster/connectivity";
+import {
+  type EngineProject,
+  useEngineProject,
+  testImageServicesConfig,
+} from "../support/engine/engineProject";
+import { recordResourceChanges } from "../support/engine/resourceChanges";
+import { readJsonPath } from "../support/kubernetes/kubectl";
 
 const namespace = "engine-test";
 const password = "A-canary-of-the-engine-test";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { componentType, packageName } from "../../components/util";
-import { kubectl, serializeList, removeNamespace } from "../support/kubectl";
-import { RoutedStack } from "../support/routes";
+import { RoutedStack } from "../support/engine/routes";
+import { kubectl, serializeList, removeNamespace } from "../support/kubernetes/kubectl";
 
 const name = "guards-test";
 const args = { version: "7.2.0", image: { reference: "registry.example.net/one:7.2.0" } };

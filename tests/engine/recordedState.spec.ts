@@ -10,11 +10,11 @@ import {
   getObjects,
   replaceDeep,
   getString,
-} from "../../cli/lib/util/json";
-import { recordResourceChanges } from "../support/changes";
-import { kubectl, serializeList } from "../support/kubectl";
-import { expandableStorageClass, TypicalChangeStack } from "../support/plannedStack";
-import { getTestImageConfig } from "../support/project";
+} from "../../cli/lib/util/sortAndSearchJson";
+import { getTestImageConfig } from "../support/engine/engineProject";
+import { recordResourceChanges } from "../support/engine/resourceChanges";
+import { expandableStorageClass, TypicalChangeStack } from "../support/engine/typicalChangeStack";
+import { kubectl, serializeList } from "../support/kubernetes/kubectl";
 import { projectRoot } from "../support/projectFiles";
 
 // The state of the base front-end of the typical changes, as the last release deployed it (before the first release: as

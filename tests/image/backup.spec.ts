@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import type { CommandResult } from "../support/command";
-import { skipBecause } from "../support/skip";
-import { getTestImage } from "../support/testImage";
-import { TestFrontEnd } from "./cloud";
-import type { Environment } from "./pod";
-import { backupEnvironment, createFastRepository, withRestic } from "./repositoryPlace";
+import { getTestImage } from "../support/image/testImage";
+import { skipBecause } from "../support/mocha/skip";
+import type { CommandResult } from "../support/util/runCommand";
+import { backupEnvironment, createFastRepository, withRestic } from "./support/backupRepository";
+import type { Environment } from "./support/pod";
+import { TestFrontEnd } from "./support/testFrontEnd";
 
 const password = "a-password-of-the-repository";
 

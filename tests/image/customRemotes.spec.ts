@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { usePod } from "./testPod";
+import { usePod } from "./support/suiteHooks";
 
 describe("custom files in remotes", () => {
   const pod = usePod();

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { docker, eventually } from "../support/docker";
-import type { Pod } from "./pod";
-import type { RunningContainer } from "./running";
-import { usePod } from "./testPod";
+import { docker, eventually } from "../support/image/docker";
+import type { Pod } from "./support/pod";
+import type { RunningContainer } from "./support/runningContainer";
+import { usePod } from "./support/suiteHooks";
 
 // A running oned rewrites these two files periodically.
 const skipVolatileFiles = "! -name given ! -name reserve";

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { eventually } from "../support/docker";
-import { ApiServer } from "./apiServer";
-import { TestFrontEnd } from "./cloud";
-import { runEnrollment } from "./plan";
-import type { Environment } from "./pod";
+import { eventually } from "../support/image/docker";
+import { runEnrollment } from "./support/enrollment";
+import { ApiServer } from "./support/fakeApiServer";
+import type { Environment } from "./support/pod";
+import { TestFrontEnd } from "./support/testFrontEnd";
 
 describe("hypervisor enrollment", () => {
   const cloud = TestFrontEnd.forSuite();

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { docker, tryDocker } from "../support/docker";
-import { useTestImage } from "./testPod";
+import { docker, tryDocker } from "../support/image/docker";
+import { useTestImage } from "./support/suiteHooks";
 
 const tools =
   "awk curl file genisoimage jq mysql mysqldump nc oned onecfg onedb oneuser qemu-img rsync " +

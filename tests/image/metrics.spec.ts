@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { eventually } from "../support/docker";
-import { usePod } from "./testPod";
-import { callAsOneadmin } from "./xmlRpc";
+import { eventually } from "../support/image/docker";
+import { usePod } from "./support/suiteHooks";
+import { callAsOneadmin } from "./support/xmlRpc";
 
 describe("metrics exporter", () => {
   const pod = usePod();

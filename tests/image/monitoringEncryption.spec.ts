@@ -1,9 +1,9 @@
 import { createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { expect } from "chai";
-import { encodeMonitorMessage } from "../outside-host/messages";
-import { eventually } from "../support/docker";
-import { usePod } from "./testPod";
-import { callAsOneadmin } from "./xmlRpc";
+import { encodeMonitorMessage } from "../outside-host/monitorMessages";
+import { eventually } from "../support/image/docker";
+import { usePod } from "./support/suiteHooks";
+import { callAsOneadmin } from "./support/xmlRpc";
 
 const generateRsaKeys = () => generateKeyPairSync("rsa", { modulusLength: 2048 });
 

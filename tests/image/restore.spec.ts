@@ -1,9 +1,13 @@
 import { expect } from "chai";
-import type { CommandResult } from "../support/command";
-import { ApiServer } from "./apiServer";
-import { TestFrontEnd } from "./cloud";
-import type { Environment } from "./pod";
-import { backupEnvironment, createFastRepository, repositoryEnvironment } from "./repositoryPlace";
+import type { CommandResult } from "../support/util/runCommand";
+import {
+  backupEnvironment,
+  createFastRepository,
+  repositoryEnvironment,
+} from "./support/backupRepository";
+import { ApiServer } from "./support/fakeApiServer";
+import type { Environment } from "./support/pod";
+import { TestFrontEnd } from "./support/testFrontEnd";
 
 const password = "a-password-of-the-repository";
 const environment: Environment = {

@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import type { CommandResult } from "../support/command";
-import { eventually } from "../support/docker";
-import { skipBecause } from "../support/skip";
-import { getTestImage } from "../support/testImage";
-import type { RunningContainer } from "./running";
-import { usePod } from "./testPod";
+import { eventually } from "../support/image/docker";
+import { getTestImage } from "../support/image/testImage";
+import { skipBecause } from "../support/mocha/skip";
+import type { CommandResult } from "../support/util/runCommand";
+import type { RunningContainer } from "./support/runningContainer";
+import { usePod } from "./support/suiteHooks";
 
 const daemons = [
   ...(["sshd", "oned", "hem", "fireedge", "guacd", "oneflow", "onegate"] as const),

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { CommandResult } from "../support/command";
-import { docker, eventually, tryDocker } from "../support/docker";
-import type { RunningContainer } from "./running";
-import { usePod } from "./testPod";
+import { docker, eventually, tryDocker } from "../support/image/docker";
+import type { CommandResult } from "../support/util/runCommand";
+import type { RunningContainer } from "./support/runningContainer";
+import { usePod } from "./support/suiteHooks";
 
 /** An unassigned address (TEST-NET-1). */
 const loadBalancerIp = "192.0.2.9";

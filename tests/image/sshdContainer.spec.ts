@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { eventually } from "../support/docker";
-import type { RunningContainer } from "./running";
-import { usePod } from "./testPod";
+import { eventually } from "../support/image/docker";
+import type { RunningContainer } from "./support/runningContainer";
+import { usePod } from "./support/suiteHooks";
 
 describe("sshd container", () => {
   const pod = usePod();

@@ -1,4 +1,4 @@
-import { callAsOneadmin } from "../image/xmlRpc";
+import { callAsOneadmin } from "../image/support/xmlRpc";
 
 // Calls oned ten times per second, each time over a new connection. Every fifth call is a write. Prints "answered" or
 // the error for each call.

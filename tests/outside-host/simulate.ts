@@ -1,7 +1,7 @@
 import { createSocket } from "node:dgram";
 import { connect } from "node:net";
-import type { SimulationSettings } from "../support/simulation";
-import { hostMessages, type MonitorMessage, encodeMonitorMessage } from "./messages";
+import type { SimulationSettings } from "../support/hosts/monitoringSimulation";
+import { hostMessages, type MonitorMessage, encodeMonitorMessage } from "./monitorMessages";
 
 // Sends the monitoring messages of many hypervisors, and prints a line for each message: sequence number, host, type
 // and timestamp in milliseconds. Unless `areHosts` is set, the sequence number is sent as the host ID. The monitor

@@ -1,7 +1,7 @@
 import { accessSync, constants } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { createTempDir } from "../support/scratch";
+import { createTempDir } from "../support/util/tempDir";
 
 /** Variables that locate commands, package registries and CA certificates, or that configure the tests. */
 const sharedVariables = [

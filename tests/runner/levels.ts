@@ -1,5 +1,9 @@
 import { availableParallelism } from "node:os";
-import { getClusterSkipReason, getDockerSkipReason, getEngineSkipReason } from "../support/needs";
+import {
+  getClusterSkipReason,
+  getDockerSkipReason,
+  getEngineSkipReason,
+} from "../support/mocha/prerequisites";
 
 /** A test level: the specs in the directory of that name under tests/. */
 export interface Level {
@@ -37,7 +41,7 @@ export const levels: readonly Level[] = [
     jobs: 2,
     findSkipReason: getClusterSkipReason,
     resource: "cluster",
-    slowSpecs: ["outside", "frontEnd", "edge"],
+    slowSpecs: ["externalHost", "frontEnd", "tlsAndAccess"],
   },
   {
     name: "engine",

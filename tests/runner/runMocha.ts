@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { projectRoot } from "../support/projectFiles";
-import { createTempDir } from "../support/scratch";
+import { createTempDir } from "../support/util/tempDir";
 import { cpuTimeVariable, readCpuTimes } from "./cpuTime";
 import { isolateEnvironment } from "./environment";
 import type { Level } from "./levels";

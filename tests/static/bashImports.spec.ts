@@ -1,6 +1,10 @@
 import { expect } from "chai";
-import { type BashSymbols, readLibrarySymbols, findUnloadedSymbols } from "../support/bashNames";
-import { skipWithout } from "../support/skip";
+import { skipWithout } from "../support/mocha/skip";
+import {
+  type BashSymbols,
+  readLibrarySymbols,
+  findUnloadedSymbols,
+} from "../support/scripts/bashSymbols";
 
 describe("the container image's Bash scripts", () => {
   skipWithout("shfmt");

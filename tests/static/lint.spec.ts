@@ -1,12 +1,12 @@
-import { runCommand } from "../support/command";
+import { skipBecause } from "../support/mocha/skip";
 import {
   listDockerfiles,
   projectRoot,
   listShellScripts,
   listWorkflows,
 } from "../support/projectFiles";
-import { findExecutableOnPath } from "../support/searchPath";
-import { skipBecause } from "../support/skip";
+import { findExecutableOnPath } from "../support/util/findExecutable";
+import { runCommand } from "../support/util/runCommand";
 
 /** Linters for other languages, each with its install command and its arguments. */
 const linters: Readonly<Record<string, readonly [install: string, args: () => string[]]>> = {

@@ -3,9 +3,9 @@ import { createRequire } from "node:module";
 import { join, relative } from "node:path";
 import { expect } from "chai";
 import { getPackagedBuildContext } from "../../components/image/buildContext";
-import { runForOutput, runCommand } from "../support/command";
 import { projectRoot } from "../support/projectFiles";
-import { createTempDir } from "../support/scratch";
+import { runForOutput, runCommand } from "../support/util/runCommand";
+import { createTempDir } from "../support/util/tempDir";
 
 interface PackReport {
   files: { path: string }[];

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { expect } from "chai";
-import { listImageScripts } from "../support/imageScripts";
 import { projectRoot } from "../support/projectFiles";
+import { listImageScripts } from "../support/scripts/imageScripts";
 
 const docker = join(projectRoot, "docker");
 

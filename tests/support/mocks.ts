@@ -5,13 +5,16 @@ import type {
   RegisterResourceHookRequest,
   RegisterResourceRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
-import { toResourceRequest } from "../../cli/lib/evaluate/monitor/registration";
-import { getResourceClass, type ResourceRequest } from "../../cli/lib/evaluate/resources/resource";
+import { toResourceRequest } from "../../cli/lib/evaluate/monitor/convertRegistrationRequests";
+import {
+  getResourceClass,
+  type ResourceRequest,
+} from "../../cli/lib/evaluate/resources/resourceTypesAndUrns";
 import { OpenNebula, type OpenNebulaArgs } from "../../index";
-import { mockResource, mockCall, type MockEnvironment } from "./providerAnswers";
-import { createTempDir } from "./scratch";
-import { runUntilSettled } from "./settle";
-import { withMaskedSecrets, withRevealedSecrets, type JsonObject } from "./wire";
+import { mockResource, mockCall, type MockEnvironment } from "./pulumi/mockProviders";
+import { runUntilSettled } from "./pulumi/sdkInternals";
+import { withMaskedSecrets, withRevealedSecrets, type JsonObject } from "./util/jsonPath";
+import { createTempDir } from "./util/tempDir";
 
 /** A registered resource. Each secret input is replaced with `[secret]`. */
 export interface RecordedResource extends ResourceRequest {

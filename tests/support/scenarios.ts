@@ -1,6 +1,6 @@
 import { rootCertificates } from "node:tls";
 import type { OpenNebulaArgs } from "../../index";
-import { sampleKeys } from "./sampleKeys";
+import { sampleKeys } from "./util/sampleKeys";
 
 /** The minimal arguments, with a prebuilt image. */
 export const minimal: OpenNebulaArgs & Required<Pick<OpenNebulaArgs, "image">> = {

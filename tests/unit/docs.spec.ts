@@ -14,9 +14,9 @@ import { readMetrics } from "../../scripts/docs/metricReference";
 import { type Properties, readSchema, getShortName } from "../../scripts/docs/schema";
 import { readSections } from "../../scripts/docs/tableOfContents";
 import { mainInputs } from "../../scripts/docs/topics";
-import { listManualCommands, listTestedManualLocations } from "../support/manual";
 import { projectRoot } from "../support/projectFiles";
-import { sampleKeys } from "../support/sampleKeys";
+import { listManualCommands, listTestedManualLocations } from "../support/util/manualCommands";
+import { sampleKeys } from "../support/util/sampleKeys";
 
 function readText(path: string): string {
   return readFileSync(join(projectRoot, path), "utf8");

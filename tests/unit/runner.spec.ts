@@ -3,8 +3,8 @@ import { expect } from "chai";
 import { parseTestOptions } from "../runner/levels";
 import { emptyResults, isSuccess, listSlowest, sumResults } from "../runner/results";
 import { runMocha } from "../runner/runMocha";
-import { runCommand, type CommandResult } from "../support/command";
-import { useTempDir } from "../support/scratch";
+import { runCommand, type CommandResult } from "../support/util/runCommand";
+import { useTempDir } from "../support/util/tempDir";
 
 const root = join(__dirname, "..", "..");
 

@@ -2,12 +2,12 @@ import { setTimeout } from "node:timers/promises";
 import { shell } from "../../../components/util";
 import { formatHelp, commandName } from "../../lib/args/parse";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import { openStack } from "../../lib/pulumi/openStack";
-import { jsonOption, parseStackOptions, stackOption } from "../../lib/pulumi/stackOptions";
-import { toSingleLine } from "../../lib/terminal/output";
-import { formatJson } from "../../lib/util/json";
-import { formatMebibytes } from "../../lib/util/text";
-import { backUpFrontEnds, type BackupRun } from "./backupJob";
+import { openStack } from "../../lib/pulumi/connectStackAndCluster";
+import { jsonOption, parseStackOptions, stackOption } from "../../lib/pulumi/parseStackOptions";
+import { toSingleLine } from "../../lib/terminal/sanitizedOutput";
+import { formatMebibytes } from "../../lib/util/messageFormatting";
+import { formatJson } from "../../lib/util/sortAndSearchJson";
+import { backUpFrontEnds, type BackupRun } from "./runBackupJobs";
 
 const spec = {
   name: "backup",

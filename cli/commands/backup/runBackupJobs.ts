@@ -1,19 +1,19 @@
 import type { LastBackup } from "../../../components/backup";
 import { CodedError, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
-import { parseBackupResult, getJobStatus } from "../../lib/frontend/jobResults";
-import { pollJob, buildJobFromCronJob } from "../../lib/frontend/jobs";
-import { SchedulingCheck } from "../../lib/frontend/jobScheduling";
-import { describeNodeOutages, findReplicas } from "../../lib/frontend/replicas";
-import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
+import { pollJob, buildJobFromCronJob } from "../../lib/frontend/createAndPollJobs";
+import { SchedulingCheck } from "../../lib/frontend/detectUnschedulableJob";
+import { parseBackupResult, getJobStatus } from "../../lib/frontend/parseBackupJobResults";
+import { describeNodeOutages, findReplicas } from "../../lib/frontend/readReplicaHealth";
+import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/apiClient";
 import type { Log } from "../../lib/kubernetes/execStreams";
-import { getInstanceName, isFrontEnd } from "../../lib/kubernetes/frontEndObjects";
-import { getKind, getName, getNamespace } from "../../lib/kubernetes/objectMeta";
-import type { DesiredState } from "../../lib/pulumi/desiredState";
-import { readLiveStack, type ObjectPair } from "../../lib/pulumi/liveObjects";
-import { toSingleLine } from "../../lib/terminal/output";
+import { getInstanceName, isFrontEnd } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { getKind, getName, getNamespace } from "../../lib/kubernetes/objectMetadataHelpers";
+import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
+import { readLiveStack, type ObjectPair } from "../../lib/pulumi/readLiveObjects";
+import { toSingleLine } from "../../lib/terminal/sanitizedOutput";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, getValue } from "../../lib/util/json";
+import { type JsonObject, getValue } from "../../lib/util/sortAndSearchJson";
 
 /** The result of an on-demand backup of one front-end. */
 export interface BackupRun {

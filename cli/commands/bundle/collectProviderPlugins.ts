@@ -1,8 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { toPulumiError, type ExecOptions, type PulumiCli } from "../../lib/pulumi/cli/runner";
-import { type Json, type JsonObject, getObject, getString, asObject } from "../../lib/util/json";
-import { findPlugin } from "../../lib/util/pulumiBinaries";
+import { findPlugin } from "../../lib/util/findExecutablesAndPlugins";
+import {
+  type Json,
+  type JsonObject,
+  getObject,
+  getString,
+  asObject,
+} from "../../lib/util/sortAndSearchJson";
 
 export interface Plugin {
   readonly name: string;

@@ -18,11 +18,11 @@ import {
   type StackOptions,
   stackOption,
   createStackCommand,
-} from "../../lib/pulumi/stackOptions";
+} from "../../lib/pulumi/parseStackOptions";
 import { UsageError } from "../../lib/util/errors";
-import { formatJson } from "../../lib/util/json";
-import { formatMebibytes } from "../../lib/util/text";
-import type { BundleManifest } from "./manifest";
+import { formatMebibytes } from "../../lib/util/messageFormatting";
+import { formatJson } from "../../lib/util/sortAndSearchJson";
+import type { BundleManifest } from "./formatContentsAndReadme";
 import { writeBundle } from "./writeBundle";
 
 const spec = {

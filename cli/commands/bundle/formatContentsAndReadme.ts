@@ -1,4 +1,4 @@
-import type { Plugin } from "./plugins";
+import type { Plugin } from "./collectProviderPlugins";
 
 export interface BundledImage {
   /** Name and tag in the target registry, without host and path. */

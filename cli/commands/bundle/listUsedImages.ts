@@ -1,7 +1,12 @@
 import { splitNameAndTag } from "../../../components/image";
-import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
-import type { DesiredState } from "../../lib/pulumi/desiredState";
-import { type JsonObject, getObject, getObjects, getString } from "../../lib/util/json";
+import type { ImageBuild } from "../../lib/evaluate/resources/listImageBuilds";
+import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+} from "../../lib/util/sortAndSearchJson";
 
 export interface UsedImage {
   /** The reference in the pod specs. */

@@ -7,9 +7,9 @@ import { buildImage } from "../../lib/images/build";
 import { toPulumiError, PulumiUnavailableError } from "../../lib/pulumi/cli/runner";
 import type { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import type { DesiredState } from "../../lib/pulumi/desiredState";
-import { findExecutable } from "../../lib/util/pulumiBinaries";
-import { type UsedImage, listUsedImages } from "./images";
+import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
+import { findExecutable } from "../../lib/util/findExecutablesAndPlugins";
+import { listRequiredPlugins, type Plugin, ensurePlugin } from "./collectProviderPlugins";
 import {
   type BundledImage,
   type BundleManifest,
@@ -17,8 +17,8 @@ import {
   getImageArchiveName,
   getPluginArchiveName,
   formatReadme,
-} from "./manifest";
-import { listRequiredPlugins, type Plugin, ensurePlugin } from "./plugins";
+} from "./formatContentsAndReadme";
+import { type UsedImage, listUsedImages } from "./listUsedImages";
 
 /** The source and destination of a bundle. */
 export interface BundleRequest {

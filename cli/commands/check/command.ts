@@ -1,25 +1,33 @@
 import { flag, option } from "../../lib/args/commandSpec";
 import { formatHelp } from "../../lib/args/parse";
-import { parseCheckResult } from "../../lib/frontend/checkFindings";
-import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/commandPods";
-import { type EntrypointRunner, createEntrypointRunner } from "../../lib/frontend/entrypoint";
-import { checkReplicas } from "../../lib/frontend/replicas";
+import {
+  type EntrypointRunner,
+  createEntrypointRunner,
+} from "../../lib/frontend/execEntrypointCommand";
+import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/listFrontEndPods";
+import { parseCheckResult } from "../../lib/frontend/parseConsistencyFindings";
+import { checkReplicas } from "../../lib/frontend/readReplicaHealth";
 import type { Log } from "../../lib/kubernetes/execStreams";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import { openStack } from "../../lib/pulumi/openStack";
+import { openStack } from "../../lib/pulumi/connectStackAndCluster";
 import {
   type StackCommandOptions,
   jsonOption,
   parseStackOptions,
   stackOption,
-} from "../../lib/pulumi/stackOptions";
-import { warn } from "../../lib/terminal/output";
+} from "../../lib/pulumi/parseStackOptions";
 import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompt";
+import { warn } from "../../lib/terminal/sanitizedOutput";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, formatJson } from "../../lib/util/json";
-import { repairFindings } from "./repair";
-import { getCheckExitCode, addStackToHints, formatCheckScope, formatCheckResult } from "./report";
-import { runSmokeTest } from "./smokeTest";
+import { type JsonObject, formatJson } from "../../lib/util/sortAndSearchJson";
+import {
+  getCheckExitCode,
+  addStackToHints,
+  formatCheckScope,
+  formatCheckResult,
+} from "./formatFindings";
+import { repairFindings } from "./repairFindings";
+import { runSmokeTest } from "./runSmokeTest";
 
 const spec = {
   name: "check",

@@ -5,9 +5,9 @@ import {
   type CheckResult,
   severities,
   type Severity,
-} from "../../lib/frontend/checkFindings";
-import { toSingleLine, truncateLines } from "../../lib/terminal/output";
-import { formatCount } from "../../lib/util/text";
+} from "../../lib/frontend/parseConsistencyFindings";
+import { toSingleLine, truncateLines } from "../../lib/terminal/sanitizedOutput";
+import { formatCount } from "../../lib/util/messageFormatting";
 
 /** Maximum number of findings per severity, so that one long list doesn't bury the others. */
 const maxFindings = 50;

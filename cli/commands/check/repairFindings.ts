@@ -1,8 +1,13 @@
-import type { Finding, CheckResult } from "../../lib/frontend/checkFindings";
-import type { EntrypointRunner } from "../../lib/frontend/entrypoint";
-import { toSingleLine } from "../../lib/terminal/output";
-import { type JsonObject, getObjects, getString, getStrings } from "../../lib/util/json";
-import { formatCheckFinding, formatRepairSteps } from "./report";
+import type { EntrypointRunner } from "../../lib/frontend/execEntrypointCommand";
+import type { Finding, CheckResult } from "../../lib/frontend/parseConsistencyFindings";
+import { toSingleLine } from "../../lib/terminal/sanitizedOutput";
+import {
+  type JsonObject,
+  getObjects,
+  getString,
+  getStrings,
+} from "../../lib/util/sortAndSearchJson";
+import { formatCheckFinding, formatRepairSteps } from "./formatFindings";
 
 /** The outcome of a repair, by finding ID. */
 export interface RepairOutcome {

@@ -1,11 +1,11 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type CheckResult } from "../../lib/frontend/checkFindings";
-import type { EntrypointRunner } from "../../lib/frontend/entrypoint";
+import type { EntrypointRunner } from "../../lib/frontend/execEntrypointCommand";
+import { type CheckResult } from "../../lib/frontend/parseConsistencyFindings";
 import type { Log } from "../../lib/kubernetes/execStreams";
-import { type JsonObject, formatJson } from "../../lib/util/json";
-import { renderSmokeTestReport, summarizeSmokeTest } from "./renderMarkdown";
-import { parseSmokeTestResult, filterTestCases } from "./smokeTestResult";
+import { type JsonObject, formatJson } from "../../lib/util/sortAndSearchJson";
+import { parseSmokeTestResult, filterTestCases } from "./parseSmokeTestResult";
+import { renderSmokeTestReport, summarizeSmokeTest } from "./smokeTestMarkdownReport";
 
 /** The raw smoke test result, and whether no test failed. */
 export interface SmokeTestOutcome {

@@ -1,12 +1,12 @@
-import type { Finding, CheckResult } from "../../lib/frontend/checkFindings";
+import type { Finding, CheckResult } from "../../lib/frontend/parseConsistencyFindings";
 import { escapeMarkdown } from "../../lib/plan/render/markdown";
-import { toSingleLine, escapeControlCharacters } from "../../lib/terminal/output";
+import { toSingleLine, escapeControlCharacters } from "../../lib/terminal/sanitizedOutput";
 import {
   type SmokeTestResult,
   type SmokeTestStep,
   type SmokeTestCase,
   filterTestCases,
-} from "./smokeTestResult";
+} from "./parseSmokeTestResult";
 
 const icons = { proven: "✅", failed: "❌", impossible: "➖" } as const;
 

@@ -9,19 +9,24 @@ import {
 import { shell } from "../../../components/util";
 import { flag, imageOption, option } from "../../lib/args/commandSpec";
 import { formatHelp, commandName, parseCommandArguments } from "../../lib/args/parse";
-import { listWorkloadNamespaces } from "../../lib/frontend/foreignWorkloads";
+import { listWorkloadNamespaces } from "../../lib/frontend/listUnrelatedWorkloads";
 import { formatSunstoneLogin, forwardSunstone } from "../../lib/frontend/sunstonePortForward";
-import { findDockerProblem } from "../../lib/images/dockerAccess";
-import { KubeApi } from "../../lib/kubernetes/client";
+import { findDockerProblem } from "../../lib/images/checkDockerAccess";
+import { KubeApi } from "../../lib/kubernetes/apiClient";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import { provideFrontEndImage } from "../../lib/simulation/frontEndImage";
-import { withHeartbeat } from "../../lib/util/async";
+import { provideFrontEndImage } from "../../lib/simulation/provideFrontEndImage";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
-import { formatList } from "../../lib/util/text";
-import { DemoFrontEnd, namespace } from "./frontEnd";
-import { isCreated, DemoClusterStore, checkNotBeingCreated, getDeleteArgs } from "./localCluster";
+import { formatList } from "../../lib/util/messageFormatting";
+import { withHeartbeat } from "../../lib/util/withTimeoutFallback";
+import {
+  isCreated,
+  DemoClusterStore,
+  checkNotBeingCreated,
+  getDeleteArgs,
+} from "./createAndDeleteCluster";
+import { DemoFrontEnd, namespace } from "./deployDemoFrontEnd";
 
 const spec = {
   name: "demo",

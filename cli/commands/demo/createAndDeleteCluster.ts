@@ -13,8 +13,8 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import type { LocalClusterTool } from "../../lib/images/loadIntoCluster";
 import { UsageError, tryOrUndefined } from "../../lib/util/errors";
-import { findExecutable } from "../../lib/util/pulumiBinaries";
-import { clusterTools, clusterToolCommands } from "./clusterTools";
+import { findExecutable } from "../../lib/util/findExecutablesAndPlugins";
+import { clusterTools, clusterToolCommands } from "./clusterToolCommands";
 
 /** A local cluster that `demo` created. */
 export interface DemoCluster {

@@ -1,17 +1,20 @@
 import { randomBytes } from "node:crypto";
 import { shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
-import { readAdminPassword } from "../../lib/frontend/adminPassword";
-import { listUnrelatedWorkloads } from "../../lib/frontend/foreignWorkloads";
-import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
-import { getDeployedRelease } from "../../lib/kubernetes/frontEndObjects";
-import { diagnosePod } from "../../lib/kubernetes/podStatus";
-import type { ImageArgs } from "../../lib/simulation/frontEndImage";
-import { generateSshKeys, renderEphemeralSimulation } from "../../lib/simulation/manifests";
-import { pollUntil } from "../../lib/util/async";
+import { listUnrelatedWorkloads } from "../../lib/frontend/listUnrelatedWorkloads";
+import { readAdminPassword } from "../../lib/frontend/readAdminPassword";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
+import { diagnosePod } from "../../lib/kubernetes/diagnosePodStatus";
+import { getDeployedRelease } from "../../lib/kubernetes/identifyFrontEndObjects";
+import type { ImageArgs } from "../../lib/simulation/provideFrontEndImage";
+import {
+  generateSshKeys,
+  renderEphemeralSimulation,
+} from "../../lib/simulation/renderSimulationManifests";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, getObjects, getString, getValue } from "../../lib/util/json";
-import { formatShortList } from "../../lib/util/text";
+import { formatShortList } from "../../lib/util/messageFormatting";
+import { type JsonObject, getObjects, getString, getValue } from "../../lib/util/sortAndSearchJson";
+import { pollUntil } from "../../lib/util/withTimeoutFallback";
 
 /** Namespace of all demo objects. */
 export const namespace = "opennebula-demo";

@@ -1,11 +1,11 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { componentType, packageRoot } from "../../../components/util";
-import { parseCheckResult } from "../../lib/frontend/checkFindings";
-import type { PlanStep } from "../../lib/plan/compare/step";
-import type { StackPlan } from "../../lib/plan/plan";
-import { tryParseJson, getObject, getObjects, getString } from "../../lib/util/json";
-import { capitalize } from "../../lib/util/text";
+import { parseCheckResult } from "../../lib/frontend/parseConsistencyFindings";
+import type { PlanStep } from "../../lib/plan/compare/stepTypes";
+import type { StackPlan } from "../../lib/plan/computePlan";
+import { capitalize } from "../../lib/util/messageFormatting";
+import { tryParseJson, getObject, getObjects, getString } from "../../lib/util/sortAndSearchJson";
 
 /** Runs another command of this CLI on a stack. Returns its stdout, and the last line of its stderr. */
 export type CommandRunner = (

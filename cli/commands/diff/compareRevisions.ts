@@ -3,21 +3,21 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { packageName } from "../../../components/util";
-import { listStackNames, readRawStackConfig } from "../../lib/evaluate/config/stackConfig";
-import { evaluateProgram } from "../../lib/evaluate/evaluate";
-import { type StackSnapshot, createSnapshot } from "../../lib/plan/compare/snapshot";
-import { type StackPlan, computePlan } from "../../lib/plan/plan";
+import { listStackNames, readRawStackConfig } from "../../lib/evaluate/config/readStackConfig";
+import { evaluateProgram } from "../../lib/evaluate/evaluateProgramOffline";
+import { type StackSnapshot, createSnapshot } from "../../lib/plan/compare/createRedactedSnapshot";
+import { type StackPlan, computePlan } from "../../lib/plan/computePlan";
 import { UsageError, getErrorMessage, tryOrUndefined } from "../../lib/util/errors";
-import { limits } from "../../lib/util/inputLimits";
-import { tryParseJson, getString } from "../../lib/util/json";
-import { readProject } from "../../lib/yaml/projectFile";
-import { checkOutCommit, type GitCheckout } from "./git/checkout";
+import { limits } from "../../lib/util/inputSizeLimits";
+import { tryParseJson, getString } from "../../lib/util/sortAndSearchJson";
+import { readProject } from "../../lib/yaml/readPulumiProjectFile";
 import {
   createCommandRunner,
   readCriticalFindings,
   forecastFailover,
   testUpgradeOnClone,
-} from "./liveChecks";
+} from "./checkPlanAgainstCloud";
+import { checkOutCommit, type GitCheckout } from "./git/checkOutCommit";
 
 /** The revisions to compare, and how to compare them. */
 export interface CompareOptions {
@@ -140,7 +140,7 @@ async function addLiveResults(
   const { engine, twin = false } = options;
   const run = createCommandRunner(directory, plan.stack);
   // Imported lazily, because the Automation API takes longer to load than everything else.
-  const preview = engine && (await import("./enginePreview.js"));
+  const preview = engine && (await import("./runPulumiPreview.js"));
   return {
     ...plan,
     ...(preview && { engine: await preview.runEnginePreview(directory, plan) }),

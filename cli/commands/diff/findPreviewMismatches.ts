@@ -1,7 +1,7 @@
-import { isWithinField } from "../../lib/plan/compare/replacement";
-import type { StepOperation, PlanStep } from "../../lib/plan/compare/step";
-import { formatObject } from "../../lib/plan/frontEndChange";
-import { formatShortList } from "../../lib/util/text";
+import { isWithinField } from "../../lib/plan/compare/findReplacementReasons";
+import type { StepOperation, PlanStep } from "../../lib/plan/compare/stepTypes";
+import { formatObject } from "../../lib/plan/groupStepsByFrontEnd";
+import { formatShortList } from "../../lib/util/messageFormatting";
 
 const drift = "The cluster has drifted, or the base revision isn't the deployed one.";
 

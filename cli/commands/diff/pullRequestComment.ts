@@ -2,8 +2,8 @@ import * as fs from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import type { CommentLimit } from "../../lib/plan/render/markdown";
 import { UsageError, getRequestErrorMessage } from "../../lib/util/errors";
-import { readJsonResponse, limits } from "../../lib/util/inputLimits";
-import { type Json, getString, getValue } from "../../lib/util/json";
+import { readJsonResponse, limits } from "../../lib/util/inputSizeLimits";
+import { type Json, getString, getValue } from "../../lib/util/sortAndSearchJson";
 
 /** The API endpoints for the comments of one pull request or merge request. */
 export interface CommentThread {

@@ -1,6 +1,6 @@
-import { type EnginePreview, type StackPlan, getVerdict } from "../../lib/plan/plan";
-import { formatFieldChanges, sortSteps } from "../../lib/plan/render/text";
-import { formatJson } from "../../lib/util/json";
+import { type EnginePreview, type StackPlan, getVerdict } from "../../lib/plan/computePlan";
+import { formatFieldChanges, sortSteps } from "../../lib/plan/render/formatStepsAndDiffs";
+import { formatJson } from "../../lib/util/sortAndSearchJson";
 
 /** Renders the plans as JSON. Keys with unknown values are omitted. */
 export function renderPlanJson(plans: readonly StackPlan[]): string {

@@ -1,12 +1,12 @@
-import type { StackPlan } from "../../lib/plan/plan";
+import type { StackPlan } from "../../lib/plan/computePlan";
 import {
   formatSectionTitle,
   criticalFindingsHeading,
   summarizePreview,
   failoverHeading,
   formatResourceDiffs,
-} from "../../lib/plan/render/text";
-import { toSingleLine } from "../../lib/terminal/output";
+} from "../../lib/plan/render/formatStepsAndDiffs";
+import { toSingleLine } from "../../lib/terminal/sanitizedOutput";
 
 export function renderPlanText(plans: readonly StackPlan[]): string {
   const texts = plans.map((plan) => [

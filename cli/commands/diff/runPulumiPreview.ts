@@ -1,12 +1,12 @@
 import { LocalWorkspace, PulumiCommand, type StepEventMetadata } from "@pulumi/pulumi/automation";
-import { findReplacingPaths } from "../../lib/plan/compare/replacement";
-import type { PlanStep } from "../../lib/plan/compare/step";
-import { convertEngineSteps } from "../../lib/plan/engine/steps";
-import { buildPlanSections, type EnginePreview, type StackPlan } from "../../lib/plan/plan";
+import { findReplacingPaths } from "../../lib/plan/compare/findReplacementReasons";
+import type { PlanStep } from "../../lib/plan/compare/stepTypes";
+import { buildPlanSections, type EnginePreview, type StackPlan } from "../../lib/plan/computePlan";
+import { convertEngineSteps } from "../../lib/plan/engine/eventsToPlanSteps";
 import { getErrorMessage } from "../../lib/util/errors";
-import { preferInstalledCommands } from "../../lib/util/pulumiBinaries";
-import { readProject } from "../../lib/yaml/projectFile";
-import { findMismatches } from "./engineMismatch";
+import { preferInstalledCommands } from "../../lib/util/findExecutablesAndPlugins";
+import { readProject } from "../../lib/yaml/readPulumiProjectFile";
+import { findMismatches } from "./findPreviewMismatches";
 
 /** Runs `pulumi preview` on the project in a directory. Changes neither the state nor the cluster. */
 export async function runEnginePreview(directory: string, plan: StackPlan): Promise<EnginePreview> {

@@ -1,7 +1,10 @@
 import { flag } from "../../lib/args/commandSpec";
-import { getPreflightExitCode, formatPreflightFindings } from "../../lib/preflight/result";
-import { jsonOption, stackOption, createStackCommand } from "../../lib/pulumi/stackOptions";
-import { formatJson } from "../../lib/util/json";
+import {
+  getPreflightExitCode,
+  formatPreflightFindings,
+} from "../../lib/preflight/createAndFormatFindings";
+import { jsonOption, stackOption, createStackCommand } from "../../lib/pulumi/parseStackOptions";
+import { formatJson } from "../../lib/util/sortAndSearchJson";
 import { runPreflightChecks } from "./runChecks";
 
 const spec = {

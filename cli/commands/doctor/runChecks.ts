@@ -1,22 +1,14 @@
 import { isAtLeast } from "../../../components/util";
-import { checkCapacity } from "../../lib/preflight/cluster/capacity";
-import { checkNamespaces } from "../../lib/preflight/cluster/namespace";
+import { checkDocker } from "../../lib/preflight/checkDockerEngine";
+import { checkImageExists, checkPushAccess } from "../../lib/preflight/checkImageRegistry";
+import { checkImageDelivery } from "../../lib/preflight/checkLocalImageDelivery";
+import { checkPulumiCli, checkStateBackend } from "../../lib/preflight/checkPulumiCliAndBackend";
+import { checkNamespaces } from "../../lib/preflight/cluster/checkNamespaces";
+import { checkCapacity } from "../../lib/preflight/cluster/checkNodeCapacity";
+import { checkAvailability } from "../../lib/preflight/cluster/checkReplicaAvailability";
+import { checkStorage } from "../../lib/preflight/cluster/checkStorageClassesAndPvcs";
 import { checkQuotas } from "../../lib/preflight/cluster/quotas";
 import { checkPermissions } from "../../lib/preflight/cluster/rbac";
-import { checkAvailability } from "../../lib/preflight/cluster/replicas";
-import { checkStorage } from "../../lib/preflight/cluster/storage";
-import type { PreflightContext } from "../../lib/preflight/context";
-import { checkDocker } from "../../lib/preflight/dockerEngine";
-import { checkImageDelivery } from "../../lib/preflight/imageDelivery";
-import { checkCertificates } from "../../lib/preflight/network/certificates";
-import { checkIngress } from "../../lib/preflight/network/ingress";
-import { checkIssuers } from "../../lib/preflight/network/issuers";
-import { checkLdap } from "../../lib/preflight/network/ldap";
-import { checkLoadBalancer } from "../../lib/preflight/network/loadBalancer";
-import { checkNetworkPolicies } from "../../lib/preflight/network/networkPolicies";
-import { checkSshPort, checkSysctl } from "../../lib/preflight/network/sshPort";
-import { checkPulumiCli, checkStateBackend } from "../../lib/preflight/pulumi";
-import { checkImageExists, checkPushAccess } from "../../lib/preflight/registry";
 import {
   addSubject,
   fail,
@@ -24,15 +16,23 @@ import {
   pass,
   type TitledFinding,
   warn,
-} from "../../lib/preflight/result";
+} from "../../lib/preflight/createAndFormatFindings";
+import { checkCertificates } from "../../lib/preflight/network/checkCertificateSecrets";
+import { checkIssuers } from "../../lib/preflight/network/checkCertManagerIssuers";
+import { checkSshPort, checkSysctl } from "../../lib/preflight/network/checkSshPortConflicts";
+import { checkIngress } from "../../lib/preflight/network/ingress";
+import { checkLoadBalancer } from "../../lib/preflight/network/loadBalancer";
+import { checkNetworkPolicies } from "../../lib/preflight/network/networkPolicies";
+import { checkLdap } from "../../lib/preflight/network/testLdapServers";
+import type { PreflightContext } from "../../lib/preflight/sharedCheckHelpers";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import { listDesiredObjects, type DesiredState } from "../../lib/pulumi/desiredState";
-import { findStackBackend, openCluster } from "../../lib/pulumi/openStack";
-import type { StackOptions } from "../../lib/pulumi/stackOptions";
-import type { Backend } from "../../lib/pulumi/state/backend";
+import { findStackBackend, openCluster } from "../../lib/pulumi/connectStackAndCluster";
+import { listDesiredObjects, type DesiredState } from "../../lib/pulumi/evaluateDesiredState";
+import type { StackOptions } from "../../lib/pulumi/parseStackOptions";
+import type { Backend } from "../../lib/pulumi/state/findAndUseBackend";
 import { getErrorMessage } from "../../lib/util/errors";
-import { getObjects, getString } from "../../lib/util/json";
+import { getObjects, getString } from "../../lib/util/sortAndSearchJson";
 
 type ClusterCheck = (context: PreflightContext) => PreflightFinding[] | Promise<PreflightFinding[]>;
 

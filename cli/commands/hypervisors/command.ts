@@ -1,21 +1,21 @@
 import { setTimeout } from "node:timers/promises";
 import { formatGroupHelp } from "../../lib/args/subcommands";
-import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/commandPods";
-import { entrypoint } from "../../lib/frontend/entrypoint";
-import { parseHosts, buildListHostsCommand } from "../../lib/frontend/hostStatus";
-import { checkReplicas } from "../../lib/frontend/replicas";
-import type { KubeApi } from "../../lib/kubernetes/client";
+import { entrypoint } from "../../lib/frontend/execEntrypointCommand";
+import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/listFrontEndPods";
+import { parseHosts, buildListHostsCommand } from "../../lib/frontend/readHypervisorStatus";
+import { checkReplicas } from "../../lib/frontend/readReplicaHealth";
+import type { KubeApi } from "../../lib/kubernetes/apiClient";
 import { type Log, TextSink } from "../../lib/kubernetes/execStreams";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import { openStack } from "../../lib/pulumi/openStack";
-import { parseStackArguments, resolveStackOptions } from "../../lib/pulumi/stackOptions";
-import { print } from "../../lib/terminal/output";
+import { openStack } from "../../lib/pulumi/connectStackAndCluster";
+import { parseStackArguments, resolveStackOptions } from "../../lib/pulumi/parseStackOptions";
+import { print } from "../../lib/terminal/sanitizedOutput";
 import { UsageError } from "../../lib/util/errors";
-import { formatJson } from "../../lib/util/json";
-import { formatList } from "../../lib/util/text";
-import { hypervisorsSpec } from "./actions";
+import { formatList } from "../../lib/util/messageFormatting";
+import { formatJson } from "../../lib/util/sortAndSearchJson";
 import { type HypervisorsRequest, parseHypervisorsRequest } from "./options";
-import { patchHosts } from "./patch";
+import { patchHosts } from "./runHostPatchJob";
+import { hypervisorsSpec } from "./subcommandSpecs";
 
 /** A reachable front-end and the names of its hosts. */
 interface FrontEnd extends FrontEndPod {

@@ -1,7 +1,7 @@
 import { checkSubcommandOptions, selectSubcommand } from "../../lib/args/subcommands";
-import type { parseStackArguments } from "../../lib/pulumi/stackOptions";
+import type { parseStackArguments } from "../../lib/pulumi/parseStackOptions";
 import { UsageError } from "../../lib/util/errors";
-import { hypervisorsSpec } from "./actions";
+import { hypervisorsSpec } from "./subcommandSpecs";
 
 export interface HypervisorsRequest {
   readonly action: keyof typeof hypervisorsSpec.subcommands;

@@ -1,17 +1,17 @@
 import { CodedError } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
-import { resolveLoadBalancerAddress } from "../../lib/evaluate/resources/placeholders";
-import { readAdminPassword } from "../../lib/frontend/adminPassword";
-import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
-import { getLoadBalancerAddresses, isFrontEnd } from "../../lib/kubernetes/frontEndObjects";
-import { getName } from "../../lib/kubernetes/objectMeta";
+import { resolveLoadBalancerAddress } from "../../lib/evaluate/resources/mockOutputPlaceholders";
+import { readAdminPassword } from "../../lib/frontend/readAdminPassword";
+import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/apiClient";
+import { getLoadBalancerAddresses, isFrontEnd } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { getName } from "../../lib/kubernetes/objectMetadataHelpers";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import { listFrontEndStatefulSets } from "../../lib/pulumi/desiredState";
-import { type ClusterConnection, openStack } from "../../lib/pulumi/openStack";
-import type { StackOptions } from "../../lib/pulumi/stackOptions";
-import type { JsonObject } from "../../lib/util/json";
-import { formatShortList } from "../../lib/util/text";
-import { sunstoneDisabled, type SunstoneLogin, type StackLogins } from "./fromState";
+import { type ClusterConnection, openStack } from "../../lib/pulumi/connectStackAndCluster";
+import { listFrontEndStatefulSets } from "../../lib/pulumi/evaluateDesiredState";
+import type { StackOptions } from "../../lib/pulumi/parseStackOptions";
+import { formatShortList } from "../../lib/util/messageFormatting";
+import type { JsonObject } from "../../lib/util/sortAndSearchJson";
+import { sunstoneDisabled, type SunstoneLogin, type StackLogins } from "./readLoginsFromState";
 
 /** Reads the logins of a stack's front-ends from the cluster, independently of the Pulumi state. */
 export async function readLoginsFromCluster(

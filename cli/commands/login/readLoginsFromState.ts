@@ -1,10 +1,10 @@
 import { componentType } from "../../../components/util";
-import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import { findStackBackend, openCluster } from "../../lib/pulumi/openStack";
-import type { StackOptions } from "../../lib/pulumi/stackOptions";
-import { unwrapString } from "../../lib/pulumi/state/checkpoint";
-import { type JsonObject, getObjects, getString, getValue } from "../../lib/util/json";
+import { findStackBackend, openCluster } from "../../lib/pulumi/connectStackAndCluster";
+import type { StackOptions } from "../../lib/pulumi/parseStackOptions";
+import { unwrapString } from "../../lib/pulumi/state/readStackState";
+import { type JsonObject, getObjects, getString, getValue } from "../../lib/util/sortAndSearchJson";
 
 /** The Sunstone URL and credentials of a front-end. */
 export interface SunstoneLogin {

@@ -1,9 +1,9 @@
-import { describeNodeOutages, findReplicas } from "../../lib/frontend/replicas";
-import { type ObjectRef, ApiError } from "../../lib/kubernetes/client";
-import { findCommandPod } from "../../lib/kubernetes/frontEndObjects";
-import { isReady } from "../../lib/kubernetes/podStatus";
-import { withTimeoutFallback } from "../../lib/util/async";
-import type { LoginApi, StackLogins } from "./fromState";
+import { describeNodeOutages, findReplicas } from "../../lib/frontend/readReplicaHealth";
+import { type ObjectRef, ApiError } from "../../lib/kubernetes/apiClient";
+import { isReady } from "../../lib/kubernetes/diagnosePodStatus";
+import { findCommandPod } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { withTimeoutFallback } from "../../lib/util/withTimeoutFallback";
+import type { LoginApi, StackLogins } from "./readLoginsFromState";
 
 /** Returns warnings about replicas on failed nodes and about rejected passwords. Gives up after five seconds. */
 export async function verifyLogins({ statefulSets, connect }: StackLogins): Promise<string[]> {

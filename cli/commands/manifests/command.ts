@@ -1,16 +1,19 @@
 import * as path from "node:path";
 import { flag, cwdOption, option, programOption, stackOption } from "../../lib/args/commandSpec";
 import { formatHelp, parseCommandArguments } from "../../lib/args/parse";
-import { toStackName } from "../../lib/args/suggestions";
-import { evaluateProgram } from "../../lib/evaluate/evaluate";
-import { preserveClaimTemplates } from "../../lib/evaluate/manifests/claimTemplates";
-import { omitEngineOnlyManifests, writeManifestFiles } from "../../lib/evaluate/manifests/files";
+import { toStackName } from "../../lib/args/wrongArgumentHints";
+import { evaluateProgram } from "../../lib/evaluate/evaluateProgramOffline";
+import { preserveClaimTemplates } from "../../lib/evaluate/manifests/preserveVolumeClaimTemplates";
+import {
+  omitEngineOnlyManifests,
+  writeManifestFiles,
+} from "../../lib/evaluate/manifests/writeManifestFiles";
+import { getSelectedStack, getDefaultStack } from "../../lib/pulumi/chooseDefaultStack";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import { getSelectedStack, getDefaultStack } from "../../lib/pulumi/selectedStack";
 import { getErrorMessage } from "../../lib/util/errors";
-import { hasEngine } from "../../lib/util/pulumiBinaries";
-import { formatOverview } from "./overview";
-import { formatEvaluationJson, formatEvaluation } from "./summary";
+import { hasEngine } from "../../lib/util/findExecutablesAndPlugins";
+import { formatOverview } from "./formatOverviewAndNextSteps";
+import { formatEvaluationJson, formatEvaluation } from "./formatResourceTreeAndJson";
 
 const spec = {
   name: "manifests",

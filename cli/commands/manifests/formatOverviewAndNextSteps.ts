@@ -1,9 +1,10 @@
 import { componentType, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
-import type { Evaluation } from "../../lib/evaluate/evaluate";
-import type { Registration } from "../../lib/evaluate/resources/resource";
-import { isFrontEnd } from "../../lib/kubernetes/frontEndObjects";
-import { getKind, getName, getNamespace } from "../../lib/kubernetes/objectMeta";
+import type { Evaluation } from "../../lib/evaluate/evaluateProgramOffline";
+import type { Registration } from "../../lib/evaluate/resources/resourceTypesAndUrns";
+import { isFrontEnd } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { getKind, getName, getNamespace } from "../../lib/kubernetes/objectMetadataHelpers";
+import { formatList, formatShortList } from "../../lib/util/messageFormatting";
 import {
   isObject,
   type Json,
@@ -11,9 +12,8 @@ import {
   getObjects,
   getString,
   getValue,
-} from "../../lib/util/json";
-import { formatList, formatShortList } from "../../lib/util/text";
-import { formatDirectory } from "./summary";
+} from "../../lib/util/sortAndSearchJson";
+import { formatDirectory } from "./formatResourceTreeAndJson";
 
 /** Formats the default output of `manifests`: what would be deployed, what is missing, and the next commands. */
 export function formatOverview(evaluation: Evaluation, out: string): string {

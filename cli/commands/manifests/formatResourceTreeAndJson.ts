@@ -1,10 +1,13 @@
 import * as path from "node:path";
-import type { Evaluation } from "../../lib/evaluate/evaluate";
-import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
-import { getResourceClass, type Registration } from "../../lib/evaluate/resources/resource";
-import { placeholderPrefix } from "../../lib/evaluate/resources/secrets";
-import { getKind, getName } from "../../lib/kubernetes/objectMeta";
-import { type Json, formatJson } from "../../lib/util/json";
+import type { Evaluation } from "../../lib/evaluate/evaluateProgramOffline";
+import type { ImageBuild } from "../../lib/evaluate/resources/listImageBuilds";
+import { placeholderPrefix } from "../../lib/evaluate/resources/markAndRedactSecrets";
+import {
+  getResourceClass,
+  type Registration,
+} from "../../lib/evaluate/resources/resourceTypesAndUrns";
+import { getKind, getName } from "../../lib/kubernetes/objectMetadataHelpers";
+import { type Json, formatJson } from "../../lib/util/sortAndSearchJson";
 
 /** Formats the output of `manifests --verbose`. `out` is the directory of the manifests. */
 export function formatEvaluation(evaluation: Evaluation, out: string): string {

@@ -1,19 +1,19 @@
 import { randomUUID } from "node:crypto";
 import { formatHelp } from "../../lib/args/parse";
-import { checkReplicas } from "../../lib/frontend/replicas";
-import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
+import { checkReplicas } from "../../lib/frontend/readReplicaHealth";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
 import { TextSink } from "../../lib/kubernetes/execStreams";
-import { findCommandPod } from "../../lib/kubernetes/frontEndObjects";
-import { getName } from "../../lib/kubernetes/objectMeta";
+import { findCommandPod } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { getName } from "../../lib/kubernetes/objectMetadataHelpers";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import { listFrontEndStatefulSets, type DesiredState } from "../../lib/pulumi/desiredState";
-import { openStack } from "../../lib/pulumi/openStack";
-import { frontEndOption, parseStackOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { openStack } from "../../lib/pulumi/connectStackAndCluster";
+import { listFrontEndStatefulSets, type DesiredState } from "../../lib/pulumi/evaluateDesiredState";
+import { frontEndOption, parseStackOptions, stackOption } from "../../lib/pulumi/parseStackOptions";
 import { UsageError } from "../../lib/util/errors";
-import { formatList } from "../../lib/util/text";
-import { splitArguments } from "./args";
-import { wrapPipedInput } from "./stdin";
-import { SanitizedTerminal } from "./tty";
+import { formatList } from "../../lib/util/messageFormatting";
+import { SanitizedTerminal } from "./sanitizeTerminalOutput";
+import { splitArguments } from "./splitAndExpandArguments";
+import { wrapPipedInput } from "./wrapPipedInput";
 
 const spec = {
   name: "one",

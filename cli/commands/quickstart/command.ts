@@ -4,12 +4,12 @@ import { formatHelp, parseCommandArguments } from "../../lib/args/parse";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { confirm } from "../../lib/terminal/prompt";
 import { UsageError } from "../../lib/util/errors";
-import { QuickstartContext } from "./context";
-import { createHost } from "./host/host";
-import { createPlan } from "./plan";
-import { runSteps } from "./steps";
-import { buildSummary } from "./summary";
-import { tearDown } from "./teardown/teardown";
+import { buildSummary } from "./formatAccessSummary";
+import { createHost } from "./host/inspectLocalHost";
+import { createPlan } from "./planInstallation";
+import { runSteps } from "./runInstallSteps";
+import { QuickstartContext } from "./sharedStepContext";
+import { tearDown } from "./teardown/uninstallQuickstart";
 
 const spec = {
   name: "quickstart",

@@ -6,15 +6,15 @@ import {
   formatKubeContext,
   NoClusterError,
 } from "../../../components/kubeClient";
-import { KubeApi } from "../../lib/kubernetes/client";
-import { findLocalNode, isLocalAddress } from "../../lib/kubernetes/hostIdentity";
+import { KubeApi } from "../../lib/kubernetes/apiClient";
+import { findLocalNode, isLocalAddress } from "../../lib/kubernetes/findLocalNode";
 import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
-import { findStatusCondition } from "../../lib/kubernetes/objectMeta";
+import { findStatusCondition } from "../../lib/kubernetes/objectMetadataHelpers";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
-import { pollUntil } from "../../lib/util/async";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
-import type { JsonObject } from "../../lib/util/json";
-import { k3sKubeconfig } from "./host/k3s";
+import type { JsonObject } from "../../lib/util/sortAndSearchJson";
+import { pollUntil } from "../../lib/util/withTimeoutFallback";
+import { k3sKubeconfig } from "./host/installAndRemoveK3s";
 
 /** A cluster that has this host as a node. */
 export interface LocalCluster {

@@ -1,14 +1,14 @@
 import { BlockList, isIPv4 } from "node:net";
 import { shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
-import { readAdminPassword } from "../../lib/frontend/adminPassword";
+import { readAdminPassword } from "../../lib/frontend/readAdminPassword";
 import { formatSunstoneLogin } from "../../lib/frontend/sunstonePortForward";
 import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
-import { succeeds } from "../../lib/util/async";
-import { getString } from "../../lib/util/json";
-import type { QuickstartContext } from "./context";
-import { readUserKeys } from "./host/userKeys";
-import { type FirstVm, vmName } from "./vm/firstVm";
+import { getString } from "../../lib/util/sortAndSearchJson";
+import { succeeds } from "../../lib/util/withTimeoutFallback";
+import { readUserKeys } from "./host/ensureUserSshKeys";
+import type { QuickstartContext } from "./sharedStepContext";
+import { type FirstVm, vmName } from "./vm/createFirstVm";
 
 const sunstonePort = 2616;
 const sunstonePath = "/fireedge/sunstone";

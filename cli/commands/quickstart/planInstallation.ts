@@ -1,26 +1,16 @@
 import { machine } from "node:os";
 import { officialPackages, findPublishedImage } from "../../../components/image";
 import { formatKubeContext } from "../../../components/kubeClient";
-import { readProxy } from "../../lib/images/buildProxy";
-import { findDockerProblem } from "../../lib/images/dockerAccess";
-import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
+import { findDockerProblem } from "../../lib/images/checkDockerAccess";
+import { readProxy } from "../../lib/images/httpProxyVariables";
+import { isLocalAddress } from "../../lib/kubernetes/findLocalNode";
 import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import { chooseDelivery } from "../../lib/simulation/frontEndImage";
+import { chooseDelivery } from "../../lib/simulation/provideFrontEndImage";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
-import { type JsonObject, getString } from "../../lib/util/json";
-import { findCluster, type LocalCluster } from "./cluster";
-import { needsImage, selectRecipient } from "./frontEndImage";
-import {
-  type Architecture,
-  hasKvm,
-  type Host,
-  parseSupportedDistribution,
-  getMissingDiskGiB,
-} from "./host/host";
-import { findForwardingWarning } from "./host/ipForwarding";
-import { isForeignNode, isManagedK3s, k3sRanges } from "./host/k3s";
-import { hasPackages } from "./host/packages";
+import { type JsonObject, getString } from "../../lib/util/sortAndSearchJson";
+import { needsImage, selectRecipient } from "./ensureFrontEndImage";
+import { findCluster, type LocalCluster } from "./findAndAwaitCluster";
 import {
   checkCluster,
   checkK3sRequirements,
@@ -30,11 +20,21 @@ import {
   isWsl,
   readHostNetwork,
   tryDownload,
-} from "./host/preflight";
-import { inspectSshServer } from "./host/sshServer";
-import { findUser, readUserKeys, type User } from "./host/userKeys";
+} from "./host/checkHostRequirements";
+import { inspectSshServer } from "./host/checkSshdConfig";
+import { findUser, readUserKeys, type User } from "./host/ensureUserSshKeys";
+import {
+  type Architecture,
+  hasKvm,
+  type Host,
+  parseSupportedDistribution,
+  getMissingDiskGiB,
+} from "./host/inspectLocalHost";
+import { isForeignNode, isManagedK3s, k3sRanges } from "./host/installAndRemoveK3s";
+import { hasPackages } from "./host/installHypervisorPackages";
+import { findForwardingWarning } from "./host/iptablesForwardRules";
 import type { QuickstartOptions } from "./options";
-import { readVersion, StackSettings, readStackSettings } from "./settings";
+import { readVersion, StackSettings, readStackSettings } from "./stackConfigValues";
 
 /** What `quickstart` has found out before its first change. */
 export interface QuickstartPlan {

@@ -2,36 +2,36 @@ import { createReadStream, statSync } from "node:fs";
 import { PassThrough } from "node:stream";
 import { getProxyUrl } from "../../../components/kubeClient";
 import { commandName } from "../../lib/args/parse";
-import { readProxy } from "../../lib/images/buildProxy";
+import { readProxy } from "../../lib/images/httpProxyVariables";
 import { TextSink } from "../../lib/kubernetes/execStreams";
-import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
+import { isLocalAddress } from "../../lib/kubernetes/findLocalNode";
 import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
-import { readLocks } from "../../lib/pulumi/state/lock";
-import { withHeartbeat, succeeds, pollUntil } from "../../lib/util/async";
+import { readLocks } from "../../lib/pulumi/state/inspectStackLocks";
 import { getErrorMessage } from "../../lib/util/errors";
-import { getString } from "../../lib/util/json";
-import { waitForCluster } from "./cluster";
-import type { QuickstartContext } from "./context";
+import { getString } from "../../lib/util/sortAndSearchJson";
+import { withHeartbeat, succeeds, pollUntil } from "../../lib/util/withTimeoutFallback";
 import {
   isLocalBuild,
   needsImage,
   pinLocalBuild,
   ensureFrontEndImage,
   selectRecipient,
-} from "./frontEndImage";
-import { addAuthorizedKey, hasAuthorizedKey } from "./host/authorizedKeys";
-import { checkFirewall } from "./host/firewallCheck";
-import { allowForwarding } from "./host/ipForwarding";
-import { installK3s } from "./host/k3s";
+} from "./ensureFrontEndImage";
+import { waitForCluster } from "./findAndAwaitCluster";
+import { checkFirewall } from "./host/checkPortsFromPod";
+import { addAuthorizedKey, hasAuthorizedKey } from "./host/editRootAuthorizedKeys";
+import { ensureUserKeys } from "./host/ensureUserSshKeys";
+import { planHypervisorUpdate, refreshNodeAddress } from "./host/handleHostAddressChange";
+import { installK3s } from "./host/installAndRemoveK3s";
+import { configureAptProxy, installPackages } from "./host/installHypervisorPackages";
+import { allowForwarding } from "./host/iptablesForwardRules";
 import { startNetwork } from "./host/libvirtNetwork";
-import { planHypervisorUpdate, refreshNodeAddress } from "./host/nodeAddress";
-import { configureAptProxy, installPackages } from "./host/packages";
-import { ensureUserKeys } from "./host/userKeys";
 import { runSubcommand, waitForLock } from "./runSubcommand";
-import { chooseHypervisorName } from "./settings";
-import { ensureFirstVm } from "./vm/firstVm";
-import { OneClient } from "./vm/oneClient";
-import type { XmlElement } from "./vm/xml";
+import type { QuickstartContext } from "./sharedStepContext";
+import { chooseHypervisorName } from "./stackConfigValues";
+import { ensureFirstVm } from "./vm/createFirstVm";
+import type { XmlElement } from "./vm/parseXml";
+import { OneClient } from "./vm/runOpenNebulaCommands";
 
 /** A part of the cloud. After an interruption, only the missing parts are created. */
 interface Step {

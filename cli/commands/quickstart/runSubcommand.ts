@@ -2,8 +2,8 @@ import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { commandName } from "../../lib/args/parse";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import { type StackLock, readLocks, mayBeActive } from "../../lib/pulumi/state/lock";
-import type { Host } from "./host/host";
+import { type StackLock, readLocks, mayBeActive } from "../../lib/pulumi/state/inspectStackLocks";
+import type { Host } from "./host/inspectLocalHost";
 
 /**
  * Runs another command of this CLI as a subprocess. If it fails, the error includes the last 20 lines of its output.

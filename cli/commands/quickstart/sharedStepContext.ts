@@ -1,12 +1,12 @@
 import { getPodName } from "../../../components/kubernetes";
-import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import type { LocalCluster } from "./cluster";
-import type { Host } from "./host/host";
+import type { LocalCluster } from "./findAndAwaitCluster";
+import type { Host } from "./host/inspectLocalHost";
 import type { QuickstartOptions } from "./options";
-import type { QuickstartPlan } from "./plan";
-import { StackSettings } from "./settings";
-import type { FirstVm } from "./vm/firstVm";
+import type { QuickstartPlan } from "./planInstallation";
+import { StackSettings } from "./stackConfigValues";
+import type { FirstVm } from "./vm/createFirstVm";
 
 /** State that the steps of `quickstart` share. */
 export class QuickstartContext {

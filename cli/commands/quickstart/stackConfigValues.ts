@@ -1,12 +1,12 @@
 import { hostname } from "node:os";
 import sshpk from "sshpk";
-import { findStackFile } from "../../lib/evaluate/config/stackConfig";
-import type { KubeApi } from "../../lib/kubernetes/client";
+import { findStackFile } from "../../lib/evaluate/config/readStackConfig";
+import type { KubeApi } from "../../lib/kubernetes/apiClient";
 import { getClusterId } from "../../lib/kubernetes/clusterId";
 import { toPulumiError } from "../../lib/pulumi/cli/runner";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import { type Backend, findBackend } from "../../lib/pulumi/state/backend";
-import { createLocalBackend } from "../../lib/pulumi/state/localBackend";
+import { type Backend, findBackend } from "../../lib/pulumi/state/findAndUseBackend";
+import { createLocalBackend } from "../../lib/pulumi/state/localBackendAndPassphrase";
 import { UsageError } from "../../lib/util/errors";
 import {
   type JsonObject,
@@ -15,11 +15,11 @@ import {
   replaceDeep,
   getString,
   getValue,
-} from "../../lib/util/json";
-import { readProject, readYaml } from "../../lib/yaml/projectFile";
-import type { LocalCluster } from "./cluster";
+} from "../../lib/util/sortAndSearchJson";
+import { readProject, readYaml } from "../../lib/yaml/readPulumiProjectFile";
+import type { LocalCluster } from "./findAndAwaitCluster";
+import { enrollmentKeyComment } from "./host/ensureUserSshKeys";
 import type { NetworkRecord } from "./host/libvirtNetwork";
-import { enrollmentKeyComment } from "./host/userKeys";
 
 const keyPath = "opennebula-kubernetes:enrolment.login.privateKey";
 /** Configuration key with the ID of the cluster for which `quickstart` created the stack. */

@@ -1,5 +1,5 @@
-import { type JsonObject, getString } from "../../lib/util/json";
-import { formatTimeAgo } from "../../lib/util/time";
+import { formatTimeAgo } from "../../lib/util/formatTimeAgo";
+import { type JsonObject, getString } from "../../lib/util/sortAndSearchJson";
 
 /** Status of backup replication to a secondary repository. */
 export interface BackupCopyStatus {

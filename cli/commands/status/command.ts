@@ -1,9 +1,9 @@
-import { openStack } from "../../lib/pulumi/openStack";
-import { jsonOption, stackOption, createStackCommand } from "../../lib/pulumi/stackOptions";
-import { readPlanTotals } from "../../lib/pulumi/state/stackTags";
-import { formatJson } from "../../lib/util/json";
-import { readStackStatus } from "./stackStatus";
-import { formatStatusTable } from "./table";
+import { openStack } from "../../lib/pulumi/connectStackAndCluster";
+import { jsonOption, stackOption, createStackCommand } from "../../lib/pulumi/parseStackOptions";
+import { readPlanTotals } from "../../lib/pulumi/state/deploymentRecordsInTags";
+import { formatJson } from "../../lib/util/sortAndSearchJson";
+import { formatStatusTable } from "./formatStatusTable";
+import { readStackStatus } from "./readStackStatus";
 
 const spec = {
   name: "status",

@@ -1,13 +1,13 @@
 import { parseQuantity } from "../../../components/validation";
-import { findPulumiManager, listApplyManagers } from "../../lib/adopt/fieldManagers";
-import { hasPlaceholder } from "../../lib/evaluate/resources/placeholders";
+import { findPulumiManager, listApplyManagers } from "../../lib/adopt/findFieldManagers";
+import { hasPlaceholder } from "../../lib/evaluate/resources/mockOutputPlaceholders";
 import { parseImageReference } from "../../lib/images/registryClient";
-import { type KubeApi, ApiError } from "../../lib/kubernetes/client";
-import { getKind, getName } from "../../lib/kubernetes/objectMeta";
-import { type FieldChange, diffFields } from "../../lib/plan/compare/fields";
+import { type KubeApi, ApiError } from "../../lib/kubernetes/apiClient";
+import { getKind, getName } from "../../lib/kubernetes/objectMetadataHelpers";
+import { type FieldChange, diffFields } from "../../lib/plan/compare/diffFields";
 import { applyIgnoreChanges } from "../../lib/plan/compare/ignoreChanges";
-import { formatFieldChange } from "../../lib/plan/render/text";
-import type { LiveStack, ObjectPair } from "../../lib/pulumi/liveObjects";
+import { formatFieldChange } from "../../lib/plan/render/formatStepsAndDiffs";
+import type { LiveStack, ObjectPair } from "../../lib/pulumi/readLiveObjects";
 import {
   asObject,
   isObject,
@@ -15,7 +15,7 @@ import {
   type JsonObject,
   mapObject,
   getObject,
-} from "../../lib/util/json";
+} from "../../lib/util/sortAndSearchJson";
 
 /** Drift between a live object and its desired state. */
 export interface ObjectDrift {

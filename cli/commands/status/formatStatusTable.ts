@@ -1,20 +1,20 @@
 import type { LastBackup, LastDatastores } from "../../../components/backup";
 import { commandName } from "../../lib/args/parse";
-import type { HostStatus } from "../../lib/frontend/hostStatus";
-import { hasStrandedVms } from "../../lib/frontend/imageOutput";
-import type { JobStatus } from "../../lib/frontend/jobResults";
-import { toSingleLine } from "../../lib/terminal/output";
-import { formatMebibytes } from "../../lib/util/text";
-import { formatTimeAgo } from "../../lib/util/time";
-import { formatAvailability } from "./availability";
-import { formatBackupCopyStatus } from "./backupCopies";
-import { formatCertificateExpiry } from "./certificate";
-import { formatConsistencyStatus } from "./consistency";
-import { missingObjectMessage } from "./drift";
-import type { PodStatus } from "./pod";
-import type { FrontEndStatus, StackStatus } from "./stackStatus";
+import type { JobStatus } from "../../lib/frontend/parseBackupJobResults";
+import { hasStrandedVms } from "../../lib/frontend/parseContainerOutput";
+import type { HostStatus } from "../../lib/frontend/readHypervisorStatus";
+import { toSingleLine } from "../../lib/terminal/sanitizedOutput";
+import { formatTimeAgo } from "../../lib/util/formatTimeAgo";
+import { formatMebibytes } from "../../lib/util/messageFormatting";
+import { formatBackupCopyStatus } from "./backupReplicationStatus";
+import { formatCertificateExpiry } from "./certificateExpiry";
+import { missingObjectMessage } from "./detectDrift";
+import { formatConsistencyStatus } from "./lastConsistencyCheck";
+import type { PodStatus } from "./podAndVolumeStatus";
+import type { FrontEndStatus, StackStatus } from "./readStackStatus";
+import { formatAvailability } from "./replicaAvailability";
 import { formatTerminatingPvc } from "./terminatingPvcs";
-import { formatVmBackupStatus } from "./vmBackups";
+import { formatVmBackupStatus } from "./vmBackupStatus";
 
 type Row = readonly [title: string, ...lines: (string | undefined)[]];
 

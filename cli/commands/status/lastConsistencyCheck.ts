@@ -3,12 +3,12 @@ import {
   formatFindingCounts,
   type CheckResult,
   parseCheckResult,
-} from "../../lib/frontend/checkFindings";
-import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
-import { truncateLines } from "../../lib/terminal/output";
-import { isObject, tryParseJson, getString } from "../../lib/util/json";
-import { formatShortList } from "../../lib/util/text";
-import { formatTimeAgo } from "../../lib/util/time";
+} from "../../lib/frontend/parseConsistencyFindings";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
+import { truncateLines } from "../../lib/terminal/sanitizedOutput";
+import { formatTimeAgo } from "../../lib/util/formatTimeAgo";
+import { formatShortList } from "../../lib/util/messageFormatting";
+import { isObject, tryParseJson, getString } from "../../lib/util/sortAndSearchJson";
 
 /** Result of the last periodic consistency check that the front-end ran. */
 export interface ConsistencyStatus extends CheckResult {

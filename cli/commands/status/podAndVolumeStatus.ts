@@ -1,10 +1,10 @@
 import type { Replica } from "../../../components/replicas";
-import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
-import { isLeaderPod } from "../../lib/kubernetes/frontEndObjects";
-import { isTerminating, getName } from "../../lib/kubernetes/objectMeta";
-import { getContainerStatuses, diagnosePod } from "../../lib/kubernetes/podStatus";
-import { withTimeoutFallback } from "../../lib/util/async";
-import { type JsonObject, getString } from "../../lib/util/json";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
+import { getContainerStatuses, diagnosePod } from "../../lib/kubernetes/diagnosePodStatus";
+import { isLeaderPod } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { isTerminating, getName } from "../../lib/kubernetes/objectMetadataHelpers";
+import { type JsonObject, getString } from "../../lib/util/sortAndSearchJson";
+import { withTimeoutFallback } from "../../lib/util/withTimeoutFallback";
 
 export interface PodStatus {
   readonly name: string;

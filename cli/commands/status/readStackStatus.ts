@@ -2,29 +2,36 @@ import type { LastBackup } from "../../../components/backup";
 import { getPodName } from "../../../components/kubernetes";
 import type { Replica } from "../../../components/replicas";
 import { hasErrorCode } from "../../../components/util";
-import { type HypervisorStatus, readHypervisorStatus } from "../../lib/frontend/hostStatus";
-import { parseBackupResult, type JobStatus, getJobStatus } from "../../lib/frontend/jobResults";
-import { readStatefulSetReplicas } from "../../lib/frontend/replicas";
-import type { KubeApi } from "../../lib/kubernetes/client";
+import {
+  parseBackupResult,
+  type JobStatus,
+  getJobStatus,
+} from "../../lib/frontend/parseBackupJobResults";
+import {
+  type HypervisorStatus,
+  readHypervisorStatus,
+} from "../../lib/frontend/readHypervisorStatus";
+import { readStatefulSetReplicas } from "../../lib/frontend/readReplicaHealth";
+import type { KubeApi } from "../../lib/kubernetes/apiClient";
 import {
   findCommandPod,
   getInstanceName,
   isFrontEnd,
   getDeployedRelease,
-} from "../../lib/kubernetes/frontEndObjects";
-import { getObjectKey, getKind, getNamespace } from "../../lib/kubernetes/objectMeta";
-import type { DesiredState } from "../../lib/pulumi/desiredState";
-import { type LiveStack, readLiveStack, type ObjectPair } from "../../lib/pulumi/liveObjects";
-import { type JsonObject, getValue } from "../../lib/util/json";
-import { type Availability, readAvailability } from "./availability";
-import { type BackupCopyStatus, parseBackupCopyStatuses } from "./backupCopies";
-import { readCertificateExpiry } from "./certificate";
-import { type ConsistencyStatus, readConsistencyStatus } from "./consistency";
-import { type ObjectDrift, detectDrift } from "./drift";
-import { type PodStatus, readPodStatus } from "./pod";
-import { type ServiceStatus, getServiceStatus } from "./services";
+} from "../../lib/kubernetes/identifyFrontEndObjects";
+import { getObjectKey, getKind, getNamespace } from "../../lib/kubernetes/objectMetadataHelpers";
+import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
+import { type LiveStack, readLiveStack, type ObjectPair } from "../../lib/pulumi/readLiveObjects";
+import { type JsonObject, getValue } from "../../lib/util/sortAndSearchJson";
+import { type BackupCopyStatus, parseBackupCopyStatuses } from "./backupReplicationStatus";
+import { readCertificateExpiry } from "./certificateExpiry";
+import { type ObjectDrift, detectDrift } from "./detectDrift";
+import { type ConsistencyStatus, readConsistencyStatus } from "./lastConsistencyCheck";
+import { type PodStatus, readPodStatus } from "./podAndVolumeStatus";
+import { type Availability, readAvailability } from "./replicaAvailability";
+import { type ServiceStatus, getServiceStatus } from "./serviceStatus";
 import { findTerminatingPvcs, type TerminatingPvcs } from "./terminatingPvcs";
-import { type VmBackupStatus, readVmBackupStatus } from "./vmBackups";
+import { type VmBackupStatus, readVmBackupStatus } from "./vmBackupStatus";
 
 /** Status of a front-end. Parts that don't exist are undefined. */
 export interface FrontEndStatus extends TerminatingPvcs {

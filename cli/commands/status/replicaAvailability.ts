@@ -6,11 +6,16 @@ import {
   type Replica,
 } from "../../../components/replicas";
 import { commandName } from "../../lib/args/parse";
-import { describeBundledDatabase } from "../../lib/frontend/replicas";
-import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
-import { getName } from "../../lib/kubernetes/objectMeta";
-import { withTimeoutFallback } from "../../lib/util/async";
-import { type JsonObject, tryParseJson, getString, getValue } from "../../lib/util/json";
+import { describeBundledDatabase } from "../../lib/frontend/readReplicaHealth";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
+import { getName } from "../../lib/kubernetes/objectMetadataHelpers";
+import {
+  type JsonObject,
+  tryParseJson,
+  getString,
+  getValue,
+} from "../../lib/util/sortAndSearchJson";
+import { withTimeoutFallback } from "../../lib/util/withTimeoutFallback";
 
 /** Whether a front-end can write, and which failures it would survive. */
 export interface Availability {

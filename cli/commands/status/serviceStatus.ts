@@ -1,6 +1,12 @@
-import { getLoadBalancerAddresses } from "../../lib/kubernetes/frontEndObjects";
-import { getName } from "../../lib/kubernetes/objectMeta";
-import { type JsonObject, getObject, getObjects, getString, getStrings } from "../../lib/util/json";
+import { getLoadBalancerAddresses } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { getName } from "../../lib/kubernetes/objectMetadataHelpers";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+  getStrings,
+} from "../../lib/util/sortAndSearchJson";
 
 export interface ServiceStatus {
   readonly name: string;

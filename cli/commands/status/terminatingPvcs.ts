@@ -1,7 +1,7 @@
 import { commandName } from "../../lib/args/parse";
-import { getKind, getName } from "../../lib/kubernetes/objectMeta";
-import { describeTerminatingPvc } from "../../lib/kubernetes/terminatingPvc";
-import type { ObjectPair } from "../../lib/pulumi/liveObjects";
+import { getKind, getName } from "../../lib/kubernetes/objectMetadataHelpers";
+import { describeTerminatingPvc } from "../../lib/kubernetes/terminatingPvcRescueHint";
+import type { ObjectPair } from "../../lib/pulumi/readLiveObjects";
 
 /** A front-end's terminating PVCs, which are deleted as soon as their pods stop. */
 export interface TerminatingPvcs {

@@ -1,9 +1,15 @@
-import { entrypoint } from "../../lib/frontend/entrypoint";
-import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
-import { truncateLines } from "../../lib/terminal/output";
+import { entrypoint } from "../../lib/frontend/execEntrypointCommand";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
+import { truncateLines } from "../../lib/terminal/sanitizedOutput";
 import { getErrorMessage } from "../../lib/util/errors";
-import { type JsonObject, getObject, getObjects, getString, getValue } from "../../lib/util/json";
-import { formatTimeAgo } from "../../lib/util/time";
+import { formatTimeAgo } from "../../lib/util/formatTimeAgo";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+  getValue,
+} from "../../lib/util/sortAndSearchJson";
 
 export interface VmBackupEntry {
   readonly id: number;

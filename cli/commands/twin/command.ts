@@ -3,24 +3,28 @@ import { flag } from "../../lib/args/commandSpec";
 import { commandName } from "../../lib/args/parse";
 import { formatSunstoneLogin, forwardSunstone } from "../../lib/frontend/sunstonePortForward";
 import type { CommandResult } from "../../lib/pulumi/commandContext";
-import { openStack } from "../../lib/pulumi/openStack";
+import { openStack } from "../../lib/pulumi/connectStackAndCluster";
 import {
   jsonOption,
   type StackOptions,
   stackOption,
   createStackCommand,
-} from "../../lib/pulumi/stackOptions";
-import type { Backend } from "../../lib/pulumi/state/backend";
-import { writeForecasts } from "../../lib/pulumi/state/stackTags";
-import { formatJson } from "../../lib/util/json";
-import { buildBackupReader } from "./backup/readerPod";
-import type { FrontEndClone } from "./clone/clone";
-import { ensureCloneImages } from "./clone/ensureImages";
-import { findClones, deleteClones } from "./findClones";
-import { runInterruptible, waitForInterrupt, type InterruptibleSession } from "./interrupt";
-import { type UpgradeTestResult, formatUpgradeTest } from "./report/report";
-import { listUpgradeTargets } from "./upgradeTargets";
-import { testUpgrade, type UpgradeTestOptions } from "./upgradeTest";
+} from "../../lib/pulumi/parseStackOptions";
+import { writeForecasts } from "../../lib/pulumi/state/deploymentRecordsInTags";
+import type { Backend } from "../../lib/pulumi/state/findAndUseBackend";
+import { formatJson } from "../../lib/util/sortAndSearchJson";
+import { buildBackupReader } from "./backup/buildBackupReaderPod";
+import { ensureCloneImages } from "./clone/buildMissingImages";
+import type { FrontEndClone } from "./clone/runFrontEndClone";
+import { findClones, deleteClones } from "./findAndDeleteClones";
+import {
+  runInterruptible,
+  waitForInterrupt,
+  type InterruptibleSession,
+} from "./handleInterruptSignals";
+import { listUpgradeTargets } from "./listFrontEndsToTest";
+import { type UpgradeTestResult, formatUpgradeTest } from "./report/formatUpgradeTestResult";
+import { testUpgrade, type UpgradeTestOptions } from "./testUpgradeOnClone";
 
 const spec = {
   name: "twin",

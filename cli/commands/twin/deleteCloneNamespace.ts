@@ -1,6 +1,6 @@
-import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
-import { succeeds } from "../../lib/util/async";
-import { type JsonObject, getString, getObject } from "../../lib/util/json";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
+import { type JsonObject, getString, getObject } from "../../lib/util/sortAndSearchJson";
+import { succeeds } from "../../lib/util/withTimeoutFallback";
 
 const reclaimPolicy = "persistentVolumeReclaimPolicy";
 

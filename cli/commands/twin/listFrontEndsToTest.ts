@@ -1,15 +1,15 @@
 import { commandName } from "../../lib/args/parse";
-import type { KubeApi } from "../../lib/kubernetes/client";
+import type { KubeApi } from "../../lib/kubernetes/apiClient";
 import {
   getInstanceName,
   isFrontEnd,
   getDeployedRelease,
-} from "../../lib/kubernetes/frontEndObjects";
-import { getObjectKey } from "../../lib/kubernetes/objectMeta";
-import type { DesiredState } from "../../lib/pulumi/desiredState";
-import { readLiveStack, type ObjectPair } from "../../lib/pulumi/liveObjects";
+} from "../../lib/kubernetes/identifyFrontEndObjects";
+import { getObjectKey } from "../../lib/kubernetes/objectMetadataHelpers";
+import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
+import { readLiveStack, type ObjectPair } from "../../lib/pulumi/readLiveObjects";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, getObjects, getString } from "../../lib/util/json";
+import { type JsonObject, getObjects, getString } from "../../lib/util/sortAndSearchJson";
 
 /** An OpenNebula version and the container image that provides it. */
 export interface ImageRelease {

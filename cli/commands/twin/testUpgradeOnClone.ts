@@ -1,33 +1,47 @@
 import { randomBytes } from "node:crypto";
 import { CodedError } from "../../../components/util";
-import { parseStartFailure } from "../../lib/frontend/imageOutput";
-import type { KubeApi } from "../../lib/kubernetes/client";
-import { generateSshKeys, renderSimulation } from "../../lib/simulation/manifests";
-import { type Json, type JsonObject, getObject, getObjects, getString } from "../../lib/util/json";
-import { type CloneBackup, type BackupSource, openBackupSource } from "./backup/backupSource";
-import type { BackupReader } from "./backup/readerPod";
-import { CloneStartError, FrontEndClone } from "./clone/clone";
-import { buildCurrentArgs, type CloneIdentity, buildUpgradedArgs } from "./clone/componentArgs";
+import { parseStartFailure } from "../../lib/frontend/parseContainerOutput";
+import type { KubeApi } from "../../lib/kubernetes/apiClient";
+import { generateSshKeys, renderSimulation } from "../../lib/simulation/renderSimulationManifests";
+import {
+  type Json,
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+} from "../../lib/util/sortAndSearchJson";
+import type { BackupReader } from "./backup/buildBackupReaderPod";
+import { type CloneBackup, type BackupSource, openBackupSource } from "./backup/openBackupForClone";
+import {
+  buildCurrentArgs,
+  type CloneIdentity,
+  buildUpgradedArgs,
+} from "./clone/buildCloneComponentArgs";
+import {
+  type CloneStage,
+  buildCloneManifests,
+  withDatabasePassword,
+} from "./clone/buildCloneManifests";
 import {
   buildDigestCommand,
   describeDriverChanges,
   readCustomDrivers,
   parseDriverDigests,
-} from "./clone/customDrivers";
-import { type CloneStage, buildCloneManifests, withDatabasePassword } from "./clone/manifests";
-import type { InterruptibleSession } from "./interrupt";
-import {
-  parseDatabaseUpgrade,
-  findMigratorFailure,
-  describeMigratorFailure,
-} from "./report/databaseLog";
+} from "./clone/compareCustomDrivers";
+import { CloneStartError, FrontEndClone } from "./clone/runFrontEndClone";
+import type { InterruptibleSession } from "./handleInterruptSignals";
+import type { UpgradeTarget } from "./listFrontEndsToTest";
 import type {
   ObjectComparison,
   UpgradeTestResult,
   UpgradeBaseline,
   UpgradeSuccess,
-} from "./report/report";
-import type { UpgradeTarget } from "./upgradeTargets";
+} from "./report/formatUpgradeTestResult";
+import {
+  parseDatabaseUpgrade,
+  findMigratorFailure,
+  describeMigratorFailure,
+} from "./report/parseDatabaseUpgradeLog";
 
 const comparisonScript = "/usr/local/lib/opennebula-kubernetes/twin/comparison.rb";
 const rowsPath = "/var/lib/one/twin/rows";

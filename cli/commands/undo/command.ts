@@ -1,11 +1,14 @@
 import { CodedError, shell } from "../../../components/util";
 import { flag, option } from "../../lib/args/commandSpec";
 import { formatHelp, commandName } from "../../lib/args/parse";
-import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/commandPods";
-import { type EntrypointRunner, createEntrypointRunner } from "../../lib/frontend/entrypoint";
-import { checkReplicas } from "../../lib/frontend/replicas";
+import {
+  type EntrypointRunner,
+  createEntrypointRunner,
+} from "../../lib/frontend/execEntrypointCommand";
+import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/listFrontEndPods";
+import { checkReplicas } from "../../lib/frontend/readReplicaHealth";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import { openStack } from "../../lib/pulumi/openStack";
+import { openStack } from "../../lib/pulumi/connectStackAndCluster";
 import {
   frontEndOption,
   type StackCommandOptions,
@@ -13,19 +16,24 @@ import {
   parseStackArguments,
   stackOption,
   resolveStackOptions,
-} from "../../lib/pulumi/stackOptions";
-import { toSingleLine } from "../../lib/terminal/output";
+} from "../../lib/pulumi/parseStackOptions";
 import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompt";
+import { toSingleLine } from "../../lib/terminal/sanitizedOutput";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, getString, getStrings, formatJson } from "../../lib/util/json";
+import {
+  type JsonObject,
+  getString,
+  getStrings,
+  formatJson,
+} from "../../lib/util/sortAndSearchJson";
+import { allDeleted, type UndoRequest, parseUndoRequest } from "./options";
 import {
   type ObjectChange,
   parseObjectChanges,
   formatObjectChanges,
   formatLocalTime,
   formatObjectTitle,
-} from "./changes";
-import { allDeleted, type UndoRequest, parseUndoRequest } from "./options";
+} from "./parseAndFormatChanges";
 
 const spec = {
   name: "undo",

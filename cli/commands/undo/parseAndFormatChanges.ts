@@ -1,5 +1,10 @@
-import { toSingleLine, truncate, truncateLines } from "../../lib/terminal/output";
-import { type JsonObject, getObjects, getString, getStrings } from "../../lib/util/json";
+import { toSingleLine, truncate, truncateLines } from "../../lib/terminal/sanitizedOutput";
+import {
+  type JsonObject,
+  getObjects,
+  getString,
+  getStrings,
+} from "../../lib/util/sortAndSearchJson";
 
 /** An OpenNebula object that was deleted, changed or created since a point in time. */
 export interface ObjectChange {

@@ -1,7 +1,7 @@
 import type { StepEventMetadata } from "@pulumi/pulumi/automation";
-import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
-import type { PlanStep } from "../../lib/plan/compare/step";
-import { asObject, getString } from "../../lib/util/json";
+import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/apiClient";
+import type { PlanStep } from "../../lib/plan/compare/stepTypes";
+import { asObject, getString } from "../../lib/util/sortAndSearchJson";
 
 const pvcKind = "PersistentVolumeClaim";
 

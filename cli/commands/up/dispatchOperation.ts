@@ -1,35 +1,35 @@
 import { loadClientNode, withAbsoluteKubeconfig } from "../../../components/kubeClient";
 import { getVolumeRecordName } from "../../../components/updateGuards";
 import { shell } from "../../../components/util";
-import { reconcileStateWithCluster } from "../../lib/adopt/adopt";
-import { checkNewStack, checkStackFile } from "../../lib/evaluate/config/stackConfig";
+import { reconcileStateWithCluster } from "../../lib/adopt/reconcileStateWithCluster";
+import { checkNewStack, checkStackFile } from "../../lib/evaluate/config/readStackConfig";
+import { getSelectedStack } from "../../lib/pulumi/chooseDefaultStack";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import type { ClusterConnection } from "../../lib/pulumi/openStack";
-import { getSelectedStack } from "../../lib/pulumi/selectedStack";
-import { type Backend, findBackend } from "../../lib/pulumi/state/backend";
-import { readState } from "../../lib/pulumi/state/checkpoint";
+import type { ClusterConnection } from "../../lib/pulumi/connectStackAndCluster";
+import { type Backend, findBackend } from "../../lib/pulumi/state/findAndUseBackend";
+import { readLocks, describeLocks } from "../../lib/pulumi/state/inspectStackLocks";
 import {
   loginHint,
   createLocalBackend,
   describeMissingPassphrase,
-} from "../../lib/pulumi/state/localBackend";
-import { readLocks, describeLocks } from "../../lib/pulumi/state/lock";
-import { withTimeoutFallback } from "../../lib/util/async";
+} from "../../lib/pulumi/state/localBackendAndPassphrase";
+import { readState } from "../../lib/pulumi/state/readStackState";
 import { UsageError } from "../../lib/util/errors";
-import type { JsonObject } from "../../lib/util/json";
-import { readProject } from "../../lib/yaml/projectFile";
-import { runUp, runPreview } from "./deploy";
-import { LazyDesiredState } from "./desiredState";
-import { findUnintendedLoss } from "./destroy/retentionGuard";
-import { scheduleMonitoringStop, cancelMonitoringStop } from "./destroy/stopMonitoring";
-import { listDestroyTargets } from "./destroy/targets";
+import type { JsonObject } from "../../lib/util/sortAndSearchJson";
+import { withTimeoutFallback } from "../../lib/util/withTimeoutFallback";
+import { readProject } from "../../lib/yaml/readPulumiProjectFile";
+import { findUnintendedLoss } from "./destroy/dataLossGuard";
+import { listDestroyTargets } from "./destroy/listResourcesToDelete";
+import { scheduleMonitoringStop, cancelMonitoringStop } from "./destroy/stopHypervisorProbes";
+import { LazyDesiredState } from "./lazyDesiredState";
 import { isUpOrPreview, type UpOptions } from "./options";
-import { describeUnreadyFrontEnds } from "./plan/unreadyFrontEnds";
+import { describeUnreadyFrontEnds } from "./plan/warnAboutUnreadyFrontEnds";
+import { runUp, runPreview } from "./runUpAndPreview";
+import { resolveTarget } from "./stack/loadStateAndConnect";
+import { withTemporaryStack } from "./stack/previewWithTemporaryStack";
 import { resetPassphrase } from "./stack/resetPassphrase";
-import { resolveTarget } from "./stack/resolveTarget";
-import { withTemporaryStack } from "./stack/temporaryStack";
-import { updateStateKubeconfig } from "./stack/updateKubeconfig";
+import { updateStateKubeconfig } from "./stack/updateKubeconfigInState";
 
 /** Runs `up`, `preview`, `refresh` or `destroy`, after printing the target stack and cluster. */
 export async function runOperation(

@@ -1,8 +1,8 @@
-import type { AdoptionOptions } from "../../lib/adopt/adopt";
+import type { AdoptionOptions } from "../../lib/adopt/reconcileStateWithCluster";
 import { type CommandSpec, flag, stackOption } from "../../lib/args/commandSpec";
-import { restoreNpmOptions } from "../../lib/args/npmConfig";
 import { checkHyphens, commandName } from "../../lib/args/parse";
-import { findArgumentHint, foreignOptions, toStackName } from "../../lib/args/suggestions";
+import { restoreNpmOptions } from "../../lib/args/restoreNpmRunOptions";
+import { findArgumentHint, foreignOptions, toStackName } from "../../lib/args/wrongArgumentHints";
 import {
   type CommandLine,
   findValue,
@@ -10,9 +10,9 @@ import {
   isEnabled,
   parseCommandLine,
   readFlagVariables,
-} from "../../lib/pulumi/cli/flags";
+} from "../../lib/pulumi/cli/parsePulumiFlags";
 import { UsageError } from "../../lib/util/errors";
-import { type DisplayMode, getDisplayMode } from "./pulumiFlags";
+import { type DisplayMode, getDisplayMode } from "./buildPulumiFlags";
 
 const descriptions = {
   up: "Preview the stack's changes, ask for confirmation, and deploy them.",

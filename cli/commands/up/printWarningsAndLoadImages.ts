@@ -1,20 +1,20 @@
 import { commandName } from "../../lib/args/parse";
-import { parseCheckResult } from "../../lib/frontend/checkFindings";
-import { createEntrypointRunner } from "../../lib/frontend/entrypoint";
+import { createEntrypointRunner } from "../../lib/frontend/execEntrypointCommand";
+import { parseCheckResult } from "../../lib/frontend/parseConsistencyFindings";
 import { deliverImages } from "../../lib/images/loadIntoCluster";
-import { toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
-import { findCommandPod, getDeployedRelease } from "../../lib/kubernetes/frontEndObjects";
-import { findRejectedPods } from "../../lib/preflight/cluster/admission";
-import { findUnschedulablePod } from "../../lib/preflight/cluster/capacity";
+import { toObjectRef, type KubeApi } from "../../lib/kubernetes/apiClient";
+import { findCommandPod, getDeployedRelease } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { findUnschedulablePod } from "../../lib/preflight/cluster/checkNodeCapacity";
+import { findRejectedPods } from "../../lib/preflight/cluster/checkPodAdmission";
 import { findQuotaViolations } from "../../lib/preflight/cluster/quotas";
 import { findBlockedTraffic } from "../../lib/preflight/network/networkPolicies";
 import { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import { listFrontEndStatefulSets, type DesiredState } from "../../lib/pulumi/desiredState";
-import { toSingleLine } from "../../lib/terminal/output";
-import { withTimeoutFallback } from "../../lib/util/async";
-import { readProject } from "../../lib/yaml/projectFile";
-import type { UpContext } from "./context";
+import { listFrontEndStatefulSets, type DesiredState } from "../../lib/pulumi/evaluateDesiredState";
+import { toSingleLine } from "../../lib/terminal/sanitizedOutput";
+import { withTimeoutFallback } from "../../lib/util/withTimeoutFallback";
+import { readProject } from "../../lib/yaml/readPulumiProjectFile";
+import type { UpContext } from "./upContextType";
 
 /** Prints warnings from the preflight checks and, before an OpenNebula upgrade, the critical findings of `check`. */
 export async function printWarnings(

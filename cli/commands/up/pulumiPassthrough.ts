@@ -1,15 +1,15 @@
-import { buildCommand, commandName } from "../../lib/args/commander";
+import { buildCommand, commandName } from "../../lib/args/commanderAdapter";
 import { formatHelp } from "../../lib/args/parse";
-import { checkNewStack } from "../../lib/evaluate/config/stackConfig";
-import { findValue, parseCommandLine } from "../../lib/pulumi/cli/flags";
+import { checkNewStack } from "../../lib/evaluate/config/readStackConfig";
+import { getSelectedStack } from "../../lib/pulumi/chooseDefaultStack";
+import { findValue, parseCommandLine } from "../../lib/pulumi/cli/parsePulumiFlags";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import { getSelectedStack } from "../../lib/pulumi/selectedStack";
-import { findBackend } from "../../lib/pulumi/state/backend";
+import { findBackend } from "../../lib/pulumi/state/findAndUseBackend";
 import {
   loginHint,
   createLocalBackend,
   describeMissingPassphrase,
-} from "../../lib/pulumi/state/localBackend";
+} from "../../lib/pulumi/state/localBackendAndPassphrase";
 
 const spec = {
   name: "pulumi",

@@ -4,23 +4,23 @@ import {
   addPlanTotals,
   recordRestarts,
   consumeDowntimeForecasts,
-} from "../../lib/pulumi/state/stackTags";
-import { withTimeoutFallback } from "../../lib/util/async";
-import { formatDuration } from "../../lib/util/time";
-import { readProject } from "../../lib/yaml/projectFile";
-import type { UpContext } from "./context";
-import type { UpdatePlan } from "./plan/plan";
-import { EngineEventCollector } from "./progress/engineEvents";
+} from "../../lib/pulumi/state/deploymentRecordsInTags";
+import { formatDuration } from "../../lib/util/formatTimeAgo";
+import { withTimeoutFallback } from "../../lib/util/withTimeoutFallback";
+import { readProject } from "../../lib/yaml/readPulumiProjectFile";
+import { getUpdateArgs } from "./buildPulumiFlags";
+import type { UpdatePlan } from "./plan/buildUpdatePlan";
+import { EngineEventCollector } from "./progress/collectEngineEvents";
 import { runWithProgress } from "./progress/runWithProgress";
-import { getUpdateArgs } from "./pulumiFlags";
-import { formatPlanAccuracy, measurePlanAccuracy } from "./report/planAccuracy";
-import { describeRemainingWork } from "./report/remainingWork";
+import { formatPlanAccuracy, measurePlanAccuracy } from "./report/comparePlanWithOutcome";
 import {
   formatDowntimeReport,
   formatFrontEndSummary,
   getPlainRestartTimes,
-} from "./report/summary";
-import { trackPendingChanges } from "./stack/pendingChanges";
+} from "./report/formatUrlsAndDowntime";
+import { describeRemainingWork } from "./report/listUnfinishedSteps";
+import { trackPendingChanges } from "./stack/trackUnfinishedChanges";
+import type { UpContext } from "./upContextType";
 
 /** Awaits an optional measurement, for which a slow cluster must not hold up the update. */
 const awaitBriefly = <T>(promise: Promise<T>) => withTimeoutFallback(promise, 5, undefined);

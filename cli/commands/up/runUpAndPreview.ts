@@ -1,19 +1,19 @@
 import { componentType } from "../../../components/util";
-import { formatResourceDiffs } from "../../lib/plan/render/text";
+import { formatResourceDiffs } from "../../lib/plan/render/formatStepsAndDiffs";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import type { DesiredState } from "../../lib/pulumi/desiredState";
-import { clearInterruptedJobs } from "../../lib/pulumi/state/checkpoint";
+import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
+import { clearInterruptedJobs } from "../../lib/pulumi/state/readStackState";
 import { UsageError } from "../../lib/util/errors";
-import type { UpContext } from "./context";
-import { detectConcurrentUpdate } from "./guards/concurrentUpdate";
-import { checkFrontEndDeletion } from "./guards/frontEndDeletion";
-import { canPrompt, confirmPlan } from "./plan/confirm";
-import { type UpdatePlan, formatUpdatePlan } from "./plan/plan";
-import { previewUpdate } from "./plan/preview";
-import { loadLocalImages, printWarnings } from "./prepare";
-import { hasEventLog } from "./pulumiFlags";
-import { deleteUnboundPvcs } from "./unboundPvcs";
-import { runUpdate } from "./update";
+import { hasEventLog } from "./buildPulumiFlags";
+import { deleteUnboundPvcs } from "./deleteUnboundPvcs";
+import { detectConcurrentUpdate } from "./guards/detectConcurrentUpdate";
+import { checkFrontEndDeletion } from "./guards/rejectFrontEndDeletion";
+import { type UpdatePlan, formatUpdatePlan } from "./plan/buildUpdatePlan";
+import { canPrompt, confirmPlan } from "./plan/promptConfirmationAndSecrets";
+import { previewUpdate } from "./plan/runPulumiPreview";
+import { loadLocalImages, printWarnings } from "./printWarningsAndLoadImages";
+import { runUpdate } from "./runPulumiUpdate";
+import type { UpContext } from "./upContextType";
 
 /** Runs `preview`: prints what `up` would change. */
 export async function runPreview(

@@ -1,18 +1,18 @@
 import { setTimeout } from "node:timers/promises";
 import { shell } from "../../../components/util";
 import { formatGroupHelp } from "../../lib/args/subcommands";
-import { listFrontEndPods } from "../../lib/frontend/commandPods";
-import { checkReplicas } from "../../lib/frontend/replicas";
+import { listFrontEndPods } from "../../lib/frontend/listFrontEndPods";
+import { checkReplicas } from "../../lib/frontend/readReplicaHealth";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import { openStack } from "../../lib/pulumi/openStack";
-import { parseStackArguments, resolveStackOptions } from "../../lib/pulumi/stackOptions";
-import { createSafeOutput, escapeControlCharacters } from "../../lib/terminal/output";
+import { openStack } from "../../lib/pulumi/connectStackAndCluster";
+import { parseStackArguments, resolveStackOptions } from "../../lib/pulumi/parseStackOptions";
+import { createSafeOutput, escapeControlCharacters } from "../../lib/terminal/sanitizedOutput";
 import { UsageError } from "../../lib/util/errors";
-import { vmBackupSpec } from "./actions";
-import { type OutputStreams, VmBackupClient } from "./client";
-import { exportVm } from "./export";
+import { type OutputStreams, VmBackupClient } from "./execVmBackupInPod";
+import { exportVm } from "./exportVmToDirectory";
 import { parseVmBackupRequest } from "./options";
-import { restoreFile } from "./restoreFile";
+import { restoreFile } from "./restoreSingleFile";
+import { vmBackupSpec } from "./subcommandSpecs";
 
 export async function runVmBackup(
   args: readonly string[],

@@ -1,13 +1,13 @@
 import { PassThrough, type Writable } from "node:stream";
 import { getRetainedPasswordsName } from "../../../components/backup";
 import { CodedError } from "../../../components/util";
-import type { FrontEndPod } from "../../lib/frontend/commandPods";
-import { entrypoint } from "../../lib/frontend/entrypoint";
-import type { KubeApi } from "../../lib/kubernetes/client";
+import { entrypoint } from "../../lib/frontend/execEntrypointCommand";
+import type { FrontEndPod } from "../../lib/frontend/listFrontEndPods";
+import type { KubeApi } from "../../lib/kubernetes/apiClient";
 import { TextSink } from "../../lib/kubernetes/execStreams";
-import { hasLabels, sortNewestFirst } from "../../lib/kubernetes/objectMeta";
+import { hasLabels, sortNewestFirst } from "../../lib/kubernetes/objectMetadataHelpers";
 import { UsageError } from "../../lib/util/errors";
-import { asObject, tryParseJson, getObject, getString } from "../../lib/util/json";
+import { asObject, tryParseJson, getObject, getString } from "../../lib/util/sortAndSearchJson";
 
 /** Destinations for the stdout and stderr of a command in the pod. */
 export interface OutputStreams {

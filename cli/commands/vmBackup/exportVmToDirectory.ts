@@ -4,10 +4,10 @@ import { join, resolve } from "node:path";
 import { CodedError, hasErrorCode, shell } from "../../../components/util";
 import { TextSink } from "../../lib/kubernetes/execStreams";
 import { UsageError } from "../../lib/util/errors";
-import { formatMebibytes } from "../../lib/util/text";
-import type { VmBackupClient } from "./client";
-import { writeDownload, verifyDownload } from "./downloadFile";
-import { DownloadProgress } from "./progress";
+import { formatMebibytes } from "../../lib/util/messageFormatting";
+import type { VmBackupClient } from "./execVmBackupInPod";
+import { DownloadProgress } from "./printDownloadProgress";
+import { writeDownload, verifyDownload } from "./writeAndVerifyDownload";
 
 type ExportClient = Pick<VmBackupClient, "runOrThrow">;
 

@@ -1,7 +1,7 @@
 import { checkSubcommandOptions, selectSubcommand } from "../../lib/args/subcommands";
-import type { parseStackArguments } from "../../lib/pulumi/stackOptions";
+import type { parseStackArguments } from "../../lib/pulumi/parseStackOptions";
 import { UsageError } from "../../lib/util/errors";
-import { vmBackupSpec } from "./actions";
+import { vmBackupSpec } from "./subcommandSpecs";
 
 type Action = keyof typeof vmBackupSpec.subcommands;
 type Line = Pick<

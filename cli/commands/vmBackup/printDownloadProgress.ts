@@ -1,5 +1,5 @@
-import { withHeartbeat } from "../../lib/util/async";
-import { formatMebibytes } from "../../lib/util/text";
+import { formatMebibytes } from "../../lib/util/messageFormatting";
+import { withHeartbeat } from "../../lib/util/withTimeoutFallback";
 
 /** Total and received bytes of one disk. */
 interface Transfer {

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { TextSink } from "../../lib/kubernetes/execStreams";
 import { UsageError } from "../../lib/util/errors";
-import type { OutputStreams, VmBackupClient } from "./client";
-import { writeDownload, verifyDownload } from "./downloadFile";
+import type { OutputStreams, VmBackupClient } from "./execVmBackupInPod";
+import { writeDownload, verifyDownload } from "./writeAndVerifyDownload";
 
 const maxAttempts = 5;
 

@@ -1,6 +1,6 @@
 import { flag, option } from "../../lib/args/commandSpec";
 import { type CommandGroupSpec, formatSubcommandNames } from "../../lib/args/subcommands";
-import { stackOption } from "../../lib/pulumi/stackOptions";
+import { stackOption } from "../../lib/pulumi/parseStackOptions";
 
 const subcommands = {
   list: {

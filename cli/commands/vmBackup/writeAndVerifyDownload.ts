@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { createReadStream, createWriteStream, statSync } from "node:fs";
 import type { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { parseChecksum } from "../../lib/frontend/imageOutput";
+import { parseChecksum } from "../../lib/frontend/parseContainerOutput";
 import { UsageError } from "../../lib/util/errors";
 
 /** Verifies a file against the size and checksum on the sender's stderr. Passes if an older image printed neither. */

@@ -1,13 +1,13 @@
-import { getResourceClass, type Registration } from "../evaluate/resources/resource";
-import type { KubeApi } from "../kubernetes/client";
-import { findCommandPod, getDeployedRelease } from "../kubernetes/frontEndObjects";
-import { getName, getNamespace } from "../kubernetes/objectMeta";
-import { withTimeoutFallback } from "../util/async";
-import { type JsonObject, getString } from "../util/json";
-import { formatList, formatShortList, formatCount } from "../util/text";
-import { formatTimeAgo } from "../util/time";
-import type { ReconstructedState } from "./buildState";
-import { findPulumiEntry } from "./fieldManagers";
+import { getResourceClass, type Registration } from "../evaluate/resources/resourceTypesAndUrns";
+import type { KubeApi } from "../kubernetes/apiClient";
+import { findCommandPod, getDeployedRelease } from "../kubernetes/identifyFrontEndObjects";
+import { getName, getNamespace } from "../kubernetes/objectMetadataHelpers";
+import { formatTimeAgo } from "../util/formatTimeAgo";
+import { formatList, formatShortList, formatCount } from "../util/messageFormatting";
+import { type JsonObject, getString } from "../util/sortAndSearchJson";
+import { withTimeoutFallback } from "../util/withTimeoutFallback";
+import { findPulumiEntry } from "./findFieldManagers";
+import type { ReconstructedState } from "./rebuildStateFromCluster";
 
 /** Describes a live front-end: its name, version, age, and numbers of hypervisors and VMs. */
 export async function describeLiveFrontEnd(

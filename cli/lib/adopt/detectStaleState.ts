@@ -1,7 +1,7 @@
-import { toObjectRef, type KubeApi } from "../kubernetes/client";
-import { getName } from "../kubernetes/objectMeta";
-import { listStateFrontEnds } from "../pulumi/state/checkpoint";
-import { type JsonObject, getObject, getString } from "../util/json";
+import { toObjectRef, type KubeApi } from "../kubernetes/apiClient";
+import { getName } from "../kubernetes/objectMetadataHelpers";
+import { listStateFrontEnds } from "../pulumi/state/readStackState";
+import { type JsonObject, getObject, getString } from "../util/sortAndSearchJson";
 
 /**
  * Returns true if the state is older than its front-end, as after restoring the state from a backup: the pods use

@@ -1,9 +1,9 @@
 import { componentType } from "../../../components/util";
-import { getInstanceName } from "../kubernetes/frontEndObjects";
-import { getName } from "../kubernetes/objectMeta";
-import type { DesiredState } from "../pulumi/desiredState";
-import { listStateFrontEnds } from "../pulumi/state/checkpoint";
-import { type JsonObject, getString } from "../util/json";
+import { getInstanceName } from "../kubernetes/identifyFrontEndObjects";
+import { getName } from "../kubernetes/objectMetadataHelpers";
+import type { DesiredState } from "../pulumi/evaluateDesiredState";
+import { listStateFrontEnds } from "../pulumi/state/readStackState";
+import { type JsonObject, getString } from "../util/sortAndSearchJson";
 
 /**
  * Returns the declared objects, in state format, of previously deployed front-ends whose StatefulSet is no longer in

@@ -1,11 +1,11 @@
 import { packageName, shell } from "../../../components/util";
-import { getName, getNamespace } from "../kubernetes/objectMeta";
+import { getName, getNamespace } from "../kubernetes/objectMetadataHelpers";
 import { parseJsonOutput } from "../pulumi/cli/runner";
-import { isArchiveOf } from "../pulumi/state/archivedStack";
-import { Backend } from "../pulumi/state/backend";
-import { listBackendCandidates } from "../pulumi/state/localBackend";
-import { type JsonObject, getObjects, getString, getValue } from "../util/json";
-import { findPulumiEntry } from "./fieldManagers";
+import { isArchiveOf } from "../pulumi/state/archivedStackNames";
+import { Backend } from "../pulumi/state/findAndUseBackend";
+import { listBackendCandidates } from "../pulumi/state/localBackendAndPassphrase";
+import { type JsonObject, getObjects, getString, getValue } from "../util/sortAndSearchJson";
+import { findPulumiEntry } from "./findFieldManagers";
 
 /** Returns the reason why this stack can't adopt a live front-end, or undefined if it can. */
 export async function findOwnershipConflict(

@@ -1,11 +1,11 @@
 import { getRetainedPasswordsName } from "../../../components/backup";
 import { componentType } from "../../../components/util";
-import { type Registration, buildResourceUrn } from "../evaluate/resources/resource";
-import { toObjectRef } from "../kubernetes/client";
-import { getInstanceName } from "../kubernetes/frontEndObjects";
-import { getKind, getName, getObjectKey } from "../kubernetes/objectMeta";
-import type { JsonObject } from "../util/json";
-import { findPulumiEntry } from "./fieldManagers";
+import { type Registration, buildResourceUrn } from "../evaluate/resources/resourceTypesAndUrns";
+import { toObjectRef } from "../kubernetes/apiClient";
+import { getInstanceName } from "../kubernetes/identifyFrontEndObjects";
+import { getKind, getName, getObjectKey } from "../kubernetes/objectMetadataHelpers";
+import type { JsonObject } from "../util/sortAndSearchJson";
+import { findPulumiEntry } from "./findFieldManagers";
 import { buildObjectState, toProviderReference } from "./providerState";
 
 /** Kinds that hold data, which adoption never schedules for deletion. */

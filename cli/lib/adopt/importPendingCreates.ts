@@ -1,13 +1,13 @@
 import { packageName } from "../../../components/util";
-import { toObjectRef, type KubeApi } from "../kubernetes/client";
-import { getInstanceName } from "../kubernetes/frontEndObjects";
-import { getKind, getName } from "../kubernetes/objectMeta";
+import { toObjectRef, type KubeApi } from "../kubernetes/apiClient";
+import { getInstanceName } from "../kubernetes/identifyFrontEndObjects";
+import { getKind, getName } from "../kubernetes/objectMetadataHelpers";
 import type { CommandContext } from "../pulumi/commandContext";
-import type { Backend } from "../pulumi/state/backend";
-import { type JsonObject, getObject, getObjects, getString } from "../util/json";
-import { formatList } from "../util/text";
-import { findPulumiEntry } from "./fieldManagers";
-import { findOwningStack } from "./ownership";
+import type { Backend } from "../pulumi/state/findAndUseBackend";
+import { formatList } from "../util/messageFormatting";
+import { type JsonObject, getObject, getObjects, getString } from "../util/sortAndSearchJson";
+import { findPulumiEntry } from "./findFieldManagers";
+import { findOwningStack } from "./findOwnershipConflict";
 import { buildInterruptedState, importResources } from "./providerState";
 
 /**

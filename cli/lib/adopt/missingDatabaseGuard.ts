@@ -1,18 +1,18 @@
 import { getDataClaimName } from "../../../components/kubernetes";
 import { componentType, shell } from "../../../components/util";
 import { commandName } from "../args/parse";
-import { toObjectRef, type KubeApi } from "../kubernetes/client";
-import { getInstanceName, isFrontEnd } from "../kubernetes/frontEndObjects";
+import { toObjectRef, type KubeApi } from "../kubernetes/apiClient";
+import { getInstanceName, isFrontEnd } from "../kubernetes/identifyFrontEndObjects";
 import {
   getKind,
   getName,
   getNamespace,
   sortNewestFirst,
   getObjectKey,
-} from "../kubernetes/objectMeta";
-import { describeTerminatingPvc } from "../kubernetes/terminatingPvc";
+} from "../kubernetes/objectMetadataHelpers";
+import { describeTerminatingPvc } from "../kubernetes/terminatingPvcRescueHint";
 import { UsageError } from "../util/errors";
-import { type JsonObject, getObject, getString, getValue } from "../util/json";
+import { type JsonObject, getObject, getString, getValue } from "../util/sortAndSearchJson";
 
 type Cluster = Pick<KubeApi, "find" | "list">;
 

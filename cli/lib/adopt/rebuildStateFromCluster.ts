@@ -1,14 +1,14 @@
 import { componentType } from "../../../components/util";
-import { hasPlaceholder } from "../evaluate/resources/placeholders";
-import type { Registration } from "../evaluate/resources/resource";
-import { revealSecrets } from "../evaluate/resources/secrets";
-import { toObjectRef, type KubeApi } from "../kubernetes/client";
-import { isFrontEnd, getDeployedRelease } from "../kubernetes/frontEndObjects";
-import { getName } from "../kubernetes/objectMeta";
-import type { DesiredState } from "../pulumi/desiredState";
-import { readLiveStack } from "../pulumi/liveObjects";
-import { asObject, type JsonObject } from "../util/json";
-import { buildOrphanStates } from "./orphans";
+import { revealSecrets } from "../evaluate/resources/markAndRedactSecrets";
+import { hasPlaceholder } from "../evaluate/resources/mockOutputPlaceholders";
+import type { Registration } from "../evaluate/resources/resourceTypesAndUrns";
+import { toObjectRef, type KubeApi } from "../kubernetes/apiClient";
+import { isFrontEnd, getDeployedRelease } from "../kubernetes/identifyFrontEndObjects";
+import { getName } from "../kubernetes/objectMetadataHelpers";
+import type { DesiredState } from "../pulumi/evaluateDesiredState";
+import { readLiveStack } from "../pulumi/readLiveObjects";
+import { asObject, type JsonObject } from "../util/sortAndSearchJson";
+import { buildOrphanStates } from "./importOrphanedObjects";
 import {
   buildGeneratedState,
   recoverGeneratedValues,

@@ -1,26 +1,26 @@
 import type { ProviderSettings } from "../../../components/kubeClient";
 import { componentType, shell } from "../../../components/util";
 import { commandName } from "../args/parse";
-import { toObjectRef, type KubeApi } from "../kubernetes/client";
-import { isFrontEnd } from "../kubernetes/frontEndObjects";
-import { getName } from "../kubernetes/objectMeta";
+import { toObjectRef, type KubeApi } from "../kubernetes/apiClient";
+import { isFrontEnd } from "../kubernetes/identifyFrontEndObjects";
+import { getName } from "../kubernetes/objectMetadataHelpers";
 import type { CommandContext } from "../pulumi/commandContext";
-import { listFrontEndStatefulSets, type DesiredState } from "../pulumi/desiredState";
-import type { Backend } from "../pulumi/state/backend";
-import { listStateFrontEnds } from "../pulumi/state/checkpoint";
+import { listFrontEndStatefulSets, type DesiredState } from "../pulumi/evaluateDesiredState";
+import type { Backend } from "../pulumi/state/findAndUseBackend";
+import { listStateFrontEnds } from "../pulumi/state/readStackState";
 import { confirm } from "../terminal/prompt";
 import { UsageError } from "../util/errors";
-import { asObject, type JsonObject, getObject, getObjects } from "../util/json";
-import { formatList } from "../util/text";
-import { reconstructState, type ReconstructedState } from "./buildState";
+import { formatList } from "../util/messageFormatting";
+import { asObject, type JsonObject, getObject, getObjects } from "../util/sortAndSearchJson";
+import { describeAdoptionEffects, describeLiveFrontEnd } from "./describeAdoption";
+import { isStateStale } from "./detectStaleState";
+import { findObjectsMissingFromState } from "./findObjectsMissingFromState";
+import { findOwnershipConflict } from "./findOwnershipConflict";
+import { importPendingCreates } from "./importPendingCreates";
 import { checkDatabaseExists } from "./missingDatabaseGuard";
-import { findObjectsMissingFromState } from "./missingFromState";
-import { checkNamespaceOwnership } from "./namespaceGuard";
-import { findOwnershipConflict } from "./ownership";
-import { importPendingCreates } from "./pendingCreates";
+import { checkNamespaceOwnership } from "./namespaceOwnershipGuard";
 import { getProviderObjectId, importResources, mergeResources } from "./providerState";
-import { isStateStale } from "./staleState";
-import { describeAdoptionEffects, describeLiveFrontEnd } from "./summary";
+import { reconstructState, type ReconstructedState } from "./rebuildStateFromCluster";
 
 /** Command-line options that affect adoption. */
 export interface AdoptionOptions {

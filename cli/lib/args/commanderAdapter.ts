@@ -1,6 +1,6 @@
 import { Command, CommanderError, Option as CommanderOption } from "commander";
 import { UsageError } from "../util/errors";
-import { capitalize } from "../util/text";
+import { capitalize } from "../util/messageFormatting";
 import type { OptionSpec, OptionSpecs } from "./commandSpec";
 
 /** The CLI invocation shown in help and messages. It works both in a clone and in a user's project. */

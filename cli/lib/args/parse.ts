@@ -1,11 +1,11 @@
 import { InvalidArgumentError } from "commander";
 import { UsageError } from "../util/errors";
-import { buildCommand, commandName, unwrap, parseArguments } from "./commander";
+import { buildCommand, commandName, unwrap, parseArguments } from "./commanderAdapter";
 import type { CommandSpec, OptionSpecs, OptionValues } from "./commandSpec";
-import { restoreNpmOptions } from "./npmConfig";
-import { findArgumentHint, findOptionHint } from "./suggestions";
+import { restoreNpmOptions } from "./restoreNpmRunOptions";
+import { findArgumentHint, findOptionHint } from "./wrongArgumentHints";
 
-export { commandName } from "./commander";
+export { commandName } from "./commanderAdapter";
 
 /** The parts of a `CommandSpec` that parsing needs. */
 export type ParsingSpec<Specs extends OptionSpecs> = Pick<

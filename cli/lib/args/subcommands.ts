@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { shell } from "../../../components/util";
 import { UsageError } from "../util/errors";
-import { buildCommand, resolveSubcommand, unwrap } from "./commander";
+import { buildCommand, resolveSubcommand, unwrap } from "./commanderAdapter";
 import type { CommandSpec, OptionSpecs } from "./commandSpec";
 import { formatHelp } from "./parse";
 

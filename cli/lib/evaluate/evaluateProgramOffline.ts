@@ -1,21 +1,30 @@
 import { existsSync, openSync } from "node:fs";
 import { devNull } from "node:os";
 import * as path from "node:path";
-import { warn } from "../terminal/output";
+import { warn } from "../terminal/sanitizedOutput";
 import { getErrorMessage, UsageError } from "../util/errors";
-import { collectStrings, type Json, mapObject, type JsonObject } from "../util/json";
-import { readProject, type Project } from "../yaml/projectFile";
-import type { ConfigType } from "./config/projectConfig";
-import { parseRequiredSetting, readStackConfig, type StackConfig } from "./config/stackConfig";
-import { toManifestFiles, type ManifestFile } from "./manifests/files";
+import { collectStrings, type Json, mapObject, type JsonObject } from "../util/sortAndSearchJson";
+import { readProject, type Project } from "../yaml/readPulumiProjectFile";
+import type { ConfigType } from "./config/projectConfigDeclarations";
+import { parseRequiredSetting, readStackConfig, type StackConfig } from "./config/readStackConfig";
+import { toManifestFiles, type ManifestFile } from "./manifests/writeManifestFiles";
 import { runWithMonitorServer } from "./monitor";
-import { ProgramRecord } from "./monitor/mockMonitor";
-import { checkSdkVersion } from "./monitor/sdk";
-import { listImageBuilds, type ImageBuild } from "./resources/imageBuilds";
-import { type Placeholder, findPlaceholders } from "./resources/placeholders";
-import type { Registration } from "./resources/resource";
-import { maskSecrets, markSecret, redactSecrets, collectConfigSecrets } from "./resources/secrets";
-import { buildProgramCommand, type ProgramLaunch, resolveEntryPoint } from "./runtime/languages";
+import { checkSdkVersion } from "./monitor/checkPulumiSdkCompatibility";
+import { ProgramRecord } from "./monitor/mockResourceMonitor";
+import { listImageBuilds, type ImageBuild } from "./resources/listImageBuilds";
+import {
+  maskSecrets,
+  markSecret,
+  redactSecrets,
+  collectConfigSecrets,
+} from "./resources/markAndRedactSecrets";
+import { type Placeholder, findPlaceholders } from "./resources/mockOutputPlaceholders";
+import type { Registration } from "./resources/resourceTypesAndUrns";
+import {
+  buildProgramCommand,
+  type ProgramLaunch,
+  resolveEntryPoint,
+} from "./runtime/launchCommandPerLanguage";
 import { type ProgramResult, extractErrorMessage, runProgram } from "./runtime/runProgram";
 
 export interface EvaluationOptions {

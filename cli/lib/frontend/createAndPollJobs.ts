@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
-import { type ObjectRef, type KubeApi, ApiError } from "../kubernetes/client";
-import { getLabel, getName, getNamespace } from "../kubernetes/objectMeta";
-import { asObject, type JsonObject, getObject, getString } from "../util/json";
+import { type ObjectRef, type KubeApi, ApiError } from "../kubernetes/apiClient";
+import { getLabel, getName, getNamespace } from "../kubernetes/objectMetadataHelpers";
+import { asObject, type JsonObject, getObject, getString } from "../util/sortAndSearchJson";
 
 const secondsPerDay = 24 * 3600;
 

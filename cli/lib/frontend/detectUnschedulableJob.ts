@@ -1,8 +1,8 @@
 import { findStrandedVolume } from "../../../components/replicas";
-import type { ObjectRef, KubeApi } from "../kubernetes/client";
-import { isReady, getStartBlocker, diagnosePod } from "../kubernetes/podStatus";
-import { type JsonObject, getString } from "../util/json";
-import { findJobPod } from "./jobs";
+import type { ObjectRef, KubeApi } from "../kubernetes/apiClient";
+import { isReady, getStartBlocker, diagnosePod } from "../kubernetes/diagnosePodStatus";
+import { type JsonObject, getString } from "../util/sortAndSearchJson";
+import { findJobPod } from "./createAndPollJobs";
 
 // Long enough to provision a volume. The backup watchdog uses the same timeout.
 const schedulingSeconds = 60;

@@ -1,11 +1,15 @@
 import { CodedError } from "../../../components/util";
 import { commandName } from "../args/parse";
-import type { KubeApi } from "../kubernetes/client";
+import type { KubeApi } from "../kubernetes/apiClient";
 import { type Log, TextSink } from "../kubernetes/execStreams";
 import { UsageError } from "../util/errors";
-import type { JsonObject } from "../util/json";
-import type { FrontEndPod } from "./commandPods";
-import { parseFailureReason, parseJsonResult, unknownCommandExitCode } from "./imageOutput";
+import type { JsonObject } from "../util/sortAndSearchJson";
+import type { FrontEndPod } from "./listFrontEndPods";
+import {
+  parseFailureReason,
+  parseJsonResult,
+  unknownCommandExitCode,
+} from "./parseContainerOutput";
 
 /** Path of the image's entrypoint, which takes a command as its first argument. */
 export const entrypoint = "/usr/local/bin/entrypoint";

@@ -1,7 +1,7 @@
-import type { ObjectRef, KubeApi } from "../kubernetes/client";
-import { findCommandPod } from "../kubernetes/frontEndObjects";
-import { getObjectKey } from "../kubernetes/objectMeta";
-import { listFrontEndStatefulSets, type DesiredState } from "../pulumi/desiredState";
+import type { ObjectRef, KubeApi } from "../kubernetes/apiClient";
+import { findCommandPod } from "../kubernetes/identifyFrontEndObjects";
+import { getObjectKey } from "../kubernetes/objectMetadataHelpers";
+import { listFrontEndStatefulSets, type DesiredState } from "../pulumi/evaluateDesiredState";
 
 /** A front-end and the pod in which to run OpenNebula commands: the leader, if there are several replicas. */
 export interface FrontEndPod {

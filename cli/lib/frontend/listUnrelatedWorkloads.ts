@@ -1,8 +1,8 @@
 import { getDataClaimName } from "../../../components/kubernetes";
-import type { KubeApi } from "../kubernetes/client";
-import { getInstanceName } from "../kubernetes/frontEndObjects";
-import { getName, getNamespace } from "../kubernetes/objectMeta";
-import { type JsonObject, getString } from "../util/json";
+import type { KubeApi } from "../kubernetes/apiClient";
+import { getInstanceName } from "../kubernetes/identifyFrontEndObjects";
+import { getName, getNamespace } from "../kubernetes/objectMetadataHelpers";
+import { type JsonObject, getString } from "../util/sortAndSearchJson";
 
 // System namespaces that exist in a new cluster.
 const systemNamespace = /^(kube-.*|kubernetes-dashboard|local-path-storage)$/;

@@ -1,5 +1,5 @@
 import { type LastBackup, parseLastBackup } from "../../../components/backup";
-import { type JsonObject, getObject, getObjects, getString } from "../util/json";
+import { type JsonObject, getObject, getObjects, getString } from "../util/sortAndSearchJson";
 
 export interface JobStatus {
   readonly state: "done" | "failed" | "running";

@@ -1,10 +1,10 @@
 import { credentialsMount } from "../../../components/configuration";
 import { CodedError } from "../../../components/util";
 import { commandName } from "../args/parse";
-import { type KubeApi, ApiError } from "../kubernetes/client";
-import { getNamespace } from "../kubernetes/objectMeta";
+import { type KubeApi, ApiError } from "../kubernetes/apiClient";
+import { getNamespace } from "../kubernetes/objectMetadataHelpers";
 import { getErrorMessage } from "../util/errors";
-import { type JsonObject, getObjects, getString } from "../util/json";
+import { type JsonObject, getObjects, getString } from "../util/sortAndSearchJson";
 
 /** Reads oneadmin's password from the credentials Secret that the front-end's pods mount. */
 export async function readAdminPassword(api: KubeApi, statefulSet: JsonObject): Promise<string> {

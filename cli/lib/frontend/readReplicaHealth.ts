@@ -1,9 +1,9 @@
 import { describeOutage, readReplicas, type Replica } from "../../../components/replicas";
 import { CodedError } from "../../../components/util";
-import { type ObjectRef, type KubeApi, ApiError } from "../kubernetes/client";
-import { getObjectKey } from "../kubernetes/objectMeta";
-import { toSingleLine } from "../terminal/output";
-import { type JsonObject, getValue } from "../util/json";
+import { type ObjectRef, type KubeApi, ApiError } from "../kubernetes/apiClient";
+import { getObjectKey } from "../kubernetes/objectMetadataHelpers";
+import { toSingleLine } from "../terminal/sanitizedOutput";
+import { type JsonObject, getValue } from "../util/sortAndSearchJson";
 
 type Reader = Pick<KubeApi, "find" | "list">;
 

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import type { ObjectRef, KubeApi } from "../kubernetes/client";
+import type { ObjectRef, KubeApi } from "../kubernetes/apiClient";
 
 const port = 2616;
 

@@ -2,9 +2,9 @@ import {
   type ImageBuild,
   maskedArgument,
   secretArguments,
-} from "../evaluate/resources/imageBuilds";
+} from "../evaluate/resources/listImageBuilds";
 import type { ProcessRunner } from "../pulumi/cli/subprocess";
-import { withHeartbeat } from "../util/async";
+import { withHeartbeat } from "../util/withTimeoutFallback";
 
 /** Builds one of a stack's images with the same options as `up`, in the project directory. */
 export async function buildImage(

@@ -1,15 +1,15 @@
 import { type KubeContext, formatKubeContext } from "../../../components/kubeClient";
 import { shell } from "../../../components/util";
-import type { ImageBuild } from "../evaluate/resources/imageBuilds";
-import type { KubeApi } from "../kubernetes/client";
-import { findLocalNode } from "../kubernetes/hostIdentity";
-import { getName } from "../kubernetes/objectMeta";
+import type { ImageBuild } from "../evaluate/resources/listImageBuilds";
+import type { KubeApi } from "../kubernetes/apiClient";
+import { findLocalNode } from "../kubernetes/findLocalNode";
+import { getName } from "../kubernetes/objectMetadataHelpers";
 import type { ProcessRunner } from "../pulumi/cli/subprocess";
 import type { CommandContext } from "../pulumi/commandContext";
-import { withHeartbeat, succeeds } from "../util/async";
 import { getErrorMessage } from "../util/errors";
-import { type JsonObject, getObjects, getString, getStrings } from "../util/json";
-import { findExecutable } from "../util/pulumiBinaries";
+import { findExecutable } from "../util/findExecutablesAndPlugins";
+import { type JsonObject, getObjects, getString, getStrings } from "../util/sortAndSearchJson";
+import { withHeartbeat, succeeds } from "../util/withTimeoutFallback";
 import { buildImage } from "./build";
 
 type Target = Pick<KubeContext, "kubeconfig" | "context">;

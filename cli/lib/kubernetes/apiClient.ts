@@ -6,10 +6,8 @@ import {
   loadClientNode,
   loadKubeconfigInto,
 } from "../../../components/kubeClient";
-import { limits } from "../util/inputLimits";
-import { type JsonObject, getString, getValue } from "../util/json";
-import { applyBackpressure, type ExecSocket, type ExecStreams, TextSink } from "./execStreams";
-import { getName, getNamespace } from "./objectMeta";
+import { limits } from "../util/inputSizeLimits";
+import { type JsonObject, getString, getValue } from "../util/sortAndSearchJson";
 import {
   collectPages,
   ApiError,
@@ -20,9 +18,11 @@ import {
   ignoreNotFound,
   toPlainJson,
   describeConnectionError,
-} from "./responses";
+} from "./apiResponsesAndErrors";
+import { applyBackpressure, type ExecSocket, type ExecStreams, TextSink } from "./execStreams";
+import { getName, getNamespace } from "./objectMetadataHelpers";
 
-export { ApiError } from "./responses";
+export { ApiError } from "./apiResponsesAndErrors";
 
 /** Reference to a Kubernetes object. */
 export interface ObjectRef {

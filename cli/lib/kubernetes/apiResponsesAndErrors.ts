@@ -3,8 +3,8 @@ import type * as client from "@kubernetes/client-node" with { "resolution-mode":
 import { CodedError } from "../../../components/util";
 import { commandName } from "../args/parse";
 import { getErrorMessage } from "../util/errors";
-import { limits } from "../util/inputLimits";
-import { tryParseJson, type JsonObject, getString } from "../util/json";
+import { limits } from "../util/inputSizeLimits";
+import { tryParseJson, type JsonObject, getString } from "../util/sortAndSearchJson";
 
 /** A failed API request. `code` is the HTTP status, or 0 if there is none, as after a connection error. */
 export class ApiError extends Error {

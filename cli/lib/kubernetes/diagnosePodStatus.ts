@@ -1,6 +1,12 @@
 import { readImageJson } from "../../../components/util";
-import { type Json, type JsonObject, getObjects, getString, getValue } from "../util/json";
-import { findStatusCondition } from "./objectMeta";
+import {
+  type Json,
+  type JsonObject,
+  getObjects,
+  getString,
+  getValue,
+} from "../util/sortAndSearchJson";
+import { findStatusCondition } from "./objectMetadataHelpers";
 
 /** Returns the statuses of a pod's init containers and containers, in start order. */
 export function getContainerStatuses(pod: JsonObject | undefined): JsonObject[] {

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { hostname, networkInterfaces } from "node:os";
-import { type JsonObject, getString } from "../util/json";
+import { type JsonObject, getString } from "../util/sortAndSearchJson";
 import { findNodeByLocalAddress } from "./nodeAddresses";
-import { getName } from "./objectMeta";
+import { getName } from "./objectMetadataHelpers";
 
 /** What identifies a Linux host when its IP address changes. */
 interface HostIdentity {

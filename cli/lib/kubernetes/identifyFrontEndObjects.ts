@@ -1,10 +1,10 @@
 import { leaderLabel, getPodName } from "../../../components/kubernetes";
 import { rankCommandPods } from "../../../components/replicas";
 import { CodedError } from "../../../components/util";
-import { withTimeoutFallback } from "../util/async";
-import { type JsonObject, getObjects, getString, getValue } from "../util/json";
-import type { ObjectRef, KubeApi } from "./client";
-import { getLabel, getObjectKey, hasLabels, getKind, getName } from "./objectMeta";
+import { type JsonObject, getObjects, getString, getValue } from "../util/sortAndSearchJson";
+import { withTimeoutFallback } from "../util/withTimeoutFallback";
+import type { ObjectRef, KubeApi } from "./apiClient";
+import { getLabel, getObjectKey, hasLabels, getKind, getName } from "./objectMetadataHelpers";
 
 /** Returns the name of the front-end that an object belongs to, from its instance label. */
 export function getInstanceName(object: JsonObject): string | undefined {

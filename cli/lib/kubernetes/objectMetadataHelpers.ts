@@ -1,4 +1,4 @@
-import { type JsonObject, getObjects, getString } from "../util/json";
+import { type JsonObject, getObjects, getString } from "../util/sortAndSearchJson";
 
 export function getKind(object: JsonObject): string {
   return getString(object, "kind") ?? "";

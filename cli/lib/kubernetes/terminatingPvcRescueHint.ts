@@ -1,8 +1,8 @@
 import { shell } from "../../../components/util";
 import { commandName } from "../args/parse";
-import { type JsonObject, getString } from "../util/json";
-import { getInstanceName } from "./frontEndObjects";
-import { isTerminating, getName, getNamespace } from "./objectMeta";
+import { type JsonObject, getString } from "../util/sortAndSearchJson";
+import { getInstanceName } from "./identifyFrontEndObjects";
+import { isTerminating, getName, getNamespace } from "./objectMetadataHelpers";
 
 /**
  * Returns the steps that save the data of a terminating PVC, or undefined if the PVC isn't terminating. Kubernetes

@@ -1,33 +1,33 @@
 import { componentType } from "../../../components/util";
-import { formatList } from "../util/text";
+import { formatList } from "../util/messageFormatting";
 import { computeSteps } from "./compare/computeSteps";
-import type { StackSnapshot } from "./compare/snapshot";
-import type { PlanStep } from "./compare/step";
-import { groupByFrontEnd, type FrontEndChange } from "./frontEndChange";
+import type { StackSnapshot } from "./compare/createRedactedSnapshot";
+import type { PlanStep } from "./compare/stepTypes";
+import { groupByFrontEnd, type FrontEndChange } from "./groupStepsByFrontEnd";
 import { mergeRestartItems, type PlanRule, type PlanItem, createItem, sortItems } from "./planItem";
 import {
   imageBuildRule,
   placeholderRule,
   describeStep,
   preflightPodRule,
-} from "./rules/auxiliaryResources";
-import { credentialsRule } from "./rules/credentials";
-import { daemonsRule } from "./rules/daemons";
-import { describeNoEffect, describeRemainingSteps } from "./rules/fallback";
-import { featuresRule } from "./rules/features";
-import { hypervisorsRule } from "./rules/hypervisors";
+} from "./rules/describeAuxiliaryResources";
 import {
   lifecycleRule,
   describeNamespaceMove,
   describeProtected,
   describeRejections,
-} from "./rules/lifecycle";
-import { addressRule, networkRule } from "./rules/network";
-import { recoveryRule } from "./rules/recovery";
-import { describeRenames, describeRetention } from "./rules/renames";
-import { restartRule, versionChangeRule } from "./rules/restart";
-import { storageRule } from "./rules/storage";
-import { tlsRule } from "./rules/tls";
+} from "./rules/describeCreationAndDeletion";
+import { credentialsRule } from "./rules/describeCredentialChanges";
+import { featuresRule } from "./rules/describeFeatureChanges";
+import { hypervisorsRule } from "./rules/describeHypervisorChanges";
+import { addressRule, networkRule } from "./rules/describeNetworkChanges";
+import { describeRenames, describeRetention } from "./rules/describeRenamesAndRetention";
+import { storageRule } from "./rules/describeStorageChanges";
+import { tlsRule } from "./rules/describeTlsChanges";
+import { daemonsRule } from "./rules/describeToggledDaemons";
+import { describeNoEffect, describeRemainingSteps } from "./rules/describeUnexplainedSteps";
+import { recoveryRule } from "./rules/describeVmFailoverChanges";
+import { restartRule, versionChangeRule } from "./rules/restart/describeRestart";
 
 /** The plan items for one front-end, or for the program's other resources. */
 export interface PlanSection {

@@ -1,9 +1,9 @@
 import { componentType } from "../../../components/util";
-import { type JsonObject, getString } from "../util/json";
-import type { FieldChange } from "./compare/fields";
-import { isWithinField } from "./compare/replacement";
-import type { StackSnapshot } from "./compare/snapshot";
-import type { PlanStep } from "./compare/step";
+import { type JsonObject, getString } from "../util/sortAndSearchJson";
+import type { StackSnapshot } from "./compare/createRedactedSnapshot";
+import type { FieldChange } from "./compare/diffFields";
+import { isWithinField } from "./compare/findReplacementReasons";
+import type { PlanStep } from "./compare/stepTypes";
 
 export interface FrontEndChange {
   readonly name: string;

@@ -1,6 +1,6 @@
-import { formatList, capitalize } from "../util/text";
-import type { PlanStep } from "./compare/step";
-import type { FrontEndChange } from "./frontEndChange";
+import { formatList, capitalize } from "../util/messageFormatting";
+import type { PlanStep } from "./compare/stepTypes";
+import type { FrontEndChange } from "./groupStepsByFrontEnd";
 
 /** Plan item codes by category, in display order. The JSON output of `diff` reports the category as `topic`. */
 const codesByCategory = {

@@ -2,10 +2,10 @@ import { execFile } from "node:child_process";
 import { homedir } from "node:os";
 import { promisify } from "node:util";
 import { shell } from "../../../components/util";
-import type { ImageBuild } from "../evaluate/resources/imageBuilds";
+import type { ImageBuild } from "../evaluate/resources/listImageBuilds";
 import { getErrorMessage } from "../util/errors";
-import { isObject, getObject, getString, getValue } from "../util/json";
-import { pass, fail, type PreflightFinding } from "./result";
+import { isObject, getObject, getString, getValue } from "../util/sortAndSearchJson";
+import { pass, fail, type PreflightFinding } from "./createAndFormatFindings";
 
 export interface DockerCheck {
   readonly finding: PreflightFinding;

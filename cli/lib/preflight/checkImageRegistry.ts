@@ -1,5 +1,5 @@
 import { shell } from "../../../components/util";
-import type { ImageBuild } from "../evaluate/resources/imageBuilds";
+import type { ImageBuild } from "../evaluate/resources/listImageBuilds";
 import { readRegistryCredentials } from "../images/dockerCredentials";
 import {
   type RegistryResponse,
@@ -7,7 +7,7 @@ import {
   type ImageReference,
   parseImageReference,
 } from "../images/registryClient";
-import { pass, fail, warn, type PreflightFinding } from "./result";
+import { pass, fail, warn, type PreflightFinding } from "./createAndFormatFindings";
 
 /** Checks that each built image can be pushed to its registry. `insecure` lists the registries without TLS. */
 export function checkPushAccess(

@@ -4,10 +4,10 @@ import {
   type ExecOptions,
   type PulumiCli,
 } from "../pulumi/cli/runner";
-import type { Backend } from "../pulumi/state/backend";
-import { loginHint } from "../pulumi/state/localBackend";
+import type { Backend } from "../pulumi/state/findAndUseBackend";
+import { loginHint } from "../pulumi/state/localBackendAndPassphrase";
 import { getErrorMessage } from "../util/errors";
-import { pass, fail, warn, type PreflightFinding } from "./result";
+import { pass, fail, warn, type PreflightFinding } from "./createAndFormatFindings";
 
 /** Checks that Pulumi is installed, in a version that the project accepts. */
 export async function checkPulumiCli(

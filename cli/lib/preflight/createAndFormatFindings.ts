@@ -1,4 +1,4 @@
-import { toSingleLine } from "../terminal/output";
+import { toSingleLine } from "../terminal/sanitizedOutput";
 
 export interface PreflightFinding {
   readonly verdict: "ok" | "warning" | "fails";

@@ -1,7 +1,7 @@
-import type { KubeApi } from "../kubernetes/client";
-import { getName, findStatusCondition } from "../kubernetes/objectMeta";
-import type { DesiredState } from "../pulumi/desiredState";
-import { type JsonObject, getObject, getString, getValue } from "../util/json";
+import type { KubeApi } from "../kubernetes/apiClient";
+import { getName, findStatusCondition } from "../kubernetes/objectMetadataHelpers";
+import type { DesiredState } from "../pulumi/evaluateDesiredState";
+import { type JsonObject, getObject, getString, getValue } from "../util/sortAndSearchJson";
 
 /** A stack's desired state, and a client for its cluster. */
 export interface PreflightContext {

@@ -1,7 +1,7 @@
-import { listStackNames } from "../evaluate/config/stackConfig";
-import { readProject } from "../yaml/projectFile";
+import { listStackNames } from "../evaluate/config/readStackConfig";
+import { readProject } from "../yaml/readPulumiProjectFile";
 import type { ExecOptions, PulumiCli } from "./cli/runner";
-import { listBackendCandidates } from "./state/localBackend";
+import { listBackendCandidates } from "./state/localBackendAndPassphrase";
 
 /** The options that all commands that read a stack share. */
 export interface StackOptions {

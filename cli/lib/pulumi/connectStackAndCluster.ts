@@ -4,16 +4,16 @@ import {
   formatKubeContext,
   type ProviderSettings,
 } from "../../../components/kubeClient";
-import { resolveEntryPoint } from "../evaluate/runtime/languages";
-import { KubeApi } from "../kubernetes/client";
+import { resolveEntryPoint } from "../evaluate/runtime/launchCommandPerLanguage";
+import { KubeApi } from "../kubernetes/apiClient";
 import { getErrorMessage } from "../util/errors";
-import { readProject } from "../yaml/projectFile";
+import { readProject } from "../yaml/readPulumiProjectFile";
 import { PulumiUnavailableError, type ExecOptions } from "./cli/runner";
-import { findLastCluster, checkStackCluster } from "./clusterGuard";
 import type { CommandContext } from "./commandContext";
-import type { DesiredState } from "./desiredState";
-import type { StackOptions } from "./stackOptions";
-import { type Backend, readProviderSettings, findBackend } from "./state/backend";
+import type { DesiredState } from "./evaluateDesiredState";
+import type { StackOptions } from "./parseStackOptions";
+import { type Backend, readProviderSettings, findBackend } from "./state/findAndUseBackend";
+import { findLastCluster, checkStackCluster } from "./wrongClusterGuard";
 
 export interface ClusterConnection {
   readonly api: KubeApi;

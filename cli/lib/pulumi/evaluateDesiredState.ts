@@ -1,14 +1,14 @@
 import { type ProviderSettings, collectProviderSettings } from "../../../components/kubeClient";
 import { componentType } from "../../../components/util";
-import { type Evaluation, evaluateProgram } from "../evaluate/evaluate";
-import type { ImageBuild } from "../evaluate/resources/imageBuilds";
-import { hasPlaceholder } from "../evaluate/resources/placeholders";
-import type { Registration } from "../evaluate/resources/resource";
-import { maskSecrets, revealSecrets } from "../evaluate/resources/secrets";
-import { isFrontEnd } from "../kubernetes/frontEndObjects";
-import { getKind, getName } from "../kubernetes/objectMeta";
-import { asObject, type JsonObject, mapObject, getString } from "../util/json";
-import type { StackOptions } from "./selectedStack";
+import { type Evaluation, evaluateProgram } from "../evaluate/evaluateProgramOffline";
+import type { ImageBuild } from "../evaluate/resources/listImageBuilds";
+import { maskSecrets, revealSecrets } from "../evaluate/resources/markAndRedactSecrets";
+import { hasPlaceholder } from "../evaluate/resources/mockOutputPlaceholders";
+import type { Registration } from "../evaluate/resources/resourceTypesAndUrns";
+import { isFrontEnd } from "../kubernetes/identifyFrontEndObjects";
+import { getKind, getName } from "../kubernetes/objectMetadataHelpers";
+import { asObject, type JsonObject, mapObject, getString } from "../util/sortAndSearchJson";
+import type { StackOptions } from "./chooseDefaultStack";
 
 /** A Kubernetes resource that the stack's program declares. */
 export interface DesiredResource {

@@ -14,11 +14,11 @@ import {
   type ParsingSpec,
   formatHelp,
 } from "../args/parse";
-import { toStackName } from "../args/suggestions";
+import { toStackName } from "../args/wrongArgumentHints";
 import { UsageError } from "../util/errors";
-import { readProject } from "../yaml/projectFile";
+import { readProject } from "../yaml/readPulumiProjectFile";
+import { getSelectedStack, type StackOptions } from "./chooseDefaultStack";
 import type { CommandContext, CommandResult, CommandHandler } from "./commandContext";
-import { getSelectedStack, type StackOptions } from "./selectedStack";
 
 type PulumiContext = Pick<CommandContext, "execOptions" | "pulumi">;
 

@@ -1,8 +1,8 @@
-import { type ObjectRef, toObjectRef, type KubeApi } from "../kubernetes/client";
-import { getInstanceName } from "../kubernetes/frontEndObjects";
-import { getName, sortNewestFirst } from "../kubernetes/objectMeta";
-import { type JsonObject, getString, getValue } from "../util/json";
-import { type DesiredResource, isAutoName } from "./desiredState";
+import { type ObjectRef, toObjectRef, type KubeApi } from "../kubernetes/apiClient";
+import { getInstanceName } from "../kubernetes/identifyFrontEndObjects";
+import { getName, sortNewestFirst } from "../kubernetes/objectMetadataHelpers";
+import { type JsonObject, getString, getValue } from "../util/sortAndSearchJson";
+import { type DesiredResource, isAutoName } from "./evaluateDesiredState";
 
 /** A desired object and its live counterpart. */
 export interface ObjectPair {

@@ -1,12 +1,12 @@
 import { shell } from "../../../components/util";
 import { commandName } from "../args/parse";
-import { toObjectRef, type KubeApi } from "../kubernetes/client";
+import { toObjectRef, type KubeApi } from "../kubernetes/apiClient";
 import { getClusterId } from "../kubernetes/clusterId";
-import { isFrontEnd } from "../kubernetes/frontEndObjects";
+import { isFrontEnd } from "../kubernetes/identifyFrontEndObjects";
 import { UsageError } from "../util/errors";
-import { getObject, getObjects, getString } from "../util/json";
-import type { Backend } from "./state/backend";
-import { type KnownCluster, readCluster } from "./state/stackTags";
+import { getObject, getObjects, getString } from "../util/sortAndSearchJson";
+import { type KnownCluster, readCluster } from "./state/deploymentRecordsInTags";
+import type { Backend } from "./state/findAndUseBackend";
 
 /** Returns the cluster that the stack was last deployed to, or undefined if that is unknown. */
 export function findLastCluster(backend: Promise<Backend | undefined>) {

@@ -1,17 +1,17 @@
 import { findPublishedImage } from "../../../components/image";
 import { type KubeContext, formatKubeContext } from "../../../components/kubeClient";
 import type { OpenNebulaArgs } from "../../../index";
-import type { ProgramRunner } from "../evaluate/evaluate";
-import type { ImageBuild } from "../evaluate/resources/imageBuilds";
-import { normalizeProxyVariables, readProxy } from "../images/buildProxy";
-import { findDockerProblem } from "../images/dockerAccess";
+import type { ProgramRunner } from "../evaluate/evaluateProgramOffline";
+import type { ImageBuild } from "../evaluate/resources/listImageBuilds";
+import { findDockerProblem } from "../images/checkDockerAccess";
+import { normalizeProxyVariables, readProxy } from "../images/httpProxyVariables";
 import { type Delivery, planDelivery, provideImage } from "../images/loadIntoCluster";
-import { listArchitectures } from "../preflight/cluster/nodes";
+import { listArchitectures } from "../preflight/cluster/matchPodsToNodes";
 import { ProcessRunner } from "../pulumi/cli/subprocess";
 import type { CommandContext } from "../pulumi/commandContext";
 import { UsageError } from "../util/errors";
-import type { JsonObject } from "../util/json";
-import { withFrontEndImageBuild } from "./manifests";
+import type { JsonObject } from "../util/sortAndSearchJson";
+import { withFrontEndImageBuild } from "./renderSimulationManifests";
 
 /** The image of a front-end, and the nodes that can run it. */
 export type ImageArgs = Pick<OpenNebulaArgs, "image" | "scheduling">;

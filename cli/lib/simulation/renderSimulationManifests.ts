@@ -5,10 +5,14 @@ import { join } from "node:path";
 import sshpk from "sshpk";
 import { packageRoot } from "../../../components/util";
 import type { OpenNebulaArgs } from "../../../index";
-import { type ProgramRunner, evaluateProgram, type Evaluation } from "../evaluate/evaluate";
-import type { ImageBuild } from "../evaluate/resources/imageBuilds";
-import { getKind } from "../kubernetes/objectMeta";
-import { type JsonObject, getObject, getObjects, getString } from "../util/json";
+import {
+  type ProgramRunner,
+  evaluateProgram,
+  type Evaluation,
+} from "../evaluate/evaluateProgramOffline";
+import type { ImageBuild } from "../evaluate/resources/listImageBuilds";
+import { getKind } from "../kubernetes/objectMetadataHelpers";
+import { type JsonObject, getObject, getObjects, getString } from "../util/sortAndSearchJson";
 
 const project = "opennebula-simulation";
 

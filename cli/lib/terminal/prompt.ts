@@ -1,5 +1,5 @@
 import { createInterface } from "node:readline/promises";
-import { print } from "./output";
+import { print } from "./sanitizedOutput";
 
 /** Prompts for a line of input. Returns undefined on Ctrl-C or Ctrl-D. */
 export async function promptLine(question: string): Promise<string | undefined> {

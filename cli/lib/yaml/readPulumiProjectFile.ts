@@ -2,10 +2,10 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { decodeTextFile, parseConfigYaml } from "../../../components/yaml";
 import { UsageError } from "../util/errors";
-import { checkAliasExpansion, readSettingsFile } from "../util/inputLimits";
-import { isObject, getObject, getString, type JsonObject } from "../util/json";
+import { checkAliasExpansion, readSettingsFile } from "../util/inputSizeLimits";
+import { isObject, getObject, getString, type JsonObject } from "../util/sortAndSearchJson";
+import { checkGoYamlCompatibility } from "./checkGoYamlCompatibility";
 import { checkYamlText, getYamlHint, formatYamlError } from "./errorHints";
-import { checkGoYamlCompatibility } from "./goCompatibility";
 
 const projectFiles = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
 

@@ -17,8 +17,8 @@ import {
   hasExternalAddress,
   ServiceType,
   TrafficPolicy,
-} from "../service/expose";
-import type { Destination } from "./destinations";
+} from "../service/exposeSettings";
+import type { Destination } from "./parseEgressServerUrl";
 import { type AccessPeer, checkPeers, peerRules, requireEntries } from "./peers";
 
 /** Restrictions on the front-end's incoming and outgoing connections. */

@@ -12,7 +12,7 @@ import {
   type WithDefaults,
 } from "../../validation";
 import { requireEntries } from "../policy/peers";
-import { checkNodePorts, checkMonitorNodePort } from "./nodePorts";
+import { checkNodePorts, checkMonitorNodePort } from "./validateNodePorts";
 
 /** Kubernetes type of the external Service. */
 export const ServiceType = {

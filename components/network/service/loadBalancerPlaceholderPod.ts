@@ -19,7 +19,7 @@ import {
   type Scope,
 } from "../../kubernetes";
 import type { NetworkSettings } from "../settings";
-import { ServiceType } from "./expose";
+import { ServiceType } from "./exposeSettings";
 
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 

@@ -1,6 +1,6 @@
 import { getPortNumber } from "../../daemons";
 import { type HookInputs, isSameAt, valueAt } from "../../validation";
-import { type ExposeSettings, hasExternalIps, ServiceType } from "./expose";
+import { type ExposeSettings, hasExternalIps, ServiceType } from "./exposeSettings";
 
 const lockoutHint =
   "which makes the node's SSH server unreachable. Move that server to another port first";

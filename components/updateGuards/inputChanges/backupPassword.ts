@@ -1,7 +1,7 @@
 import { listRetainedGenerations } from "../../credentials";
 import { GuardError } from "../../util";
 import { formatViolation, type HookInputs, isSameAt, valueAt } from "../../validation";
-import { hasLastUpdateFailed } from "./compareInputs";
+import { hasLastUpdateFailed } from "./inputComparisonHelpers";
 import { readGenerations } from "./keyRotation";
 
 const generations = "backupPasswordGenerations";

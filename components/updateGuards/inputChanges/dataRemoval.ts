@@ -1,7 +1,7 @@
 import { getDataClaimName } from "../../kubernetes";
 import { GuardError } from "../../util";
 import { type HookInputs, isSameAt, valueAt } from "../../validation";
-import { hasLastUpdateFailed, isSet } from "./compareInputs";
+import { hasLastUpdateFailed, isSet } from "./inputComparisonHelpers";
 
 /** The arguments of a hook, and the PVCs that may be removed because they were never bound. */
 export interface RemovalInputs extends HookInputs {

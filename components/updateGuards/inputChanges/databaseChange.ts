@@ -7,7 +7,7 @@ import {
   isNewRestore,
   isServerUnknown,
   sqlite,
-} from "./compareInputs";
+} from "./inputComparisonHelpers";
 
 /** Rejects a database change that would lose the data in SQLite. Returns a warning for other database changes. */
 export function checkDatabaseChange(inputs: HookInputs): string | undefined {

@@ -7,7 +7,7 @@ import {
   isSameAt,
   valueAt,
 } from "../../validation";
-import { hasLastUpdateFailed } from "./compareInputs";
+import { hasLastUpdateFailed } from "./inputComparisonHelpers";
 
 const property = "database.bundled.reference";
 

@@ -1,7 +1,7 @@
 import { type Scope, withHooks } from "../../kubernetes";
 import { GuardError } from "../../util";
 import { arrayAt, beforeUpdate, type HookInputs, valueAt } from "../../validation";
-import { hasLastUpdateFailed } from "./compareInputs";
+import { hasLastUpdateFailed } from "./inputComparisonHelpers";
 
 const credentials = ["oneadminPassword", "sshPrivateKey", "sshHostKey"] as const;
 

@@ -1,7 +1,7 @@
 import { derivePublicKey } from "../../credentials";
 import { GuardError } from "../../util";
 import { arrayAt, formatViolation, type HookInputs, valueAt } from "../../validation";
-import { hasLastUpdateFailed } from "./compareInputs";
+import { hasLastUpdateFailed } from "./inputComparisonHelpers";
 import { readGenerations } from "./keyRotation";
 
 const generations = "sshKeyGenerations";

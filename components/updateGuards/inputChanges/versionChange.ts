@@ -6,7 +6,7 @@ import {
   hasOtherVolume,
   isNewRestore,
   sqlite,
-} from "./compareInputs";
+} from "./inputComparisonHelpers";
 
 /** Rejects an OpenNebula version that can't use the existing database: a downgrade, or a skipped major version. */
 export function checkVersionChange({ oldInputs, newInputs, oldOutputs }: HookInputs): void {

@@ -1,5 +1,5 @@
 import { normalizeName, findNearestName } from "../../util";
-import { getObjectType, getInputType, type TypeSpec } from "../schema";
+import { getObjectType, getInputType, type TypeSpec } from "../lookUpSchemaTypes";
 import { helmAndAnsibleKeys } from "./helmAndAnsibleKeys";
 
 /** What to do about an unknown property. It never contains the value, which may be a secret. */

@@ -1,4 +1,4 @@
-import type { Rule, Violation } from "../problems";
+import type { Rule, Violation } from "../collectValidationErrors";
 
 // The Kubernetes quantity grammar: a sign, a decimal number, and a decimal, binary or exponent suffix.
 const quantityPattern =

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { commandRegistry } from "../../cli/commands/registry";
-import { dispatch } from "../../cli/run";
-import { runCommand } from "../support/command";
-import { projectRoot } from "../support/projectFiles";
-import { FakePulumiCli } from "../support/pulumiStub";
+import { commandRegistry } from "../../../cli/commands/registry";
+import { dispatch } from "../../../cli/run";
+import { FakePulumiCli } from "../../support/cli/fakePulumiCli";
+import { projectRoot } from "../../support/projectFiles";
+import { runCommand } from "../../support/util/runCommand";
 
 describe("the opennebula-kubernetes CLI", () => {
   async function run(line: string): ReturnType<typeof runCommand> {

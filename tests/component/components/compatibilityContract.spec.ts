@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { expect } from "chai";
 import { dump, load } from "js-yaml";
-import { readSchema } from "../../scripts/docs/schema";
-import { getDeployedScenarios } from "../support/invariants";
-import type { RecordedResource } from "../support/mocks";
-import { projectRoot } from "../support/projectFiles";
-import { getAt, getStringAt } from "../support/wire";
+import { readSchema } from "../../../scripts/docs/schema";
+import type { RecordedResource } from "../../support/mocks";
+import { projectRoot } from "../../support/projectFiles";
+import { getDeployedScenarios } from "../../support/pulumi/invariants";
+import { getAt, getStringAt } from "../../support/util/jsonPath";
 
 /** Released names and values that existing deployments depend on, by section. */
 type Contract = Readonly<Record<string, Readonly<Record<string, unknown>>>>;

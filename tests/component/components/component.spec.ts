@@ -1,14 +1,14 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { OpenNebula } from "../../index";
-import { itDeploys, formatResourceTitle } from "../support/deploys";
-import { listResourcesOfType, deploy, getOnlyResource, runWithMocks } from "../support/mocks";
-import { generatedValues } from "../support/providerAnswers";
-import { withMinimalArgs } from "../support/refusals";
-import { minimal, scenarios } from "../support/scenarios";
-import { createUnknownOutput } from "../support/settle";
-import { getStringAt } from "../support/wire";
+import { OpenNebula } from "../../../index";
+import { listResourcesOfType, deploy, getOnlyResource, runWithMocks } from "../../support/mocks";
+import { itDeploys, formatResourceTitle } from "../../support/pulumi/deploymentCases";
+import { generatedValues } from "../../support/pulumi/mockProviders";
+import { createUnknownOutput } from "../../support/pulumi/sdkInternals";
+import { minimal, scenarios } from "../../support/scenarios";
+import { getStringAt } from "../../support/util/jsonPath";
+import { withMinimalArgs } from "../../support/validation/looseArgs";
 
 const type = "opennebula-kubernetes:index:OpenNebula";
 

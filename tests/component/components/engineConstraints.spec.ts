@@ -1,16 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { OpenNebula } from "../../index";
+import { OpenNebula } from "../../../index";
+import { runWithMocks } from "../../support/mocks";
 import {
   type Invariant,
   itHolds,
   scenarioLookups,
   listContainerPorts,
   findDuplicates,
-} from "../support/invariants";
-import { runWithMocks } from "../support/mocks";
-import { minimal, scenarios } from "../support/scenarios";
-import { getAt, getListAt, getStringAt } from "../support/wire";
+} from "../../support/pulumi/invariants";
+import { minimal, scenarios } from "../../support/scenarios";
+import { getAt, getListAt, getStringAt } from "../../support/util/jsonPath";
 
 const kinds: Readonly<Record<string, string>> = { configmaps: "ConfigMap", secrets: "Secret" };
 

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import type { OpenNebulaArgs } from "../../index";
-import { formatResourceTitle } from "../support/deploys";
-import { deploy } from "../support/mocks";
-import { minimal } from "../support/scenarios";
+import type { OpenNebulaArgs } from "../../../index";
+import { deploy } from "../../support/mocks";
+import { formatResourceTitle } from "../../support/pulumi/deploymentCases";
+import { minimal } from "../../support/scenarios";
 
 type Args = Partial<OpenNebulaArgs>;
 

@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { formatProgressLine, progressVariable, showProgress } from "../../components/progress";
-import { runWithMocks } from "../support/mocks";
-import { createTempDir } from "../support/scratch";
-import { resolveOutput } from "../support/settle";
+import { formatProgressLine, progressVariable, showProgress } from "../../../components/progress";
+import { runWithMocks } from "../../support/mocks";
+import { resolveOutput } from "../../support/pulumi/sdkInternals";
+import { createTempDir } from "../../support/util/tempDir";
 
 describe("Job progress during an update", () => {
   const { info } = pulumi.log;

@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { getPodTemplate } from "../support/deploys";
-import { deploy } from "../support/mocks";
-import { withMinimalArgs } from "../support/refusals";
-import { sampleKeys } from "../support/sampleKeys";
-import { minimal, scenarios } from "../support/scenarios";
-import { getAt, getStringAt } from "../support/wire";
+import { deploy } from "../../support/mocks";
+import { getPodTemplate } from "../../support/pulumi/deploymentCases";
+import { minimal, scenarios } from "../../support/scenarios";
+import { getAt, getStringAt } from "../../support/util/jsonPath";
+import { sampleKeys } from "../../support/util/sampleKeys";
+import { withMinimalArgs } from "../../support/validation/looseArgs";
 
 const everything = scenarios["everything"] ?? minimal;
 

@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import { ControlPlane, controlPlaneCommands } from "../support/controlPlane";
-import { eventually } from "../support/docker";
+import { eventually } from "../../support/image/docker";
+import { ControlPlane, controlPlaneCommands } from "../../support/kubernetes/controlPlane";
+import { skipBecause, skipWithout } from "../../support/mocha/skip";
 import {
   isBuiltInKind,
   type Manifest,
   renderStackManifests,
   listShippedStacks,
-} from "../support/rehearsed";
-import { skipBecause, skipWithout } from "../support/skip";
+} from "../../support/pulumi/renderedManifests";
 import {
   getAt,
   isObject,
@@ -15,7 +15,7 @@ import {
   type JsonObject,
   getListAt,
   getStringAt,
-} from "../support/wire";
+} from "../../support/util/jsonPath";
 
 const oldestVersion = "1.29";
 const clusterScoped = ["Namespace", "ClusterRole", "ClusterRoleBinding"];

@@ -1,11 +1,11 @@
 import { rootCertificates } from "node:tls";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import type { OpenNebulaArgs } from "../../index";
-import { formatResourceTitle } from "../support/deploys";
-import { deploy, getOnlyResource } from "../support/mocks";
-import { minimal } from "../support/scenarios";
-import { createUnknownOutput } from "../support/settle";
+import type { OpenNebulaArgs } from "../../../index";
+import { deploy, getOnlyResource } from "../../support/mocks";
+import { formatResourceTitle } from "../../support/pulumi/deploymentCases";
+import { createUnknownOutput } from "../../support/pulumi/sdkInternals";
+import { minimal } from "../../support/scenarios";
 
 type Wrap = <T>(value: T) => pulumi.Input<T>;
 

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { OpenNebula } from "../../index";
-import { Provider } from "../fixtures/opennebula";
-import { deploy, getOnlyResource, runWithMocks } from "../support/mocks";
-import { minimal } from "../support/scenarios";
-import { isKnown, resolveOutput } from "../support/settle";
+import { OpenNebula } from "../../../index";
+import { Provider } from "../../fixtures/opennebula";
+import { deploy, getOnlyResource, runWithMocks } from "../../support/mocks";
+import { isKnown, resolveOutput } from "../../support/pulumi/sdkInternals";
+import { minimal } from "../../support/scenarios";
 
 /** Configuration schema of version 1.5.0 of the OpenNebula provider, from its opennebula/provider.go. */
 const providerSchema: Readonly<Record<string, readonly [type: string, isRequired: boolean]>> = {

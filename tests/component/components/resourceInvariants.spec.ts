@@ -11,8 +11,14 @@ import {
   listContainerPorts,
   resolvesPort,
   selectPods,
-} from "../support/invariants";
-import { getAt, isObject, type JsonObject, getListAt, getStringAt } from "../support/wire";
+} from "../../support/pulumi/invariants";
+import {
+  getAt,
+  isObject,
+  type JsonObject,
+  getListAt,
+  getStringAt,
+} from "../../support/util/jsonPath";
 
 const filterByKind = (
   objects: readonly ScenarioResource[],

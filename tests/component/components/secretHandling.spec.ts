@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import type { OpenNebulaArgs } from "../../index";
-import { deploy } from "../support/mocks";
-import { sampleKeys } from "../support/sampleKeys";
-import { canaries, minimal } from "../support/scenarios";
-import { withRevealedSecrets } from "../support/wire";
+import type { OpenNebulaArgs } from "../../../index";
+import { deploy } from "../../support/mocks";
+import { canaries, minimal } from "../../support/scenarios";
+import { withRevealedSecrets } from "../../support/util/jsonPath";
+import { sampleKeys } from "../../support/util/sampleKeys";
 
 // Returns a line from the middle of a key, which any leak would contain regardless of escaping.
 const getMiddleLine = (key: string): string => key.split("\n")[2] ?? "";

@@ -3,7 +3,7 @@ import {
   generateUpdateSequence,
   runUpdateSequence,
   type ModelUpdate,
-} from "../support/settingsHistory";
+} from "../../support/updateModel/updateSequences";
 
 const ssh = (...sshKeyGenerations: number[]) => ({
   "keyRotation.sshKeyGenerations": sshKeyGenerations,

@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { portTable } from "../../components/daemons/ports";
-import { ServiceType } from "../../index";
-import { deploy, getOnlyResource } from "../support/mocks";
-import { listPodContainers, type PlainPod } from "../support/podParts";
-import { projectRoot } from "../support/projectFiles";
-import { minimal } from "../support/scenarios";
-import { getAt, getListAt } from "../support/wire";
+import { portTable } from "../../../components/daemons/ports";
+import { ServiceType } from "../../../index";
+import { deploy, getOnlyResource } from "../../support/mocks";
+import { projectRoot } from "../../support/projectFiles";
+import { listPodContainers, type PlainPod } from "../../support/pulumi/frontEndPod";
+import { minimal } from "../../support/scenarios";
+import { getAt, getListAt } from "../../support/util/jsonPath";
 
 /** The inputs that the diagram shows: a front-end with TLS and metrics behind a load balancer. */
 const diagramArgs = {

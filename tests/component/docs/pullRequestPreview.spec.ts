@@ -2,12 +2,12 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { runDiff } from "../../cli/commands/diff/command";
-import type { CompareOptions } from "../../cli/commands/diff/compare";
-import { runForOutput } from "../support/command";
-import { DiffProject } from "../support/diffProject";
-import { projectRoot } from "../support/projectFiles";
-import { createTempDir } from "../support/scratch";
+import { runDiff } from "../../../cli/commands/diff/command";
+import type { CompareOptions } from "../../../cli/commands/diff/compareRevisions";
+import { DiffProject } from "../../support/cli/diffProject";
+import { projectRoot } from "../../support/projectFiles";
+import { runForOutput } from "../../support/util/runCommand";
+import { createTempDir } from "../../support/util/tempDir";
 
 interface Action {
   readonly inputs: Readonly<Record<string, { readonly default: string }>>;

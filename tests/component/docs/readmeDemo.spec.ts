@@ -2,12 +2,12 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { expect } from "chai";
-import { useFakeApiServer } from "../support/apiStub";
-import { buildKubeObject } from "../support/declaredStack";
-import { buildKubeconfig } from "../support/operation";
-import { projectRoot } from "../support/projectFiles";
-import { TempDir, createTempDir } from "../support/scratch";
-import { skipWithout } from "../support/skip";
+import { buildKubeconfig } from "../../support/cli/cliHarness";
+import { buildKubeObject } from "../../support/cli/desiredState";
+import { useFakeApiServer } from "../../support/kubernetes/fakeApiServer";
+import { skipWithout } from "../../support/mocha/skip";
+import { projectRoot } from "../../support/projectFiles";
+import { TempDir, createTempDir } from "../../support/util/tempDir";
 
 /** Returns the README's commands for the demo, as users copy them. */
 function readDemoCommands(): string[] {

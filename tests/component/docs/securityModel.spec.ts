@@ -2,15 +2,15 @@ import { readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { evaluateProgram } from "../../cli/lib/evaluate/evaluate";
-import { runCommand } from "../support/command";
-import { deploy, getOnlyResource } from "../support/mocks";
-import { projectRoot } from "../support/projectFiles";
-import { sampleKeys } from "../support/sampleKeys";
-import { minimal } from "../support/scenarios";
-import { useTempDir } from "../support/scratch";
-import { skipWithout } from "../support/skip";
-import { getAt, withRevealedSecrets } from "../support/wire";
+import { evaluateProgram } from "../../../cli/lib/evaluate/evaluateProgramOffline";
+import { skipWithout } from "../../support/mocha/skip";
+import { deploy, getOnlyResource } from "../../support/mocks";
+import { projectRoot } from "../../support/projectFiles";
+import { minimal } from "../../support/scenarios";
+import { getAt, withRevealedSecrets } from "../../support/util/jsonPath";
+import { runCommand } from "../../support/util/runCommand";
+import { sampleKeys } from "../../support/util/sampleKeys";
+import { useTempDir } from "../../support/util/tempDir";
 
 // Checks the access table in docs/security/security-model.md. The secret handling spec covers what the `view` role
 // can't read.

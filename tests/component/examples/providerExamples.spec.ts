@@ -1,10 +1,10 @@
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { runForOutput } from "../support/command";
-import { evaluateInProcess } from "../support/inProcess";
-import { projectRoot } from "../support/projectFiles";
-import { createTempDir } from "../support/scratch";
+import { projectRoot } from "../../support/projectFiles";
+import { evaluateInProcess } from "../../support/pulumi/evaluateInProcess";
+import { runForOutput } from "../../support/util/runCommand";
+import { createTempDir } from "../../support/util/tempDir";
 
 const examples = ["managed-services", "provider-hosts", "explicit-provider"];
 const cloudSdk = "@pulumi/digitalocean";

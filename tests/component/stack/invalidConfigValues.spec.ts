@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { rootCertificates } from "node:tls";
 import { expect } from "chai";
-import { projectRoot } from "../support/projectFiles";
-import { buildFakePublicKey } from "../support/sampleKeys";
-import { useTempDir } from "../support/scratch";
-import { expectSnapshot } from "../support/snapshot";
-import { validateConfigFile } from "../support/stackFile";
+import { expectSnapshot } from "../../support/mocha/snapshot";
+import { projectRoot } from "../../support/projectFiles";
+import { buildFakePublicKey } from "../../support/util/sampleKeys";
+import { useTempDir } from "../../support/util/tempDir";
+import { validateConfigFile } from "../../support/validation/configMistakes";
 
 const hostKey = buildFakePublicKey("kvm1");
 const withHostKey = (value: string): string =>

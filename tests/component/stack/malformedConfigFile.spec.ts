@@ -1,4 +1,4 @@
-import { describeConfigMistakes } from "../support/stackFile";
+import { describeConfigMistakes } from "../../support/validation/configMistakes";
 
 const tls = "{ selfSigned: {} }";
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { runSqlAsRoot, mariaDbEnvironment, startMariaDb } from "./databaseServer";
-import type { RunningContainer } from "./running";
-import { usePod } from "./testPod";
+import { runSqlAsRoot, mariaDbEnvironment, startMariaDb } from "../support/mariaDb";
+import type { RunningContainer } from "../support/runningContainer";
+import { usePod } from "../support/suiteHooks";
 
 const resetUser = "ALTER USER oneadmin IDENTIFIED BY 'Database-1' REQUIRE NONE";
 const environment = {

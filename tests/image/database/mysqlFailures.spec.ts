@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { formatExports, mariaDbEnvironment, startMariaDb } from "./databaseServer";
-import type { RunningContainer } from "./running";
-import { usePod } from "./testPod";
+import { formatExports, mariaDbEnvironment, startMariaDb } from "../support/mariaDb";
+import type { RunningContainer } from "../support/runningContainer";
+import { usePod } from "../support/suiteHooks";
 
 const library = "/usr/local/lib/opennebula-kubernetes/mysql/failures.so";
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { passwordRotationScript } from "./homes";
-import { usePod } from "./testPod";
+import { passwordRotationScript } from "../support/databaseScripts";
+import { usePod } from "../support/suiteHooks";
 
 describe("serveradmin password rotation", () => {
   const pod = usePod({ standin: true });

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { sqliteUpgradeScript } from "./homes";
-import { usePod } from "./testPod";
+import { sqliteUpgradeScript } from "../support/databaseScripts";
+import { usePod } from "../support/suiteHooks";
 
 const dump = "before-upgrade-7.2.0-to-7.4.0.db";
 const downgradeSchema = "UPDATE local_db_versioning SET version = '7.2.0'";

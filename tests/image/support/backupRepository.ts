@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import { runForOutput } from "../support/command";
-import { projectRoot } from "../support/projectFiles";
-import { createTempDir } from "../support/scratch";
+import { projectRoot } from "../../support/projectFiles";
+import { runForOutput } from "../../support/util/runCommand";
+import { createTempDir } from "../../support/util/tempDir";
 import type { Environment, Pod } from "./pod";
 
 /** The path of the backup repository in the pod, and the front-end's restic host name. */

@@ -1,10 +1,10 @@
-import type { CommandResult } from "../support/command";
-import { docker, eventually, tryDocker } from "../support/docker";
-import { type TestImage, getTestImage } from "../support/testImage";
-import { Writers } from "../support/writers";
+import { Writers } from "../../support/cluster/writers";
+import { docker, eventually, tryDocker } from "../../support/image/docker";
+import { type TestImage, getTestImage } from "../../support/image/testImage";
+import type { CommandResult } from "../../support/util/runCommand";
+import { backupEnvironment, repositoryEnvironment } from "./backupRepository";
 import { type Environment, Pod } from "./pod";
-import { backupEnvironment, repositoryEnvironment } from "./repositoryPlace";
-import type { RunningContainer } from "./running";
+import type { RunningContainer } from "./runningContainer";
 
 const busyBackupEnvironment: Environment = {
   ...backupEnvironment,

@@ -1,7 +1,7 @@
-import { readFixture } from "../support/projectFiles";
-import { formatExports, mariaDbEnvironment, startMariaDb } from "./databaseServer";
+import { readFixture } from "../../support/projectFiles";
+import { formatExports, mariaDbEnvironment, startMariaDb } from "./mariaDb";
 import type { Environment, Pod } from "./pod";
-import type { RunningContainer } from "./running";
+import type { RunningContainer } from "./runningContainer";
 
 /**
  * Builds a script prefix that sets up a home directory for the `database` command. Its shell function `old` resets that

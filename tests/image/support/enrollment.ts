@@ -1,5 +1,5 @@
-import type { Enrolment, Hypervisor } from "../../index";
-import type { CommandResult } from "../support/command";
+import type { Enrolment, Hypervisor } from "../../../index";
+import type { CommandResult } from "../../support/util/runCommand";
 import type { Environment, Pod } from "./pod";
 
 export interface EnrollmentPlan extends Enrolment {

@@ -1,5 +1,5 @@
-import { docker, eventually, tryDocker } from "../support/docker";
-import { readFixture } from "../support/projectFiles";
+import { docker, eventually, tryDocker } from "../../support/image/docker";
+import { readFixture } from "../../support/projectFiles";
 import type { Pod } from "./pod";
 
 const createServiceAccountFiles = `

@@ -1,6 +1,6 @@
-import type { CommandResult } from "../support/command";
-import { docker, eventually, tryDocker } from "../support/docker";
-import { buildHypervisorImage } from "../support/otherImages";
+import { buildHypervisorImage } from "../../support/image/auxiliaryImages";
+import { docker, eventually, tryDocker } from "../../support/image/docker";
+import type { CommandResult } from "../../support/util/runCommand";
 import type { Pod } from "./pod";
 
 const startServices = `

@@ -1,7 +1,7 @@
-import { docker, eventually } from "../support/docker";
-import { buildDatabaseImage } from "../support/otherImages";
+import { buildDatabaseImage } from "../../support/image/auxiliaryImages";
+import { docker, eventually } from "../../support/image/docker";
 import type { Environment, Pod } from "./pod";
-import type { RunningContainer } from "./running";
+import type { RunningContainer } from "./runningContainer";
 
 /** Environment variables that point an entrypoint command at the server of `startMariaDb`. */
 export const mariaDbEnvironment = {

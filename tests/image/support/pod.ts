@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
-import type { CommandResult } from "../support/command";
-import { docker, tryDocker } from "../support/docker";
+import { docker, tryDocker } from "../../support/image/docker";
+import type { CommandResult } from "../../support/util/runCommand";
 import {
   commonMounts,
   isJobCommand,
@@ -8,8 +8,8 @@ import {
   createsHome,
   getCommandMounts,
   type PodMounts,
-} from "./places";
-import { RunningContainer } from "./running";
+} from "./podMounts";
+import { RunningContainer } from "./runningContainer";
 
 export type Environment = Readonly<Record<string, string>>;
 

@@ -1,5 +1,5 @@
-import type { CommandResult } from "../support/command";
-import { docker, eventually, tryDocker } from "../support/docker";
+import { docker, eventually, tryDocker } from "../../support/image/docker";
+import type { CommandResult } from "../../support/util/runCommand";
 
 /** Health checks for services that the image's `healthy` command doesn't cover. */
 const checks: Readonly<Record<string, readonly string[]>> = {

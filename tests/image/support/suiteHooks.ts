@@ -1,6 +1,6 @@
-import { requireDocker } from "../support/docker";
-import { skipBecause } from "../support/skip";
-import { type TestImage, getTestImage } from "../support/testImage";
+import { requireDocker } from "../../support/image/docker";
+import { type TestImage, getTestImage } from "../../support/image/testImage";
+import { skipBecause } from "../../support/mocha/skip";
 import { type Environment, Pod } from "./pod";
 
 interface PodOptions {

@@ -1,8 +1,8 @@
-import { requireInitialized } from "../support/made";
-import { HypervisorContainer } from "./hypervisor";
+import { requireInitialized } from "../../support/mocha/requireInitialized";
+import { HypervisorContainer } from "./hypervisorContainer";
 import type { Environment, Pod } from "./pod";
-import type { RunningContainer } from "./running";
-import { usePod } from "./testPod";
+import type { RunningContainer } from "./runningContainer";
+import { usePod } from "./suiteHooks";
 import { callAsOneadmin, type RpcValue } from "./xmlRpc";
 
 /** A running front-end with sshd, and optionally a hypervisor that it can reach. */

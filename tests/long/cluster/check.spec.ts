@@ -1,12 +1,17 @@
 import { expect } from "chai";
-import { isObject, type JsonObject, getObjects, getString } from "../../../cli/lib/util/json";
-import { eventually } from "../../support/docker";
-import { kubectl, forceDeletePod, runJob } from "../../support/kubectl";
-import { requireInitialized } from "../../support/made";
-import { Cleanup } from "../../support/remains";
+import {
+  isObject,
+  type JsonObject,
+  getObjects,
+  getString,
+} from "../../../cli/lib/util/sortAndSearchJson";
+import { eventually } from "../../support/image/docker";
+import { kubectl, forceDeletePod, runJob } from "../../support/kubernetes/kubectl";
+import { Cleanup } from "../../support/mocha/cleanup";
+import { requireInitialized } from "../../support/mocha/requireInitialized";
+import type { KvmHost } from "./faults/kvmHost";
 import { requireRealHosts, type RealCloud, startRealCloud, withBackups } from "./faults/realCloud";
-import type { KvmHost } from "./faults/server";
-import { WritingVms } from "./faults/writers";
+import { WritingVms } from "./faults/writingVms";
 
 const datastore = "/var/lib/one/datastores/0";
 

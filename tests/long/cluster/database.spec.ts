@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { eventually } from "../../support/docker";
-import { ForeignNamespace } from "../../support/foreignTeam";
-import { TestFrontEnd } from "../../support/frontEnd";
-import { findKubeObject, kubectl, readJsonPath } from "../../support/kubectl";
-import { exposedServicesWithoutUi } from "../../support/members";
-import { pushDatabaseImage } from "../../support/otherImages";
-import { isReady, type Pod, getRestartCounts } from "../../support/pods";
+import { ForeignNamespace } from "../../support/cluster/foreignNamespace";
+import { exposedServicesWithoutUi } from "../../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
+import { pushDatabaseImage } from "../../support/image/auxiliaryImages";
+import { eventually } from "../../support/image/docker";
+import { findKubeObject, kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
+import { isReady, type Pod, getRestartCounts } from "../../support/kubernetes/podStatus";
 
 const brokenSetting = {
   file: "/etc/one/oneflow-server.conf",

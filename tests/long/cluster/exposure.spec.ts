@@ -1,14 +1,17 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import { findFreeLoadBalancerIp, loadBalancerIpAnnotation } from "../../support/balancer";
-import { eventually } from "../../support/docker";
-import type { TestFrontEnd } from "../../support/frontEnd";
-import { applyManifests, kubectl, execInPod, readJsonPath } from "../../support/kubectl";
-import type { ExternalHost } from "../../support/outsideHost";
-import { ExternalAccessFixture } from "../../support/outsideView";
-import type { Manifest } from "../../support/rehearsed";
-import { firstSequenceNumber, MonitorLog } from "../../support/simulation";
-import { skipBecause } from "../../support/skip";
+import {
+  findFreeLoadBalancerIp,
+  loadBalancerIpAnnotation,
+} from "../../support/cluster/loadBalancer";
+import type { TestFrontEnd } from "../../support/cluster/testFrontEnd";
+import { ExternalAccessFixture } from "../../support/hosts/externalAccess";
+import type { ExternalHost } from "../../support/hosts/externalHost";
+import { firstSequenceNumber, MonitorLog } from "../../support/hosts/monitoringSimulation";
+import { eventually } from "../../support/image/docker";
+import { applyManifests, kubectl, execInPod, readJsonPath } from "../../support/kubernetes/kubectl";
+import { skipBecause } from "../../support/mocha/skip";
+import type { Manifest } from "../../support/pulumi/renderedManifests";
 
 interface Service extends Manifest {
   spec: { ports: { protocol: string }[] };

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { kubectl, serializeList, useNamespace, tryKubectl } from "../../support/kubectl";
+import { kubectl, serializeList, useNamespace, tryKubectl } from "../../support/kubernetes/kubectl";
 import { deploy, getOnlyResource } from "../../support/mocks";
 import { scenarios } from "../../support/scenarios";
-import { isObject, type JsonObject } from "../../support/wire";
+import { isObject, type JsonObject } from "../../support/util/jsonPath";
 
 /** Immutable fields. A change makes Pulumi replace the object, or the API server rejects it anyway. */
 const kinds = [

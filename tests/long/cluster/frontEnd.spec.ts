@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import type { TitledFinding } from "../../../cli/lib/preflight/result";
-import { ClientPod } from "../../support/client";
-import { runCommand } from "../../support/command";
-import { TestFrontEnd } from "../../support/frontEnd";
-import { lowCpuServices } from "../../support/members";
-import { runJsonReport } from "../../support/toldBy";
+import type { TitledFinding } from "../../../cli/lib/preflight/createAndFormatFindings";
+import { ClientPod } from "../../support/cluster/clientPod";
+import { runJsonReport } from "../../support/cluster/jsonReport";
+import { lowCpuServices } from "../../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
+import { runCommand } from "../../support/util/runCommand";
 
 describe("A deployed front-end", () => {
   let frontEnd: TestFrontEnd;

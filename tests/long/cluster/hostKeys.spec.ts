@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { inflateSync } from "node:zlib";
 import { expect } from "chai";
-import type { ExternalHost } from "../../support/outsideHost";
-import { ExternalAccessFixture } from "../../support/outsideView";
-import { generateHostKey, generateUserKey } from "../../support/sampleKeys";
-import { findExecutableOnPath } from "../../support/searchPath";
-import { skipBecause } from "../../support/skip";
+import { ExternalAccessFixture } from "../../support/hosts/externalAccess";
+import type { ExternalHost } from "../../support/hosts/externalHost";
+import { skipBecause } from "../../support/mocha/skip";
+import { findExecutableOnPath } from "../../support/util/findExecutable";
+import { generateHostKey, generateUserKey } from "../../support/util/sampleKeys";
 
 describe("The keys of a host and its front-end", () => {
   const view = ExternalAccessFixture.forSuite();

@@ -1,8 +1,12 @@
 import { expect } from "chai";
-import { eventually } from "../../support/docker";
-import { kubectl, readJsonPath, tryExecInPod } from "../../support/kubectl";
-import { ExternalAccessFixture, ExternalApiProbe } from "../../support/outsideView";
-import { isReady, killMainProcessScript, getWaitingReason } from "../../support/pods";
+import { ExternalAccessFixture, ExternalApiProbe } from "../../support/hosts/externalAccess";
+import { eventually } from "../../support/image/docker";
+import { kubectl, readJsonPath, tryExecInPod } from "../../support/kubernetes/kubectl";
+import {
+  isReady,
+  killMainProcessScript,
+  getWaitingReason,
+} from "../../support/kubernetes/podStatus";
 
 describe("The API port, accessed from outside the cluster", () => {
   const view = ExternalAccessFixture.forSuite();

@@ -1,11 +1,16 @@
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../index";
-import { Browser, getBrowserSkipReason } from "../../support/browser";
-import { eventually } from "../../support/docker";
-import { TestFrontEnd } from "../../support/frontEnd";
-import { applyManifests, kubectl, useNamespace, readJsonPath } from "../../support/kubectl";
-import { requestHttps, type HttpsEndpoint } from "../../support/publicName";
-import { skipBecause } from "../../support/skip";
+import { requestHttps, type HttpsEndpoint } from "../../support/cluster/httpsClient";
+import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
+import { eventually } from "../../support/image/docker";
+import {
+  applyManifests,
+  kubectl,
+  useNamespace,
+  readJsonPath,
+} from "../../support/kubernetes/kubectl";
+import { skipBecause } from "../../support/mocha/skip";
+import { Browser, getBrowserSkipReason } from "../../support/servers/browser";
 
 const name = "cloud.example.net";
 const issuer = { name: "authority" };

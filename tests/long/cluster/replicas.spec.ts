@@ -1,17 +1,17 @@
 import { randomBytes } from "node:crypto";
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../index";
-import { eventually } from "../../support/docker";
-import { TestFrontEnd } from "../../support/frontEnd";
-import { kubectl, readJsonPath } from "../../support/kubectl";
 import {
   replicaPodNames,
   replicaTestArgs,
   waitForLeaderPod,
   serverDescription,
-} from "../../support/members";
-import { pushDatabaseImage } from "../../support/otherImages";
-import { skipBecause } from "../../support/skip";
+} from "../../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
+import { pushDatabaseImage } from "../../support/image/auxiliaryImages";
+import { eventually } from "../../support/image/docker";
+import { kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
+import { skipBecause } from "../../support/mocha/skip";
 
 /** The SQL client command for each database location. */
 const clients = {

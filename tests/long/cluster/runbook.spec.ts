@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { type CommandResult, runCommand } from "../../support/command";
-import { TestFrontEnd } from "../../support/frontEnd";
-import { readJsonPath } from "../../support/kubectl";
-import { readManualCommands } from "../../support/manual";
-import { lowCpuServices } from "../../support/members";
-import { getRestartCounts } from "../../support/pods";
-import { skipBecause } from "../../support/skip";
-import { getTestImage } from "../../support/testImage";
+import { lowCpuServices } from "../../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
+import { getTestImage } from "../../support/image/testImage";
+import { readJsonPath } from "../../support/kubernetes/kubectl";
+import { getRestartCounts } from "../../support/kubernetes/podStatus";
+import { skipBecause } from "../../support/mocha/skip";
+import { readManualCommands } from "../../support/util/manualCommands";
+import { type CommandResult, runCommand } from "../../support/util/runCommand";
 
 const dryRun = "--dry-run=server";
 

@@ -1,9 +1,14 @@
 import { expect } from "chai";
-import { isObject, type JsonObject, getObjects, getString } from "../../../cli/lib/util/json";
-import { eventually } from "../../support/docker";
-import type { TestFrontEnd } from "../../support/frontEnd";
-import { kubectl } from "../../support/kubectl";
-import { Cleanup } from "../../support/remains";
+import {
+  isObject,
+  type JsonObject,
+  getObjects,
+  getString,
+} from "../../../cli/lib/util/sortAndSearchJson";
+import type { TestFrontEnd } from "../../support/cluster/testFrontEnd";
+import { eventually } from "../../support/image/docker";
+import { kubectl } from "../../support/kubernetes/kubectl";
+import { Cleanup } from "../../support/mocha/cleanup";
 import { requireRealHosts, startRealCloud, withBackups } from "./faults/realCloud";
 
 const vxlan = `NAME=between

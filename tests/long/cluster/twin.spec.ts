@@ -1,29 +1,32 @@
 import { randomBytes } from "node:crypto";
 import { expect } from "chai";
+import { buildVerificationReader } from "../../../cli/commands/twin/backup/buildBackupReaderPod";
 import {
   type BackupSource,
   openBackupSource,
-} from "../../../cli/commands/twin/backup/backupSource";
-import { buildVerificationReader } from "../../../cli/commands/twin/backup/readerPod";
-import { FrontEndClone } from "../../../cli/commands/twin/clone/clone";
-import { buildCurrentArgs } from "../../../cli/commands/twin/clone/componentArgs";
+} from "../../../cli/commands/twin/backup/openBackupForClone";
+import { buildCurrentArgs } from "../../../cli/commands/twin/clone/buildCloneComponentArgs";
 import {
   buildIsolationContainer,
   buildCloneManifests,
-} from "../../../cli/commands/twin/clone/manifests";
-import { testUpgrade } from "../../../cli/commands/twin/upgradeTest";
-import { generateSshKeys, renderSimulation } from "../../../cli/lib/simulation/manifests";
-import { TestFrontEnd } from "../../support/frontEnd";
-import { createInProcessRunner } from "../../support/inProcess";
+} from "../../../cli/commands/twin/clone/buildCloneManifests";
+import { FrontEndClone } from "../../../cli/commands/twin/clone/runFrontEndClone";
+import { testUpgrade } from "../../../cli/commands/twin/testUpgradeOnClone";
+import {
+  generateSshKeys,
+  renderSimulation,
+} from "../../../cli/lib/simulation/renderSimulationManifests";
+import { prepareCloneContext } from "../../support/cluster/cloneContext";
+import { coreServices } from "../../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import {
   kubectl,
   readJsonPath,
   removeNamespace,
   tryExecInPod,
   startPod,
-} from "../../support/kubectl";
-import { coreServices } from "../../support/members";
-import { prepareCloneContext } from "../../support/twinParts";
+} from "../../support/kubernetes/kubectl";
+import { createInProcessRunner } from "../../support/pulumi/evaluateInProcess";
 
 const ssh =
   "ssh -F /dev/null -o BatchMode=yes -o ConnectTimeout=5 -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null";

@@ -4,9 +4,9 @@ import { expect } from "chai";
 import { buildAlertRules } from "../../../components/metrics/alertRules";
 import { resolveAlerts } from "../../../components/metrics/settings";
 import { Problems } from "../../../components/validation";
-import { type CommandResult, runCommand } from "../../support/command";
-import { createTempDir } from "../../support/scratch";
-import { skipWithout } from "../../support/skip";
+import { skipWithout } from "../../support/mocha/skip";
+import { type CommandResult, runCommand } from "../../support/util/runCommand";
+import { createTempDir } from "../../support/util/tempDir";
 
 const frontEnd = "cloud/one";
 const every4Minutes = { schedule: "*/4 * * * *" };

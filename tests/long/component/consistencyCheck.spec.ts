@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { runForOutput } from "../../support/command";
-import { getInstalledScriptsDir } from "../../support/imageScripts";
+import { skipBecause, skipWithout } from "../../support/mocha/skip";
 import { projectRoot } from "../../support/projectFiles";
-import { skipBecause, skipWithout } from "../../support/skip";
+import { getInstalledScriptsDir } from "../../support/scripts/imageScripts";
+import { runForOutput } from "../../support/util/runCommand";
 
 const fixtures = join(projectRoot, "tests", "fixtures", "check");
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 1);

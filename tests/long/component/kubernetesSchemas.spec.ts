@@ -2,12 +2,16 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { runCommand } from "../../support/command";
-import { evaluateInProcess } from "../../support/inProcess";
-import { isBuiltInKind, type Manifest, listShippedStacks } from "../../support/rehearsed";
-import { createTempDir } from "../../support/scratch";
-import { findExecutableOnPath } from "../../support/searchPath";
-import { skipBecause } from "../../support/skip";
+import { skipBecause } from "../../support/mocha/skip";
+import { evaluateInProcess } from "../../support/pulumi/evaluateInProcess";
+import {
+  isBuiltInKind,
+  type Manifest,
+  listShippedStacks,
+} from "../../support/pulumi/renderedManifests";
+import { findExecutableOnPath } from "../../support/util/findExecutable";
+import { runCommand } from "../../support/util/runCommand";
+import { createTempDir } from "../../support/util/tempDir";
 
 const validator = "kubernetes-validate";
 /** Kubernetes 1.29 is the oldest version that enables native sidecars by default. */

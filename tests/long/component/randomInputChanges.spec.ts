@@ -1,5 +1,8 @@
 import { expect } from "chai";
-import { generateUpdateSequence, runUpdateSequence } from "../../support/settingsHistory";
+import {
+  generateUpdateSequence,
+  runUpdateSequence,
+} from "../../support/updateModel/updateSequences";
 
 const seconds = Number(process.env["OPENNEBULA_TEST_SECONDS"] ?? 300);
 const firstSeed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? Date.now() % 1_000_000);

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { runForOutput } from "../../support/command";
-import { ScriptSandbox } from "../../support/library";
 import { projectRoot } from "../../support/projectFiles";
+import { ScriptSandbox } from "../../support/scripts/scriptSandbox";
+import { runForOutput } from "../../support/util/runCommand";
 
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 1);
 const seconds = 3600 * rounds;

@@ -1,12 +1,17 @@
 import { expect } from "chai";
-import { runForOutput } from "../../support/command";
-import { ControlPlane, controlPlaneCommands } from "../../support/controlPlane";
-import { watchUntil, kubectl, readJsonPath, removeNamespace } from "../../support/kubectl";
+import { type Program, type Route, RoutedStack } from "../../support/engine/routes";
+import { getTestImage } from "../../support/image/testImage";
+import { ControlPlane, controlPlaneCommands } from "../../support/kubernetes/controlPlane";
+import {
+  watchUntil,
+  kubectl,
+  readJsonPath,
+  removeNamespace,
+} from "../../support/kubernetes/kubectl";
+import { skipBecause, skipWithout } from "../../support/mocha/skip";
 import { projectRoot } from "../../support/projectFiles";
-import { type Program, type Route, RoutedStack } from "../../support/routes";
-import { findExecutableOnPath } from "../../support/searchPath";
-import { skipBecause, skipWithout } from "../../support/skip";
-import { getTestImage } from "../../support/testImage";
+import { findExecutableOnPath } from "../../support/util/findExecutable";
+import { runForOutput } from "../../support/util/runCommand";
 
 const name = "data-loss-test";
 const claim = `data-${name}-0`;

@@ -1,15 +1,18 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { loadBalancerIpAnnotation, findFreeLoadBalancerIp } from "../../support/balancer";
-import { eventually } from "../../support/docker";
-import { kubectl, execInPod } from "../../support/kubectl";
-import { requireInitialized } from "../../support/made";
-import type { ExternalHost } from "../../support/outsideHost";
-import { EngineProject } from "../../support/project";
-import { execAsOneadmin } from "../../support/reachability";
-import { Cleanup } from "../../support/remains";
-import { sampleKeys } from "../../support/sampleKeys";
+import { execAsOneadmin } from "../../support/cluster/connectivity";
+import {
+  loadBalancerIpAnnotation,
+  findFreeLoadBalancerIp,
+} from "../../support/cluster/loadBalancer";
+import { EngineProject } from "../../support/engine/engineProject";
+import type { ExternalHost } from "../../support/hosts/externalHost";
+import { eventually } from "../../support/image/docker";
+import { kubectl, execInPod } from "../../support/kubernetes/kubectl";
+import { Cleanup } from "../../support/mocha/cleanup";
+import { requireInitialized } from "../../support/mocha/requireInitialized";
+import { sampleKeys } from "../../support/util/sampleKeys";
 import { addServer, createDatastoreDirectory, requireRealHosts } from "../cluster/faults/realCloud";
 
 const name = "main-job";

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { recordResourceChanges } from "../../support/changes";
-import { useEngineProject, testImageServicesConfig } from "../../support/project";
+import { useEngineProject, testImageServicesConfig } from "../../support/engine/engineProject";
+import { recordResourceChanges } from "../../support/engine/resourceChanges";
 
 const namespace = "first-preview-test";
 

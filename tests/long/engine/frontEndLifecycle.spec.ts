@@ -1,11 +1,15 @@
 import { expect } from "chai";
 import type { HypervisorState } from "../../../index";
-import { kubectl, runJob } from "../../support/kubectl";
-import { type ExternalHost, getExternalHostSkipReason } from "../../support/outsideHost";
-import { type EngineProject, useEngineProject, captureFailure } from "../../support/project";
-import { getStringOutput, execAsOneadmin } from "../../support/reachability";
-import { Cleanup } from "../../support/remains";
-import { skipBecause } from "../../support/skip";
+import { getStringOutput, execAsOneadmin } from "../../support/cluster/connectivity";
+import {
+  type EngineProject,
+  useEngineProject,
+  captureFailure,
+} from "../../support/engine/engineProject";
+import { type ExternalHost, getExternalHostSkipReason } from "../../support/hosts/externalHost";
+import { kubectl, runJob } from "../../support/kubernetes/kubectl";
+import { Cleanup } from "../../support/mocha/cleanup";
+import { skipBecause } from "../../support/mocha/skip";
 
 const name = "engine-front-end";
 const identityOutputs = ["sshPublicKey", "sshHostKey", "oneadminPassword"] as const;

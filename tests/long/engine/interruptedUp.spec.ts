@@ -1,10 +1,14 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { copyFileSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { recordResourceChanges } from "../../support/changes";
-import { runCommand } from "../../support/command";
-import { eventually } from "../../support/docker";
-import { buildEngineEnv, useEngineProject, type EngineProject } from "../../support/project";
+import {
+  buildEngineEnv,
+  useEngineProject,
+  type EngineProject,
+} from "../../support/engine/engineProject";
+import { recordResourceChanges } from "../../support/engine/resourceChanges";
+import { eventually } from "../../support/image/docker";
+import { runCommand } from "../../support/util/runCommand";
 
 const namespace = "interruption-test";
 

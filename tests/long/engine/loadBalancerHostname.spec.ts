@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { recordResourceChanges } from "../../support/changes";
-import { eventually } from "../../support/docker";
-import { findKubeObject, kubectl } from "../../support/kubectl";
-import { useEngineProject } from "../../support/project";
-import { getStringOutput, execAsOneadmin } from "../../support/reachability";
+import { getStringOutput, execAsOneadmin } from "../../support/cluster/connectivity";
+import { useEngineProject } from "../../support/engine/engineProject";
+import { recordResourceChanges } from "../../support/engine/resourceChanges";
+import { eventually } from "../../support/image/docker";
+import { findKubeObject, kubectl } from "../../support/kubernetes/kubectl";
 
 const name = "engine-named";
 

@@ -1,12 +1,17 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { runForOutput, runCommand, type CommandResult } from "../../support/command";
-import { kubectl, createStorageClasses, readJsonPath, runJob } from "../../support/kubectl";
-import { readManualCommands } from "../../support/manual";
-import { EngineProject, buildEngineEnv } from "../../support/project";
-import { execAsOneadmin } from "../../support/reachability";
-import { getTestImage } from "../../support/testImage";
+import { execAsOneadmin } from "../../support/cluster/connectivity";
+import { EngineProject, buildEngineEnv } from "../../support/engine/engineProject";
+import { getTestImage } from "../../support/image/testImage";
+import {
+  kubectl,
+  createStorageClasses,
+  readJsonPath,
+  runJob,
+} from "../../support/kubernetes/kubectl";
+import { readManualCommands } from "../../support/util/manualCommands";
+import { runForOutput, runCommand, type CommandResult } from "../../support/util/runCommand";
 
 // These are the names in the manual, so that its commands run verbatim.
 const [stack, name] = ["hypervisors", "one"];

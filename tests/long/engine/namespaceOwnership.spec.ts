@@ -1,9 +1,13 @@
 import { expect } from "chai";
-import { ForeignNamespace } from "../../support/foreignTeam";
-import { findKubeObject, readJsonPath } from "../../support/kubectl";
-import { useEngineProject, EngineProject, captureFailure } from "../../support/project";
-import { findExecutableOnPath } from "../../support/searchPath";
-import { skipBecause } from "../../support/skip";
+import { ForeignNamespace } from "../../support/cluster/foreignNamespace";
+import {
+  useEngineProject,
+  EngineProject,
+  captureFailure,
+} from "../../support/engine/engineProject";
+import { findKubeObject, readJsonPath } from "../../support/kubernetes/kubectl";
+import { skipBecause } from "../../support/mocha/skip";
+import { findExecutableOnPath } from "../../support/util/findExecutable";
 
 const name = "namespace-test";
 

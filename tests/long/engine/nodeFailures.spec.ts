@@ -1,14 +1,18 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { type CommandResult, runForOutput, runCommand } from "../../support/command";
-import { watchUntil, kubectl, readJsonPath } from "../../support/kubectl";
-import { requireInitialized } from "../../support/made";
-import { readManualCommands } from "../../support/manual";
-import { replicaPodNames as pods, waitForLeaderPod } from "../../support/members";
-import { getTestImageConfig, EngineProject, buildEngineEnv } from "../../support/project";
-import { skipBecause } from "../../support/skip";
-import { getTestImage } from "../../support/testImage";
-import { findNodeOf, WorkerNodes, workerNodesGap } from "../../support/workerNodes";
+import { replicaPodNames as pods, waitForLeaderPod } from "../../support/cluster/replicaSettings";
+import {
+  getTestImageConfig,
+  EngineProject,
+  buildEngineEnv,
+} from "../../support/engine/engineProject";
+import { getTestImage } from "../../support/image/testImage";
+import { watchUntil, kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
+import { requireInitialized } from "../../support/mocha/requireInitialized";
+import { skipBecause } from "../../support/mocha/skip";
+import { findNodeOf, WorkerNodes, workerNodesGap } from "../../support/nodeFaults/workerNodes";
+import { readManualCommands } from "../../support/util/manualCommands";
+import { type CommandResult, runForOutput, runCommand } from "../../support/util/runCommand";
 
 const zoneLabel = "topology.kubernetes.io/zone";
 

@@ -2,14 +2,18 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { findExecutable } from "../../../cli/lib/util/pulumiBinaries";
+import { findExecutable } from "../../../cli/lib/util/findExecutablesAndPlugins";
 import { packageName } from "../../../components/util";
-import { runForOutput } from "../../support/command";
-import { GitServer } from "../../support/gitServer";
-import { buildEngineEnv, useInstalledEngine } from "../../support/project";
-import { findInstallCommand, createReleasedRepository, releaseTag } from "../../support/releaseTag";
-import { TempDir, createTempDir } from "../../support/scratch";
-import { skipBecause } from "../../support/skip";
+import { buildEngineEnv, useInstalledEngine } from "../../support/engine/engineProject";
+import {
+  findInstallCommand,
+  createReleasedRepository,
+  releaseTag,
+} from "../../support/engine/releaseRepository";
+import { skipBecause } from "../../support/mocha/skip";
+import { GitServer } from "../../support/servers/gitServer";
+import { runForOutput } from "../../support/util/runCommand";
+import { TempDir, createTempDir } from "../../support/util/tempDir";
 
 const repositoryPath = "opennebula-kubernetes/opennebula-kubernetes";
 

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { eventually } from "../../support/docker";
-import { frontEndImage, QuickstartHost } from "../../support/quickstartHost";
-import { getConfiguredRepository } from "../../support/repository";
-import { skipBecause } from "../../support/skip";
-import { getTestImage } from "../../support/testImage";
+import { frontEndImage, QuickstartHost } from "../../support/hosts/quickstartHost";
+import { eventually } from "../../support/image/docker";
+import { getConfiguredRepository } from "../../support/image/packageRepository";
+import { getTestImage } from "../../support/image/testImage";
+import { skipBecause } from "../../support/mocha/skip";
 
 const quickstart = `cli quickstart --yes --image ${frontEndImage}`;
 

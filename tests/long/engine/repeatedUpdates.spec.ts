@@ -1,14 +1,14 @@
 import { expect } from "chai";
-import { recordResourceChanges } from "../../support/changes";
-import { readJsonPath } from "../../support/kubectl";
-import { getTestRegistry } from "../../support/needs";
+import { execAsOneadmin } from "../../support/cluster/connectivity";
 import {
   type EngineProject,
   useEngineProject,
   captureFailure,
   testImageServicesConfig,
-} from "../../support/project";
-import { execAsOneadmin } from "../../support/reachability";
+} from "../../support/engine/engineProject";
+import { recordResourceChanges } from "../../support/engine/resourceChanges";
+import { readJsonPath } from "../../support/kubernetes/kubectl";
+import { getTestRegistry } from "../../support/mocha/prerequisites";
 
 const namespace = "engine-again";
 const firstPassword = "First-canary-of-the-engine-test";

@@ -2,18 +2,18 @@ import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { median, quantile } from "simple-statistics";
-import { eventually } from "../../support/docker";
-import { readLoadBalancerIp } from "../../support/outcome";
-import { EngineProject } from "../../support/project";
-import { getConfiguredRepository } from "../../support/repository";
-import { skipBecause } from "../../support/skip";
-import { Writers } from "../../support/writers";
 import {
   type LeaderFault,
   listLeaderFaults,
   type FailoverTimes,
   RaftCluster,
-} from "../../support/zone";
+} from "../../support/cluster/leaderFailover";
+import { Writers } from "../../support/cluster/writers";
+import { EngineProject } from "../../support/engine/engineProject";
+import { readLoadBalancerIp } from "../../support/engine/planEffects";
+import { eventually } from "../../support/image/docker";
+import { getConfiguredRepository } from "../../support/image/packageRepository";
+import { skipBecause } from "../../support/mocha/skip";
 
 const name = "zone-test";
 const password = "A-password-of-the-zone-test";

@@ -1,15 +1,15 @@
 import { writeFileSync } from "node:fs";
 import { expect } from "chai";
-import { runCommand } from "../../support/command";
-import { buildEngineEnv, useInstalledEngine } from "../../support/project";
-import { TempDir, createTempDir } from "../../support/scratch";
+import { buildEngineEnv, useInstalledEngine } from "../../support/engine/engineProject";
+import { runCommand } from "../../support/util/runCommand";
+import { TempDir, createTempDir } from "../../support/util/tempDir";
 import {
   type ParsedConfig,
   toParsedConfig,
   recordedConfigsFile,
   readRecordedConfigs,
-} from "../../support/stackFiles";
-import { configSamples } from "../../support/writtenFiles";
+} from "../../support/validation/configParsing";
+import { configSamples } from "../../support/validation/configSamples";
 
 // The unit tests of the stack configuration parser compare it with the same recording.
 describe("Pulumi's parsing of stack configuration files", () => {

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { sampleRandom } from "../../support/chances";
+import { sampleRandom } from "../../support/util/random";
 import { type Cloud, type Vm, running } from "./cloud";
 
 /** For each finding of `check`, the hosts on which a VM must really run to cause it. */

@@ -1,4 +1,4 @@
-import { eventually } from "../../support/docker";
+import { eventually } from "../../support/image/docker";
 import { type Cloud, type Vm, running } from "./cloud";
 
 /** The operations of `onevm recover`. */

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { createRandom } from "../../support/chances";
+import { createRandom } from "../../support/util/random";
 
 /** The seeds of failed scenarios by kind. Later runs replay them first. */
 const file = join(__dirname, "failed.json");

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { pickRandom } from "../../support/chances";
-import { eventually } from "../../support/docker";
+import { eventually } from "../../support/image/docker";
+import { pickRandom } from "../../support/util/random";
 import { type Cloud, type Vm, running } from "./cloud";
 
 /** The state that OpenNebula has acknowledged for a VM. */

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { useTestImage } from "../../image/testPod";
-import { docker, tryDocker } from "../../support/docker";
+import { useTestImage } from "../../image/support/suiteHooks";
+import { docker, tryDocker } from "../../support/image/docker";
 import { projectRoot } from "../../support/projectFiles";
 
 const context = join(projectRoot, "docker");

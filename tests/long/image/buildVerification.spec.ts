@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { useTestImage } from "../../image/testPod";
-import type { CommandResult } from "../../support/command";
-import { tryDocker } from "../../support/docker";
+import { useTestImage } from "../../image/support/suiteHooks";
+import { tryDocker } from "../../support/image/docker";
 import { projectRoot } from "../../support/projectFiles";
+import type { CommandResult } from "../../support/util/runCommand";
 
 const remotes = "/usr/share/opennebula-kubernetes/remotes";
 const changeLvmDriver = `sed -i s/conv=sparse/oflag=direct/ ${remotes}/tm/lib/lvm.rb`;

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { listDatastoreFiles, createDatastoreFiles } from "../../image/images";
-import { usePod } from "../../image/testPod";
+import { listDatastoreFiles, createDatastoreFiles } from "../../image/support/datastoreFiles";
+import { usePod } from "../../image/support/suiteHooks";
 import { readFixture } from "../../support/projectFiles";
 
 const killedMoves = `contents() { ${listDatastoreFiles}; }\n${readFixture("killed-moves.sh")}`;

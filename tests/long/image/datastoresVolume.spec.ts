@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { listDatastoreFiles, createDatastoreFiles } from "../../image/images";
-import { usePod } from "../../image/testPod";
+import { listDatastoreFiles, createDatastoreFiles } from "../../image/support/datastoreFiles";
+import { usePod } from "../../image/support/suiteHooks";
 
 describe("dedicated datastores volume", () => {
   const pod = usePod({ each: true });

@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { usePod } from "../../image/testPod";
-import { callOned, unescapeXml, type RpcValue } from "../../image/xmlRpc";
-import { runForOutput } from "../../support/command";
-import { eventually } from "../../support/docker";
+import { usePod } from "../../image/support/suiteHooks";
+import { callOned, unescapeXml, type RpcValue } from "../../image/support/xmlRpc";
+import { eventually } from "../../support/image/docker";
+import { getTestImage } from "../../support/image/testImage";
+import { skipBecause, skipWithout } from "../../support/mocha/skip";
 import { projectRoot } from "../../support/projectFiles";
-import { skipBecause, skipWithout } from "../../support/skip";
-import { getTestImage } from "../../support/testImage";
+import { runForOutput } from "../../support/util/runCommand";
 
 type Call = readonly [string, ...RpcValue[]];
 type Response = readonly [good: boolean, value: string, code: number];

@@ -1,10 +1,10 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "chai";
-import { runForOutput } from "../../support/command";
-import { docker, requireDocker } from "../../support/docker";
-import { createTempDir } from "../../support/scratch";
-import { getTestImage } from "../../support/testImage";
+import { docker, requireDocker } from "../../support/image/docker";
+import { getTestImage } from "../../support/image/testImage";
+import { runForOutput } from "../../support/util/runCommand";
+import { createTempDir } from "../../support/util/tempDir";
 
 // File names of private keys and passwords. Public keys and configuration files are allowed.
 const secretName =

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { useTestImage } from "../../image/testPod";
-import { runCommand } from "../../support/command";
-import { docker, tryDocker } from "../../support/docker";
+import { useTestImage } from "../../image/support/suiteHooks";
+import { docker, tryDocker } from "../../support/image/docker";
 import { projectRoot } from "../../support/projectFiles";
+import { runCommand } from "../../support/util/runCommand";
 
 const name = `opennebula-licenses-${process.pid}`;
 const tag = `opennebula-test:${name}`;

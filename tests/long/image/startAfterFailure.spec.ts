@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { expect } from "chai";
-import type { RunningContainer } from "../../image/running";
-import { usePod } from "../../image/testPod";
+import type { RunningContainer } from "../../image/support/runningContainer";
+import { usePod } from "../../image/support/suiteHooks";
 
 const sql = (statement: string): string => `sqlite3 /pod/data/home/one.db "${statement}"`;
 

@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { usePod } from "../../image/testPod";
-import { TestCa } from "../../support/authority";
-import { Browser, getBrowserSkipReason } from "../../support/browser";
-import { eventually } from "../../support/docker";
-import { skipBecause } from "../../support/skip";
-import { getTestImage } from "../../support/testImage";
+import { usePod } from "../../image/support/suiteHooks";
+import { eventually } from "../../support/image/docker";
+import { getTestImage } from "../../support/image/testImage";
+import { skipBecause } from "../../support/mocha/skip";
+import { Browser, getBrowserSkipReason } from "../../support/servers/browser";
+import { TestCa } from "../../support/util/testCa";
 
 describe("Sunstone in a browser over TLS", () => {
   const pod = usePod();

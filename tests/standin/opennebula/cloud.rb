@@ -23,7 +23,7 @@ module Standin
   class Fault < StandardError; end
 
   # OpenNebula as far as our programs ask it: its objects, and what oned answers about them. Each cloud that a test plays is one of these;
-  # tests/long/image/answers.spec.ts asks a real one the same. A method such as `host_status` answers one.host.status.
+  # tests/long/image/fakeApiFidelity.spec.ts asks a real one the same. A method such as `host_status` answers one.host.status.
   class Cloud
     include Backups
     include Hosts

@@ -1,10 +1,10 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { CommandResult } from "./command";
-import { ScriptSandbox } from "./library";
-import { readFixture } from "./projectFiles";
-import { createTempDir } from "./scratch";
+import { readFixture } from "../projectFiles";
+import { ScriptSandbox } from "../scripts/scriptSandbox";
+import type { CommandResult } from "../util/runCommand";
+import { createTempDir } from "../util/tempDir";
 
 /** Asserts that a command succeeded, and returns its stdout. */
 export function expectSuccess({ code, stdout, stderr }: CommandResult): string {

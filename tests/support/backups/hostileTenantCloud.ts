@@ -1,6 +1,6 @@
-import { escapeXml } from "../image/xmlRpc";
-import { createRandom, pickRandom, sampleRandom } from "./chances";
-import { FakeCloud, type FakeCloudState } from "./playedCloud";
+import { escapeXml } from "../../image/support/xmlRpc";
+import { FakeCloud, type FakeCloudState } from "../scripts/fakeCloud";
+import { createRandom, pickRandom, sampleRandom } from "../util/random";
 
 const managedBy = "opennebula-kubernetes";
 /** Attribute names that a hostile tenant sets wherever possible: those that this project or OpenNebula interprets. */

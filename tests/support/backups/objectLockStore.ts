@@ -1,13 +1,13 @@
 import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
-import type { TestCa, CertificateFiles } from "./authority";
-import { ScriptSandbox } from "./library";
-import { listen, closeServer } from "./listen";
-import { ServerProcesses } from "./programs";
-import { createTempDir } from "./scratch";
-import { findExecutableOnPath } from "./searchPath";
-import { skipBecause } from "./skip";
+import { skipBecause } from "../mocha/skip";
+import { ScriptSandbox } from "../scripts/scriptSandbox";
+import { listen, closeServer } from "../servers/fakeHttpServer";
+import { ServerProcesses } from "../servers/serverProcesses";
+import { findExecutableOnPath } from "../util/findExecutable";
+import { createTempDir } from "../util/tempDir";
+import type { TestCa, CertificateFiles } from "../util/testCa";
 
 /** The credentials and region of the store. */
 const access = {

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { imageLibraryDir } from "./playedScripts";
-import { useTempDir } from "./scratch";
-import { HostileTenantCloud } from "./tenants";
-import { s3BackupSettings, VmBackupHarness } from "./vmBackupRole";
+import { imageLibraryDir } from "../scripts/fakeCloudScripts";
+import { useTempDir } from "../util/tempDir";
+import { HostileTenantCloud } from "./hostileTenantCloud";
+import { s3BackupSettings, VmBackupHarness } from "./vmBackupHarness";
 
 const play = "tenants.rb";
 

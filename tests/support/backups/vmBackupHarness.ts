@@ -1,6 +1,6 @@
-import { type FakeCloudCall, FakeCloud, serveradminPassword } from "./playedCloud";
-import { imageLibraryDir, FakeCloudScripts } from "./playedScripts";
-import { buildFakeRestic } from "./savedDisks";
+import { type FakeCloudCall, FakeCloud, serveradminPassword } from "../scripts/fakeCloud";
+import { imageLibraryDir, FakeCloudScripts } from "../scripts/fakeCloudScripts";
+import { buildFakeRestic } from "./fakeRestic";
 
 const server = "one.example.net";
 const volume = { password: "a-password-of-12", keepLast: 7, machines: "all", server };

@@ -4,11 +4,11 @@ import {
   type CommandHandler,
   toErrorResult,
   type CommandContext,
-} from "../../cli/lib/pulumi/commandContext";
-import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
-import { dispatch } from "../../cli/run";
-import { FakePulumiCli } from "./pulumiStub";
-import { TempDir, createTempDir } from "./scratch";
+} from "../../../cli/lib/pulumi/commandContext";
+import type { DesiredState } from "../../../cli/lib/pulumi/evaluateDesiredState";
+import { dispatch } from "../../../cli/run";
+import { TempDir, createTempDir } from "../util/tempDir";
+import { FakePulumiCli } from "./fakePulumiCli";
 
 /** The result of a CLI command. */
 export interface CliOutcome {

@@ -1,18 +1,23 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-import type { ImageBuild } from "../../cli/lib/evaluate/resources/imageBuilds";
-import { getName } from "../../cli/lib/kubernetes/objectMeta";
+import type { ImageBuild } from "../../../cli/lib/evaluate/resources/listImageBuilds";
+import { getName } from "../../../cli/lib/kubernetes/objectMetadataHelpers";
 import {
   type DesiredResource,
   type DesiredState,
   evaluateDesiredState,
-} from "../../cli/lib/pulumi/desiredState";
-import { type JsonObject, getObject, getObjects, getString } from "../../cli/lib/util/json";
-import type { OpenNebulaArgs } from "../../index";
-import { supportedKinds } from "./apiStub";
-import { CliHarness } from "./operation";
-import { projectRoot } from "./projectFiles";
-import { minimal } from "./scenarios";
+} from "../../../cli/lib/pulumi/evaluateDesiredState";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+} from "../../../cli/lib/util/sortAndSearchJson";
+import type { OpenNebulaArgs } from "../../../index";
+import { supportedKinds } from "../kubernetes/fakeApiServer";
+import { projectRoot } from "../projectFiles";
+import { minimal } from "../scenarios";
+import { CliHarness } from "./cliHarness";
 
 /** Builds a desired state with these explicitly named objects. */
 export function createDesiredState(...objects: JsonObject[]): DesiredState {

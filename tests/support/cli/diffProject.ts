@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { load } from "js-yaml";
-import type { CommandResult } from "./command";
-import { projectRoot } from "./projectFiles";
-import { UserProject } from "./rehearsalProject";
+import { projectRoot } from "../projectFiles";
+import type { CommandResult } from "../util/runCommand";
+import { UserProject } from "./userProject";
 
 const program = `
 const { OpenNebula } = require("${projectRoot}");

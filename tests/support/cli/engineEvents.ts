@@ -4,8 +4,8 @@ import type {
   StepEventMetadata,
   StepEventStateMetadata,
 } from "@pulumi/pulumi/automation";
-import type { JsonObject } from "../../cli/lib/util/json";
-import { componentType } from "../../components/util";
+import type { JsonObject } from "../../../cli/lib/util/sortAndSearchJson";
+import { componentType } from "../../../components/util";
 
 /** An engine step for one resource. */
 export interface FakeStep {

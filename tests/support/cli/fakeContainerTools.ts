@@ -1,6 +1,6 @@
 import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { createTempDir } from "./scratch";
+import { createTempDir } from "../util/tempDir";
 
 /** Creates fake `docker` and `kind` commands that record their calls. `docker image` succeeds after `docker build`. */
 export function createFakeContainerTools(): { env: NodeJS.ProcessEnv; calls: () => string[] } {

@@ -1,5 +1,5 @@
-import { OneClient } from "../../cli/commands/quickstart/vm/oneClient";
-import { alpineAppliances } from "./marketplace";
+import { OneClient } from "../../../cli/commands/quickstart/vm/runOpenNebulaCommands";
+import { alpineAppliances } from "./marketplaceCatalog";
 
 /** An OpenNebula object, as the fields of its XML. */
 export interface Fields {

@@ -5,9 +5,9 @@ import type {
   PulumiCli,
   ProcessResult,
   ObserveOptions,
-} from "../../cli/lib/pulumi/cli/runner";
-import { hasPassphrase } from "../../cli/lib/pulumi/state/localBackend";
-import { type JsonObject, getObjects } from "../../cli/lib/util/json";
+} from "../../../cli/lib/pulumi/cli/runner";
+import { hasPassphrase } from "../../../cli/lib/pulumi/state/localBackendAndPassphrase";
+import { type JsonObject, getObjects } from "../../../cli/lib/util/sortAndSearchJson";
 import { buildStepStartEvent } from "./engineEvents";
 
 /** A stack in the fake backend. */

@@ -1,13 +1,17 @@
 import { expect } from "chai";
-import type { PreflightContext } from "../../cli/lib/preflight/context";
 import {
   addSubject,
   type PreflightFinding,
   formatPreflightFindings,
-} from "../../cli/lib/preflight/result";
-import type { JsonObject } from "../../cli/lib/util/json";
-import { type FakeApiServer, useFakeApiServer, type ApiErrorStatus } from "./apiStub";
-import { createDesiredState } from "./declaredStack";
+} from "../../../cli/lib/preflight/createAndFormatFindings";
+import type { PreflightContext } from "../../../cli/lib/preflight/sharedCheckHelpers";
+import type { JsonObject } from "../../../cli/lib/util/sortAndSearchJson";
+import {
+  type FakeApiServer,
+  useFakeApiServer,
+  type ApiErrorStatus,
+} from "../kubernetes/fakeApiServer";
+import { createDesiredState } from "./desiredState";
 
 type Given = JsonObject | readonly JsonObject[];
 

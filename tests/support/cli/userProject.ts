@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { type CommandResult, runCommand } from "./command";
-import { projectRoot } from "./projectFiles";
-import { TempDir, createTempDir } from "./scratch";
+import { projectRoot } from "../projectFiles";
+import { type CommandResult, runCommand } from "../util/runCommand";
+import { TempDir, createTempDir } from "../util/tempDir";
 
 const gitConfig = [
   "user.name=Operator",

@@ -1,5 +1,5 @@
-import { buildUserInfoCall } from "../image/xmlRpc";
-import { execInPod, startPod } from "./kubectl";
+import { buildUserInfoCall } from "../../image/support/xmlRpc";
+import { execInPod, startPod } from "../kubernetes/kubectl";
 
 /** A client pod in the front-end's namespace, with bash, nc and curl. */
 export class ClientPod {

@@ -1,9 +1,9 @@
-import type { ImageRelease, UpgradeTarget } from "../../cli/commands/twin/upgradeTargets";
-import { KubeApi } from "../../cli/lib/kubernetes/client";
-import { type Json, type JsonObject, getObject } from "../../cli/lib/util/json";
-import { resolveKubeContext } from "../../components/kubeClient/kubeconfig";
-import type { TestFrontEnd } from "./frontEnd";
-import { findKubeObject, runJob } from "./kubectl";
+import type { ImageRelease, UpgradeTarget } from "../../../cli/commands/twin/listFrontEndsToTest";
+import { KubeApi } from "../../../cli/lib/kubernetes/apiClient";
+import { type Json, type JsonObject, getObject } from "../../../cli/lib/util/sortAndSearchJson";
+import { resolveKubeContext } from "../../../components/kubeClient/resolveKubeconfigContext";
+import { findKubeObject, runJob } from "../kubernetes/kubectl";
+import type { TestFrontEnd } from "./testFrontEnd";
 
 /** Backs up a front-end, and returns what is needed to clone it. */
 export async function prepareCloneContext(

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import type * as automation from "@pulumi/pulumi/automation";
-import { execInPod } from "./kubectl";
+import { execInPod } from "../kubernetes/kubectl";
 
 /** Returns true if a TCP port accepts connections. */
 export async function isPortOpen(host: string, port: number, seconds = 10): Promise<boolean> {

@@ -1,6 +1,6 @@
-import { findKubeObject, kubectl, useNamespace, startPod } from "./kubectl";
-import type { Manifest } from "./rehearsed";
-import { getTestImage } from "./testImage";
+import { getTestImage } from "../image/testImage";
+import { findKubeObject, kubectl, useNamespace, startPod } from "../kubernetes/kubectl";
+import type { Manifest } from "../pulumi/renderedManifests";
 
 /** Another team's namespace. Its pod runs as root, so the "restricted" Pod Security level would reject it. */
 export class ForeignNamespace {

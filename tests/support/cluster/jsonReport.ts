@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import { runCommand } from "./command";
-import type { TestFrontEnd } from "./frontEnd";
-import { projectRoot } from "./projectFiles";
+import { projectRoot } from "../projectFiles";
+import { runCommand } from "../util/runCommand";
+import type { TestFrontEnd } from "./testFrontEnd";
 
 /** Runs `doctor` or `status` against a front-end, and returns the parsed JSON output. */
 export async function runJsonReport<T>(

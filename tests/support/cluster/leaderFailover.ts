@@ -1,5 +1,4 @@
-import { runCommand } from "./command";
-import { eventually } from "./docker";
+import { eventually } from "../image/docker";
 import {
   applyManifests,
   kubectl,
@@ -7,8 +6,9 @@ import {
   execInPod,
   type ContainerRef,
   tryExecInPod,
-} from "./kubectl";
-import { waitForLeaderPod } from "./members";
+} from "../kubernetes/kubectl";
+import { runCommand } from "../util/runCommand";
+import { waitForLeaderPod } from "./replicaSettings";
 import type { Writers } from "./writers";
 
 /** A fault that takes down the leader pod. */

@@ -1,5 +1,5 @@
-import { readJsonPath } from "./kubectl";
-import type { SkipReason } from "./needs";
+import { readJsonPath } from "../kubernetes/kubectl";
+import type { SkipReason } from "../mocha/prerequisites";
 
 /** The number of test processes that may allocate an address concurrently. */
 const maxWorkers = 4;

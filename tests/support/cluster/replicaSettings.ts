@@ -1,8 +1,8 @@
-import { eventually } from "./docker";
-import type { TestFrontEnd } from "./frontEnd";
-import { findKubeObject } from "./kubectl";
-import type { Pod } from "./pods";
-import { getConfiguredRepository } from "./repository";
+import { eventually } from "../image/docker";
+import { getConfiguredRepository } from "../image/packageRepository";
+import { findKubeObject } from "../kubernetes/kubectl";
+import type { Pod } from "../kubernetes/podStatus";
+import type { TestFrontEnd } from "./testFrontEnd";
 
 const request = { resources: { requests: { cpu: "1m" } } };
 

@@ -1,5 +1,5 @@
-import type { PlainPod } from "./podParts";
-import type { Manifest } from "./rehearsed";
+import type { PlainPod } from "../pulumi/frontEndPod";
+import type { Manifest } from "../pulumi/renderedManifests";
 
 /** Patches a front-end's StatefulSet to simulate hypervisors and storage, as `demo` does. */
 export function withSimulatedDrivers(manifest: Manifest): Manifest {

@@ -1,10 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildDatabaseInitSql } from "../../components/database/bundledCredentials";
-import type { OpenNebulaArgs } from "../../index";
-import { TestCa } from "./authority";
-import { loadBalancerIpAnnotation, findFreeLoadBalancerIp } from "./balancer";
+import { buildDatabaseInitSql } from "../../../components/database/bundledCredentials";
+import type { OpenNebulaArgs } from "../../../index";
+import { getTestImage, type TestImage } from "../image/testImage";
 import {
   applyManifests,
   waitForJob,
@@ -14,19 +13,20 @@ import {
   execInPod,
   type ContainerRef,
   removeNamespace,
-} from "./kubectl";
-import { collectPodDiagnostics, type Pod } from "./pods";
-import { projectRoot } from "./projectFiles";
+} from "../kubernetes/kubectl";
+import { collectPodDiagnostics, type Pod } from "../kubernetes/podStatus";
+import { projectRoot } from "../projectFiles";
 import {
   type Manifest,
   repositoryProgram,
   renderStackManifests,
   type StackLocation,
-} from "./rehearsed";
-import { generateUserKey, type SampleKeyPair, sampleKeys } from "./sampleKeys";
-import { createTempDir } from "./scratch";
+} from "../pulumi/renderedManifests";
+import { generateUserKey, type SampleKeyPair, sampleKeys } from "../util/sampleKeys";
+import { createTempDir } from "../util/tempDir";
+import { TestCa } from "../util/testCa";
+import { loadBalancerIpAnnotation, findFreeLoadBalancerIp } from "./loadBalancer";
 import { withSimulatedDrivers } from "./simulatedDrivers";
-import { getTestImage, type TestImage } from "./testImage";
 
 /** Arguments in addition to the minimal ones, or a function that derives them from the load balancer address. */
 export type FrontEndOverrides =

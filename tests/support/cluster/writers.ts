@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type OnedAccess, callAsOneadmin } from "../image/xmlRpc";
-import { eventually } from "./docker";
+import { type OnedAccess, callAsOneadmin } from "../../image/support/xmlRpc";
+import { eventually } from "../image/docker";
 
 /** A user whose creation oned has acknowledged. */
 interface Acknowledged {

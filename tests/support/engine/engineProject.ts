@@ -1,15 +1,15 @@
 import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import * as automation from "@pulumi/pulumi/automation";
-import { packageRoot } from "../../components/util";
-import { runForOutput } from "./command";
-import { removeNamespace } from "./kubectl";
-import { requireInitialized } from "./made";
-import { getTestRegistry } from "./needs";
-import { type PackageRepository, startRepository } from "./repository";
-import { createTempDir } from "./scratch";
-import { findExecutableOnPath } from "./searchPath";
-import { getTestImage } from "./testImage";
+import { packageRoot } from "../../../components/util";
+import { type PackageRepository, startRepository } from "../image/packageRepository";
+import { getTestImage } from "../image/testImage";
+import { removeNamespace } from "../kubernetes/kubectl";
+import { getTestRegistry } from "../mocha/prerequisites";
+import { requireInitialized } from "../mocha/requireInitialized";
+import { findExecutableOnPath } from "../util/findExecutable";
+import { runForOutput } from "../util/runCommand";
+import { createTempDir } from "../util/tempDir";
 
 const sources = [
   "package.json",

@@ -1,8 +1,8 @@
-import { getFieldChanges } from "../../cli/lib/plan/frontEndChange";
-import type { StackPlan } from "../../cli/lib/plan/plan";
-import type { PlanItemCode, PlanItem } from "../../cli/lib/plan/planItem";
-import { readJsonPath } from "./kubectl";
-import { isPortOpen } from "./reachability";
+import type { StackPlan } from "../../../cli/lib/plan/computePlan";
+import { getFieldChanges } from "../../../cli/lib/plan/groupStepsByFrontEnd";
+import type { PlanItemCode, PlanItem } from "../../../cli/lib/plan/planItem";
+import { isPortOpen } from "../cluster/connectivity";
+import { readJsonPath } from "../kubernetes/kubectl";
 
 /** The plan item codes that announce each effect that can be observed in the cluster. */
 const codesByEffect: Readonly<Record<string, readonly PlanItemCode[]>> = {

@@ -1,8 +1,8 @@
 import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { runForOutput } from "./command";
-import { projectRoot } from "./projectFiles";
-import { createTempDir } from "./scratch";
+import { projectRoot } from "../projectFiles";
+import { runForOutput } from "../util/runCommand";
+import { createTempDir } from "../util/tempDir";
 
 const manifest = readFileSync(join(projectRoot, "package.json"), "utf8");
 

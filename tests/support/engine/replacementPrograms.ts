@@ -1,5 +1,5 @@
 import { load } from "js-yaml";
-import { readFixture } from "./projectFiles";
+import { readFixture } from "../projectFiles";
 
 /** A user program whose objects depend on Secrets and ConfigMaps that get replaced. */
 export const cascadingProgram = readFixture("programs/cascade.js");

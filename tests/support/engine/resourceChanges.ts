@@ -1,5 +1,5 @@
 import type * as automation from "@pulumi/pulumi/automation";
-import { guardTypePrefix } from "../../components/updateGuards";
+import { guardTypePrefix } from "../../../components/updateGuards";
 
 /** Engine operations that change nothing. */
 const noOpOperations: readonly string[] = ["same", "refresh", "read"];

@@ -1,10 +1,10 @@
 import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { componentType, packageName } from "../../components/util";
-import { type CommandResult, runForOutput, runCommand } from "./command";
-import { buildEngineEnv, useInstalledEngine } from "./project";
-import { projectRoot } from "./projectFiles";
-import { TempDir, createTempDir } from "./scratch";
+import { componentType, packageName } from "../../../components/util";
+import { projectRoot } from "../projectFiles";
+import { type CommandResult, runForOutput, runCommand } from "../util/runCommand";
+import { TempDir, createTempDir } from "../util/tempDir";
+import { buildEngineEnv, useInstalledEngine } from "./engineProject";
 
 /** How a user runs the component. "plugin" reaches it as other languages do, without needing their language host. */
 export type Route = "wrapper" | "typescript" | "python" | "plugin" | "inline";

@@ -1,14 +1,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { dump, load } from "js-yaml";
-import { evaluateSnapshot } from "../../cli/commands/diff/compare";
-import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
-import { isObject } from "../../cli/lib/util/json";
-import { packageName } from "../../components/util";
-import type { Storage } from "../../index";
-import { kubectl, createStorageClasses } from "./kubectl";
-import { EngineProject } from "./project";
-import { typicalBase, type TypicalChange, typicalChanges } from "./typicalChanges";
+import { evaluateSnapshot } from "../../../cli/commands/diff/compareRevisions";
+import type { StackSnapshot } from "../../../cli/lib/plan/compare/createRedactedSnapshot";
+import { isObject } from "../../../cli/lib/util/sortAndSearchJson";
+import { packageName } from "../../../components/util";
+import type { Storage } from "../../../index";
+import { kubectl, createStorageClasses } from "../kubernetes/kubectl";
+import { typicalBase, type TypicalChange, typicalChanges } from "../plan/typicalChanges";
+import { EngineProject } from "./engineProject";
 
 /** The StorageClass of the front-end's PVC, and a second StorageClass. Each test process creates its own pair. */
 export const expandableStorageClass = `grows-${process.pid}`;

@@ -1,10 +1,10 @@
-import { getLoadBalancerSkipReason } from "./balancer";
-import { TestFrontEnd } from "./frontEnd";
-import { requireInitialized } from "./made";
-import { lowCpuServices } from "./members";
-import { getExternalHostSkipReason, ExternalHost } from "./outsideHost";
-import { Cleanup } from "./remains";
-import { skipBecause } from "./skip";
+import { getLoadBalancerSkipReason } from "../cluster/loadBalancer";
+import { lowCpuServices } from "../cluster/replicaSettings";
+import { TestFrontEnd } from "../cluster/testFrontEnd";
+import { Cleanup } from "../mocha/cleanup";
+import { requireInitialized } from "../mocha/requireInitialized";
+import { skipBecause } from "../mocha/skip";
+import { getExternalHostSkipReason, ExternalHost } from "./externalHost";
 
 /** A front-end, and a host outside the cluster that authorizes its oneadmin key. All tests of a suite share them. */
 export class ExternalAccessFixture {

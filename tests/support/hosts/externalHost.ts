@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { runForOutput, runCommand, type CommandResult } from "./command";
-import { dockerCommand, docker, eventually } from "./docker";
-import type { SkipReason } from "./needs";
-import { buildHypervisorImage } from "./otherImages";
-import { projectRoot } from "./projectFiles";
+import { buildHypervisorImage } from "../image/auxiliaryImages";
+import { dockerCommand, docker, eventually } from "../image/docker";
+import type { SkipReason } from "../mocha/prerequisites";
+import { projectRoot } from "../projectFiles";
+import { runForOutput, runCommand, type CommandResult } from "../util/runCommand";
 
 const oneadminUid = 9869;
 const home = "/var/lib/one";

@@ -1,4 +1,4 @@
-import { imageLibraryDir, FakeCloudScripts } from "./playedScripts";
+import { imageLibraryDir, FakeCloudScripts } from "../scripts/fakeCloudScripts";
 
 /** A VM in tests/fixtures/machines.rb. */
 export interface MaintenanceVm {

@@ -4,10 +4,10 @@ import {
   type HostSetupOptions,
   buildHostSetupScript,
   buildPackageInstallScript,
-} from "../../components/hypervisors/hostSetupScript";
-import { type CommandResult, runCommand } from "./command";
-import { useTempDir } from "./scratch";
-import { resolveOutput } from "./settle";
+} from "../../../components/hypervisors/hostSetupScript";
+import { resolveOutput } from "../pulumi/sdkInternals";
+import { type CommandResult, runCommand } from "../util/runCommand";
+import { useTempDir } from "../util/tempDir";
 
 const keys = { inUse: { publicKey: "" }, valid: ["ssh-rsa AAAAfirst", "ssh-ed25519 AAAAsecond"] };
 

@@ -1,8 +1,8 @@
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import type { ContainerRef } from "./kubectl";
-import type { ExternalHost } from "./outsideHost";
+import type { ContainerRef } from "../kubernetes/kubectl";
+import type { ExternalHost } from "./externalHost";
 
 /** Follows a pod's log for the monitor daemon's reports of messages from unknown hosts. */
 export class MonitorLog {

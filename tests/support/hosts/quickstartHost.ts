@@ -1,11 +1,11 @@
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { CommandResult } from "./command";
-import { buildImage, docker, eventually, tryDocker } from "./docker";
-import { alpineAppliances } from "./marketplace";
-import { projectRoot } from "./projectFiles";
-import { TempDir, createTempDir } from "./scratch";
-import { findExecutableOnPath } from "./searchPath";
+import { alpineAppliances } from "../cli/marketplaceCatalog";
+import { buildImage, docker, eventually, tryDocker } from "../image/docker";
+import { projectRoot } from "../projectFiles";
+import { findExecutableOnPath } from "../util/findExecutable";
+import type { CommandResult } from "../util/runCommand";
+import { TempDir, createTempDir } from "../util/tempDir";
 
 const hostImage = "quickstart-test-host";
 const sites = ["get.k3s.io", "marketplace.opennebula.io", "downloads.opennebula.io"];

@@ -1,8 +1,8 @@
 import { join } from "node:path";
+import { getTestRegistry } from "../mocha/prerequisites";
+import { projectRoot } from "../projectFiles";
 import { buildImage } from "./docker";
-import { getTestRegistry } from "./needs";
-import { projectRoot } from "./projectFiles";
-import { getConfiguredRepository, getPackageBuildArgs } from "./repository";
+import { getConfiguredRepository, getPackageBuildArgs } from "./packageRepository";
 import { pushTestImage } from "./testImage";
 
 const built = new Map<string, Promise<string>>();

@@ -1,7 +1,12 @@
 import type { Context } from "mocha";
-import { type CommandOptions, type CommandResult, runForOutput, runCommand } from "./command";
-import { getDockerSkipReason } from "./needs";
-import { skipBecause } from "./skip";
+import { getDockerSkipReason } from "../mocha/prerequisites";
+import { skipBecause } from "../mocha/skip";
+import {
+  type CommandOptions,
+  type CommandResult,
+  runForOutput,
+  runCommand,
+} from "../util/runCommand";
 
 /** The Docker client's command. */
 export const dockerCommand = process.env["TEST_DOCKER"] ?? "docker";

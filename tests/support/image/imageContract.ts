@@ -1,7 +1,6 @@
-import type { OpenNebulaArgs } from "../../index";
-import { listTemplateContainers, getPodTemplate } from "./deploys";
-import { deploy } from "./mocks";
-import { sampleKeys } from "./sampleKeys";
+import type { OpenNebulaArgs } from "../../../index";
+import { deploy } from "../mocks";
+import { listTemplateContainers, getPodTemplate } from "../pulumi/deploymentCases";
 import {
   isObject,
   type Json,
@@ -9,7 +8,8 @@ import {
   getListAt,
   withRevealedSecrets,
   getStringAt,
-} from "./wire";
+} from "../util/jsonPath";
+import { sampleKeys } from "../util/sampleKeys";
 
 const image = { reference: `registry.example.net/one@sha256:${"a".repeat(64)}` };
 const bucket = {

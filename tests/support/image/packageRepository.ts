@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join, normalize } from "node:path";
-import { readBuildContext } from "../../components/image/buildContext";
-import { runForOutput } from "./command";
-import { listen, closeServer } from "./listen";
-import { projectRoot } from "./projectFiles";
-import { createTempDir } from "./scratch";
+import { readBuildContext } from "../../../components/image/buildContext";
+import { projectRoot } from "../projectFiles";
+import { listen, closeServer } from "../servers/fakeHttpServer";
+import { runForOutput } from "../util/runCommand";
+import { createTempDir } from "../util/tempDir";
 
 const stubSources = join(projectRoot, "tests", "standin");
 const stubVersion = "7.4.0";

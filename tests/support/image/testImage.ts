@@ -1,16 +1,16 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { runForOutput } from "./command";
+import { getTestRegistry } from "../mocha/prerequisites";
+import { projectRoot } from "../projectFiles";
+import { runForOutput } from "../util/runCommand";
+import { createTempDir } from "../util/tempDir";
 import { buildImage, docker } from "./docker";
-import { getTestRegistry } from "./needs";
-import { projectRoot } from "./projectFiles";
 import {
   getPackageBuildArgs,
   type PackageRepository,
   shareRepository,
   startRepository,
-} from "./repository";
-import { createTempDir } from "./scratch";
+} from "./packageRepository";
 
 /** The front-end's image. */
 export interface TestImage {

@@ -1,10 +1,10 @@
 import { generateKeyPairSync, randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { runForOutput } from "./command";
-import { findFreeLoopbackAddress } from "./listen";
-import { ServerProcesses } from "./programs";
-import { createTempDir } from "./scratch";
+import { findFreeLoopbackAddress } from "../servers/fakeHttpServer";
+import { ServerProcesses } from "../servers/serverProcesses";
+import { runForOutput } from "../util/runCommand";
+import { createTempDir } from "../util/tempDir";
 
 /** The commands that a control plane needs on PATH. */
 export const controlPlaneCommands = ["etcd", "kube-apiserver", "kube-controller-manager", "curl"];

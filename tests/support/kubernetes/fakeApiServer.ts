@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { KubeApi } from "../../cli/lib/kubernetes/client";
+import { KubeApi } from "../../../cli/lib/kubernetes/apiClient";
 import {
   isObject,
   type Json,
@@ -7,9 +7,9 @@ import {
   getObject,
   getString,
   getValue,
-} from "../../cli/lib/util/json";
-import { FakeHttpServer } from "./listen";
-import { buildKubeconfig, CliHarness } from "./operation";
+} from "../../../cli/lib/util/sortAndSearchJson";
+import { buildKubeconfig, CliHarness } from "../cli/cliHarness";
+import { FakeHttpServer } from "../servers/fakeHttpServer";
 
 /** An error response of the API server. */
 export interface ApiErrorStatus {

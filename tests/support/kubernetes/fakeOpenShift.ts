@@ -5,8 +5,8 @@ import {
   getObjects,
   getString,
   getValue,
-} from "../../cli/lib/util/json";
-import { FakeApiServer } from "./apiStub";
+} from "../../../cli/lib/util/sortAndSearchJson";
+import { FakeApiServer } from "./fakeApiServer";
 
 export const uidRangeAnnotation = "openshift.io/sa.scc.uid-range";
 

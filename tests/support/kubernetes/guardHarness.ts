@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { openRestClient } from "../../components/kubeClient/restClient";
-import { Cluster, type LiveFrontEnd } from "../../components/kubernetes";
-import type { FakeApiServer } from "./apiStub";
-import { buildKubeconfig } from "./operation";
-import { withIsolatedSdkState } from "./settle";
+import { openRestClient } from "../../../components/kubeClient/restClient";
+import { Cluster, type LiveFrontEnd } from "../../../components/kubernetes";
+import { buildKubeconfig } from "../cli/cliHarness";
+import { withIsolatedSdkState } from "../pulumi/sdkInternals";
+import type { FakeApiServer } from "./fakeApiServer";
 
 /** Returns the guards' client for a fake API server. */
 export async function connectToFakeApiServer({ address }: FakeApiServer): Promise<Cluster> {

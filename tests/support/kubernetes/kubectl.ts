@@ -1,7 +1,12 @@
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { createInterface } from "node:readline";
-import { type CommandOptions, type CommandResult, runForOutput, runCommand } from "./command";
+import {
+  type CommandOptions,
+  type CommandResult,
+  runForOutput,
+  runCommand,
+} from "../util/runCommand";
 
 /** Runs kubectl against the current context. A failure is returned, not thrown. */
 export function tryKubectl(

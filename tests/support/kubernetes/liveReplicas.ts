@@ -1,8 +1,8 @@
-import { getName } from "../../cli/lib/kubernetes/objectMeta";
-import { type JsonObject, getObject } from "../../cli/lib/util/json";
-import { readReplicas, type Replica } from "../../components/replicas";
-import type { ObjectReader } from "../../components/replicas/liveObjects";
-import { buildKubeObject } from "./declaredStack";
+import { getName } from "../../../cli/lib/kubernetes/objectMetadataHelpers";
+import { type JsonObject, getObject } from "../../../cli/lib/util/sortAndSearchJson";
+import { readReplicas, type Replica } from "../../../components/replicas";
+import type { ObjectReader } from "../../../components/replicas/podAndNodeHelpers";
+import { buildKubeObject } from "../cli/desiredState";
 
 const conditions = {
   ready: { Ready: "True", ContainersReady: "True" },

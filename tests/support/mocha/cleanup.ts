@@ -1,4 +1,4 @@
-import { ExternalHost } from "./outsideHost";
+import { ExternalHost } from "../hosts/externalHost";
 
 /** Collects cleanup actions for what a suite has created, and runs them in reverse order. */
 export class Cleanup {

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { CodedError } from "../../components/util";
+import { CodedError } from "../../../components/util";
 
 /** Asserts that `run` throws a `CodedError` with the code, and returns the error. */
 export function expectError(run: () => unknown, code: string): CodedError {

@@ -1,5 +1,5 @@
-import { runCommand } from "./command";
-import { findExecutableOnPath, listExecutablesOnPath } from "./searchPath";
+import { findExecutableOnPath, listExecutablesOnPath } from "../util/findExecutable";
+import { runCommand } from "../util/runCommand";
 
 /** The reason why a test can't run on this machine, or undefined if it can. */
 export type SkipReason = string | undefined;

@@ -1,5 +1,5 @@
 import type { Context } from "mocha";
-import { findExecutableOnPath } from "./searchPath";
+import { findExecutableOnPath } from "../util/findExecutable";
 
 /**
  * Skips the current test, or the whole suite if called in a `before` hook. Appends the reason to the titles, because a

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect } from "chai";
-import { projectRoot } from "./projectFiles";
+import { projectRoot } from "../projectFiles";
 
 /** Compares text with the reviewed file `tests/snapshots/NAME.txt`. `UPDATE_SNAPSHOTS=1` rewrites the file. */
 export function expectSnapshot(name: string, text: string): void {

@@ -1,4 +1,4 @@
-import { createRandom, pickRandom, sampleRandom } from "../chances";
+import { createRandom, pickRandom, sampleRandom } from "../util/random";
 
 /** A way to lose a node. */
 export type Outage = "power failure" | "partition" | "drain";

@@ -1,8 +1,8 @@
 import { createSocket } from "node:dgram";
-import { encodeMonitorMessage } from "../../outside-host/messages";
-import { eventually } from "../docker";
-import { execInPod } from "../kubectl";
-import { firstSequenceNumber } from "../simulation";
+import { encodeMonitorMessage } from "../../outside-host/monitorMessages";
+import { firstSequenceNumber } from "../hosts/monitoringSimulation";
+import { eventually } from "../image/docker";
+import { execInPod } from "../kubernetes/kubectl";
 
 const monitorPort = 4124;
 

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { eventually } from "../docker";
-import { requireInitialized } from "../made";
+import { eventually } from "../image/docker";
+import { requireInitialized } from "../mocha/requireInitialized";
 
 /** What Kubernetes says about a replica's pod. */
 export interface Replica {

@@ -1,18 +1,18 @@
 import { loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { OpenNebulaArgs } from "../../../index";
-import { callAsOneadmin } from "../../image/xmlRpc";
-import { eventually } from "../docker";
-import { TestFrontEnd } from "../frontEnd";
-import { kubectl, createStorageClasses } from "../kubectl";
-import { requireInitialized } from "../made";
-import { coreServices, replicaTestArgs } from "../members";
-import type { Cleanup } from "../remains";
-import { getTestImage } from "../testImage";
-import { WorkerNodes } from "../workerNodes";
+import { callAsOneadmin } from "../../image/support/xmlRpc";
+import { coreServices, replicaTestArgs } from "../cluster/replicaSettings";
+import { TestFrontEnd } from "../cluster/testFrontEnd";
+import { eventually } from "../image/docker";
+import { getTestImage } from "../image/testImage";
+import { kubectl, createStorageClasses } from "../kubernetes/kubectl";
+import type { Cleanup } from "../mocha/cleanup";
+import { requireInitialized } from "../mocha/requireInitialized";
 import type { Fault, Outage, Strike } from "./faults";
 import { MonitoringTraffic } from "./monitoringTraffic";
 import { type Replica, ReplicaWatch } from "./replicaWatch";
+import { WorkerNodes } from "./workerNodes";
 import { allKinds, type KindName, WriteLoad } from "./writeLoad";
 
 /** What a fault cost the clients. */

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { runForOutput } from "./command";
-import { watchUntil, kubectl, readJsonPath } from "./kubectl";
-import type { SkipReason } from "./needs";
+import { watchUntil, kubectl, readJsonPath } from "../kubernetes/kubectl";
+import type { SkipReason } from "../mocha/prerequisites";
+import { runForOutput } from "../util/runCommand";
 
 const groupLabel = "testbed/group";
 const bridge = "tb-hosts";

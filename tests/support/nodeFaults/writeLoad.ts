@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type OnedAccess, callAsOneadmin, type RpcValue } from "../../image/xmlRpc";
+import { type OnedAccess, callAsOneadmin, type RpcValue } from "../../image/support/xmlRpc";
 
 /** A kind of object. Each has its own pool and lock in oned, so one kind can be blocked while the others work. */
 interface ObjectKind {

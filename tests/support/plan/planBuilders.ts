@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { computeSteps } from "../../cli/lib/plan/compare/computeSteps";
-import type { SnapshotResource } from "../../cli/lib/plan/compare/snapshot";
-import type { PlanStep } from "../../cli/lib/plan/compare/step";
-import { type EnginePreview, type StackPlan, computePlan } from "../../cli/lib/plan/plan";
-import { frontEndResource, buildFrontEndResource, buildStackSnapshot } from "./sides";
+import { computeSteps } from "../../../cli/lib/plan/compare/computeSteps";
+import type { SnapshotResource } from "../../../cli/lib/plan/compare/createRedactedSnapshot";
+import type { PlanStep } from "../../../cli/lib/plan/compare/stepTypes";
+import { type EnginePreview, type StackPlan, computePlan } from "../../../cli/lib/plan/computePlan";
+import { frontEndResource, buildFrontEndResource, buildStackSnapshot } from "./snapshotBuilders";
 
 /** Builds a plan step that changes one field of a Role. */
 export function buildRoleStep(before: string, after: string, name = "one"): PlanStep {

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { PlanItemCode } from "../../cli/lib/plan/planItem";
-import { planResourceChange, type FrontEndResources, listItemTexts } from "./plans";
-import { expectSnapshot } from "./snapshot";
+import type { PlanItemCode } from "../../../cli/lib/plan/planItem";
+import { expectSnapshot } from "../mocha/snapshot";
+import { planResourceChange, type FrontEndResources, listItemTexts } from "./planBuilders";
 
 /** A change to a front-end's resources, and the codes of its plan items in order. "!" marks a destructive item. */
 export type PlanItemCase = readonly [

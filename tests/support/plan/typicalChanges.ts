@@ -1,14 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
-import { getFieldChanges } from "../../cli/lib/plan/frontEndChange";
-import { computePlan } from "../../cli/lib/plan/plan";
-import { OpenNebula, type OpenNebulaArgs } from "../../index";
-import { snapshotInProcess } from "./inProcess";
-import { listItemTexts } from "./plans";
-import { readFixture } from "./projectFiles";
-import { minimal } from "./scenarios";
+import type { StackSnapshot } from "../../../cli/lib/plan/compare/createRedactedSnapshot";
+import { computePlan } from "../../../cli/lib/plan/computePlan";
+import { getFieldChanges } from "../../../cli/lib/plan/groupStepsByFrontEnd";
+import { OpenNebula, type OpenNebulaArgs } from "../../../index";
+import { readFixture } from "../projectFiles";
+import { snapshotInProcess } from "../pulumi/evaluateInProcess";
+import { minimal } from "../scenarios";
+import { listItemTexts } from "./planBuilders";
 
 /** The front-end's inputs before each change. */
 export const typicalBase: OpenNebulaArgs = {

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import type { OpenNebula, OpenNebulaArgs } from "../../index";
-import { type MockOptions, deploy, type Deployment, type RecordedResource } from "./mocks";
-import { minimal } from "./scenarios";
-import { resolveOutput } from "./settle";
-import { getAt, isObject, type JsonObject, getListAt, getStringAt } from "./wire";
+import type { OpenNebula, OpenNebulaArgs } from "../../../index";
+import { type MockOptions, deploy, type Deployment, type RecordedResource } from "../mocks";
+import { minimal } from "../scenarios";
+import { getAt, isObject, type JsonObject, getListAt, getStringAt } from "../util/jsonPath";
+import { resolveOutput } from "./sdkInternals";
 
 /** Expected values by property path: a value, a pattern for its JSON, or undefined if the property must be absent. */
 type ExpectedValues = Readonly<Record<string, unknown>>;

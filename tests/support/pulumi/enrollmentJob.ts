@@ -1,7 +1,7 @@
-import type { OpenNebulaArgs } from "../../index";
-import { getOnlyResource, type Deployment } from "./mocks";
-import { minimal } from "./scenarios";
-import { getListAt, getStringAt, type JsonObject } from "./wire";
+import type { OpenNebulaArgs } from "../../../index";
+import { getOnlyResource, type Deployment } from "../mocks";
+import { minimal } from "../scenarios";
+import { getListAt, getStringAt, type JsonObject } from "../util/jsonPath";
 
 type Deployed = Pick<Deployment<unknown>, "resources">;
 

@@ -8,14 +8,17 @@ import {
   type Evaluation,
   type EvaluationOptions,
   evaluateProgram,
-} from "../../cli/lib/evaluate/evaluate";
-import { runInProcess } from "../../cli/lib/evaluate/monitor/inProcess";
-import { MockMonitor } from "../../cli/lib/evaluate/monitor/mockMonitor";
-import { type StackSnapshot, createSnapshot } from "../../cli/lib/plan/compare/snapshot";
-import * as ownPackage from "../../index";
-import { projectRoot } from "./projectFiles";
-import { createTempDir } from "./scratch";
-import { runUntilSettled, withIsolatedSdkState } from "./settle";
+} from "../../../cli/lib/evaluate/evaluateProgramOffline";
+import { MockMonitor } from "../../../cli/lib/evaluate/monitor/mockResourceMonitor";
+import { runInProcess } from "../../../cli/lib/evaluate/monitor/runProgramInProcess";
+import {
+  type StackSnapshot,
+  createSnapshot,
+} from "../../../cli/lib/plan/compare/createRedactedSnapshot";
+import * as ownPackage from "../../../index";
+import { projectRoot } from "../projectFiles";
+import { createTempDir } from "../util/tempDir";
+import { runUntilSettled, withIsolatedSdkState } from "./sdkInternals";
 
 /** Creates a runner that evaluates programs in the test process, which avoids loading the SDKs for each program. */
 export function createInProcessRunner(program?: () => unknown): ProgramRunner {

@@ -1,6 +1,9 @@
-import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
-import type { EvaluationContext } from "../../cli/lib/evaluate/monitor/mockMonitor";
-import type { Registration, ResourceRequest } from "../../cli/lib/evaluate/resources/resource";
+import type { Evaluation } from "../../../cli/lib/evaluate/evaluateProgramOffline";
+import type { EvaluationContext } from "../../../cli/lib/evaluate/monitor/mockResourceMonitor";
+import type {
+  Registration,
+  ResourceRequest,
+} from "../../../cli/lib/evaluate/resources/resourceTypesAndUrns";
 
 /** Builds an evaluation context with defaults. */
 export function buildEvaluationContext(

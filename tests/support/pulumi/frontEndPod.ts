@@ -1,10 +1,10 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { resolveSettings, type Settings } from "../../components/resolve";
-import type { OpenNebulaArgs } from "../../index";
-import { deploy, getOnlyResource } from "./mocks";
-import { minimal } from "./scenarios";
-import { getAt } from "./wire";
+import { resolveSettings, type Settings } from "../../../components/resolve";
+import type { OpenNebulaArgs } from "../../../index";
+import { deploy, getOnlyResource } from "../mocks";
+import { minimal } from "../scenarios";
+import { getAt } from "../util/jsonPath";
 
 /** A pod spec with all values resolved. */
 export type PlainPod = pulumi.Unwrap<k8s.types.input.core.v1.PodSpec>;

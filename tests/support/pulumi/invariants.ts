@@ -1,8 +1,15 @@
 import { expect } from "chai";
-import { listTemplateContainers, getPodTemplate } from "./deploys";
-import { deploy, type RecordedLookup, type RecordedResource } from "./mocks";
-import { minimal, scenarios } from "./scenarios";
-import { getAt, isObject, type Json, type JsonObject, getListAt, getStringAt } from "./wire";
+import { deploy, type RecordedLookup, type RecordedResource } from "../mocks";
+import { minimal, scenarios } from "../scenarios";
+import {
+  getAt,
+  isObject,
+  type Json,
+  type JsonObject,
+  getListAt,
+  getStringAt,
+} from "../util/jsonPath";
+import { listTemplateContainers, getPodTemplate } from "./deploymentCases";
 
 /** A Kubernetes resource of a scenario. */
 export interface ScenarioResource extends RecordedResource {

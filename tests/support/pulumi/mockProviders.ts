@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { outputsByType } from "../../cli/lib/evaluate/resources/placeholders";
-import { deriveSamplePublicKey, sampleKeys } from "./sampleKeys";
-import { isObject, getStringAt, type JsonObject } from "./wire";
+import { outputsByType } from "../../../cli/lib/evaluate/resources/mockOutputPlaceholders";
+import { isObject, getStringAt, type JsonObject } from "../util/jsonPath";
+import { deriveSamplePublicKey, sampleKeys } from "../util/sampleKeys";
 
 /** A load balancer address in a Service's status. */
 export interface LoadBalancerIngress {

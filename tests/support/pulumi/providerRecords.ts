@@ -1,5 +1,5 @@
-import type { JsonObject } from "../../cli/lib/util/json";
-import { readFixture } from "./projectFiles";
+import type { JsonObject } from "../../../cli/lib/util/sortAndSearchJson";
+import { readFixture } from "../projectFiles";
 
 /** An object in the cluster, and its entry in Pulumi's state. */
 export interface ProviderRecord {

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { load } from "js-yaml";
-import { listStackNames } from "../../cli/lib/evaluate/config/stackConfig";
-import { readProject } from "../../cli/lib/yaml/projectFile";
-import { evaluateInProcess } from "./inProcess";
-import { projectRoot } from "./projectFiles";
+import { listStackNames } from "../../../cli/lib/evaluate/config/readStackConfig";
+import { readProject } from "../../../cli/lib/yaml/readPulumiProjectFile";
+import { projectRoot } from "../projectFiles";
+import { evaluateInProcess } from "./evaluateInProcess";
 
 /** The fields that all Kubernetes objects share. */
 export interface Manifest {

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { runForOutput } from "./command";
+import { projectRoot } from "../projectFiles";
+import { isObject, type Json, type JsonObject, getListAt, getStringAt } from "../util/jsonPath";
+import { runForOutput } from "../util/runCommand";
 import { listImageScripts } from "./imageScripts";
-import { projectRoot } from "./projectFiles";
-import { isObject, type Json, type JsonObject, getListAt, getStringAt } from "./wire";
 
 /** The symbols that a Bash file defines and uses. */
 export interface BashSymbols {

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { CommandResult } from "./command";
-import { ScriptSandbox } from "./library";
-import { projectRoot } from "./projectFiles";
+import { projectRoot } from "../projectFiles";
+import type { CommandResult } from "../util/runCommand";
+import { useTempDir } from "../util/tempDir";
 import { requireNokogiri } from "./ruby";
-import { useTempDir } from "./scratch";
+import { ScriptSandbox } from "./scriptSandbox";
 
 const fixtures = join(projectRoot, "tests/fixtures");
 

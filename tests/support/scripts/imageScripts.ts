@@ -1,7 +1,7 @@
 import { cpSync, readdirSync } from "node:fs";
 import { join, relative } from "node:path";
-import { projectRoot } from "./projectFiles";
-import { createTempDir } from "./scratch";
+import { projectRoot } from "../projectFiles";
+import { createTempDir } from "../util/tempDir";
 
 /** Subdirectories of docker/ that the image merges into one directory. */
 const sourceDirs = ["library", "caretaker"];

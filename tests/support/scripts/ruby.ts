@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import type { ScriptSandbox } from "./library";
-import { projectRoot } from "./projectFiles";
-import { skipBecause } from "./skip";
+import { skipBecause } from "../mocha/skip";
+import { projectRoot } from "../projectFiles";
+import type { ScriptSandbox } from "./scriptSandbox";
 
 /** Ruby code that loads `PlayedOned`, an in-process fake that a program can use in place of `Oned`. */
 export const fakeOnedPrelude = `require "${join(projectRoot, "tests/fixtures/in_place")}"\n`;

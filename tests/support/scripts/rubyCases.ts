@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import type { ScriptSandbox } from "./library";
+import type { ScriptSandbox } from "./scriptSandbox";
 
 /** A test title, Ruby code, and its expected output. */
 export type RubyCase = readonly [title: string, code: string, printed: string | RegExp];

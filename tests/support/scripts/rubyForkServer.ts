@@ -1,9 +1,9 @@
 import { spawn } from "node:child_process";
 import { delimiter, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { projectRoot } from "./projectFiles";
-import { createTempDir } from "./scratch";
-import { findExecutableOnPath } from "./searchPath";
+import { projectRoot } from "../projectFiles";
+import { findExecutableOnPath } from "../util/findExecutable";
+import { createTempDir } from "../util/tempDir";
 
 /** The environment that makes scripts fork Ruby programs from the fork server, which avoids the startup time. */
 export interface RubyForkServer {

@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { type CommandResult, runCommand } from "./command";
+import { skipWithout } from "../mocha/skip";
+import { projectRoot } from "../projectFiles";
+import { type CommandResult, runCommand } from "../util/runCommand";
+import { createTempDir } from "../util/tempDir";
 import { listImageScripts } from "./imageScripts";
-import { projectRoot } from "./projectFiles";
-import { getRubyForkServer } from "./rubyForks";
-import { createTempDir } from "./scratch";
-import { skipWithout } from "./skip";
+import { getRubyForkServer } from "./rubyForkServer";
 
 const libraryDir = "usr/local/lib/opennebula-kubernetes";
 const writableDirs = [

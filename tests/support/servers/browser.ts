@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type BrowserContext, chromium, type Page } from "playwright-core";
-import { runForOutput } from "./command";
-import type { SkipReason } from "./needs";
-import { createTempDir } from "./scratch";
-import { findExecutableOnPath } from "./searchPath";
+import type { SkipReason } from "../mocha/prerequisites";
+import { findExecutableOnPath } from "../util/findExecutable";
+import { runForOutput } from "../util/runCommand";
+import { createTempDir } from "../util/tempDir";
 
 const browsers = ["chromium", "google-chrome"];
 

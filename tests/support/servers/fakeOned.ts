@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { escapeXml, unescapeXml } from "../image/xmlRpc";
-import { FakeHttpServer } from "./listen";
+import { escapeXml, unescapeXml } from "../../image/support/xmlRpc";
+import { FakeHttpServer } from "./fakeHttpServer";
 
 /** A call of oned's XML-RPC API. `method` omits the prefix "one.". */
 export interface OnedCall {

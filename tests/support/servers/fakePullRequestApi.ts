@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { FakeHttpServer } from "./listen";
+import { FakeHttpServer } from "./fakeHttpServer";
 
 interface Comment {
   readonly id: number;

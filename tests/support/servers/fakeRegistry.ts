@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { FakeHttpServer } from "./listen";
+import { FakeHttpServer } from "./fakeHttpServer";
 
 /** A fake container registry with a built-in token server. */
 export class FakeRegistry extends FakeHttpServer {

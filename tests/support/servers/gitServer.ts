@@ -3,10 +3,10 @@ import { createServer as createProxy, type IncomingMessage, type ServerResponse 
 import { createServer } from "node:https";
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
-import { TestCa } from "./authority";
-import { runForOutput } from "./command";
-import { listen, closeServer } from "./listen";
-import { TempDir, createTempDir } from "./scratch";
+import { runForOutput } from "../util/runCommand";
+import { TempDir, createTempDir } from "../util/tempDir";
+import { TestCa } from "../util/testCa";
+import { listen, closeServer } from "./fakeHttpServer";
 
 /**
  * A fake public Git host that serves the bare repositories in a directory, behind a proxy that rejects all other hosts.

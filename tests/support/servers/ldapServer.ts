@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
-import { TestCa } from "./authority";
-import { findFreeLoopbackAddress } from "./listen";
-import { ServerProcesses } from "./programs";
-import { isPortOpen } from "./reachability";
-import type { TempDir } from "./scratch";
+import { isPortOpen } from "../cluster/connectivity";
+import type { TempDir } from "../util/tempDir";
+import { TestCa } from "../util/testCa";
+import { findFreeLoopbackAddress } from "./fakeHttpServer";
+import { ServerProcesses } from "./serverProcesses";
 
 const base = "dc=example,dc=net";
 

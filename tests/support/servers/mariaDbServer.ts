@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import { runCommand } from "./command";
-import { ServerProcesses } from "./programs";
-import { createTempDir } from "./scratch";
+import { runCommand } from "../util/runCommand";
+import { createTempDir } from "../util/tempDir";
+import { ServerProcesses } from "./serverProcesses";
 
 /** A local MariaDB server that only the current user can reach. */
 export class MariaDbServer {

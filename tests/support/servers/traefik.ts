@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
-import { buildIngressSpec } from "../../components/sunstone/routing";
-import type { CertificateFiles } from "./authority";
-import { findFreeLoopbackAddress } from "./listen";
-import { ServerProcesses } from "./programs";
-import type { TempDir } from "./scratch";
-import { resolveOutput } from "./settle";
+import { buildIngressSpec } from "../../../components/sunstone/ingressAndHttpRoute";
+import { resolveOutput } from "../pulumi/sdkInternals";
+import type { TempDir } from "../util/tempDir";
+import type { CertificateFiles } from "../util/testCa";
+import { findFreeLoopbackAddress } from "./fakeHttpServer";
+import { ServerProcesses } from "./serverProcesses";
 
 /** Settings of an entry point in Traefik's CLI syntax, such as `http.tls=true`. */
 export type EntryPoint = readonly string[];

@@ -1,5 +1,5 @@
-import type { PersistentData } from "./keptData";
-import { getAt, type JsonObject, getStringAt, getStringsAt } from "./wire";
+import { getAt, type JsonObject, getStringAt, getStringsAt } from "../util/jsonPath";
+import type { PersistentData } from "./persistentData";
 
 /** The state of a front-end that its backups depend on. */
 interface BackupContext {

@@ -3,15 +3,15 @@ import {
   fingerprintSecret,
   getResourceKind,
   type StackSnapshot,
-} from "../../cli/lib/plan/compare/snapshot";
-import { listUpdateRejections } from "../../components/updateGuards";
+} from "../../../cli/lib/plan/compare/createRedactedSnapshot";
+import { listUpdateRejections } from "../../../components/updateGuards";
+import { getAt, type Json, type JsonObject, getStringAt, getStringsAt } from "../util/jsonPath";
+import { sampleKeys } from "../util/sampleKeys";
+import { simulateBackups } from "./backupModel";
 import { DatabaseLogins } from "./databaseLogins";
-import { PersistentData, type PodModel } from "./keptData";
-import { type StateEntry, FakeEngine } from "./playedEngine";
-import { sampleKeys } from "./sampleKeys";
-import { simulateBackups } from "./savedBackups";
-import type { UpdateEvents } from "./settingsEvents";
-import { getAt, type Json, type JsonObject, getStringAt, getStringsAt } from "./wire";
+import { type StateEntry, FakeEngine } from "./fakeEngine";
+import { PersistentData, type PodModel } from "./persistentData";
+import type { UpdateEvents } from "./updateEvents";
 
 /** A user-supplied key, and its fingerprint in a Secret. */
 const { privateKey: userKey, publicKey: userPublicKey } = sampleKeys.pkcs1;

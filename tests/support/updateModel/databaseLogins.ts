@@ -1,4 +1,4 @@
-import { getAt, type JsonObject, getStringsAt } from "./wire";
+import { getAt, type JsonObject, getStringsAt } from "../util/jsonPath";
 
 /** Access to the front-end's current resources. */
 interface ResourceLookup {

@@ -1,8 +1,11 @@
-import { isDeletedFirst } from "../../cli/lib/plan/compare/cascade";
-import { computeSteps } from "../../cli/lib/plan/compare/computeSteps";
-import type { SnapshotResource, StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
-import type { PlanStep } from "../../cli/lib/plan/compare/step";
-import { getAt, isObject } from "./wire";
+import { isDeletedFirst } from "../../../cli/lib/plan/compare/cascadingReplacements";
+import { computeSteps } from "../../../cli/lib/plan/compare/computeSteps";
+import type {
+  SnapshotResource,
+  StackSnapshot,
+} from "../../../cli/lib/plan/compare/createRedactedSnapshot";
+import type { PlanStep } from "../../../cli/lib/plan/compare/stepTypes";
+import { getAt, isObject } from "../util/jsonPath";
 
 /** A resource in the state. A replacement with the same name has a different ID. */
 export interface StateEntry {

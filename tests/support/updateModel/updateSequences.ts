@@ -1,12 +1,12 @@
-import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
-import { OpenNebula } from "../../index";
-import { createRandom, pickRandom, sampleRandom } from "./chances";
-import { snapshotInProcess } from "./inProcess";
-import { sampleKeys } from "./sampleKeys";
-import { minimal } from "./scenarios";
-import { ClusterModel } from "./settingsCloud";
-import type { UpdateEvents } from "./settingsEvents";
-import type { JsonObject } from "./wire";
+import type { StackSnapshot } from "../../../cli/lib/plan/compare/createRedactedSnapshot";
+import { OpenNebula } from "../../../index";
+import { snapshotInProcess } from "../pulumi/evaluateInProcess";
+import { minimal } from "../scenarios";
+import type { JsonObject } from "../util/jsonPath";
+import { createRandom, pickRandom, sampleRandom } from "../util/random";
+import { sampleKeys } from "../util/sampleKeys";
+import { ClusterModel } from "./clusterModel";
+import type { UpdateEvents } from "./updateEvents";
 
 type ArgsByPath = Readonly<Record<string, unknown>>;
 

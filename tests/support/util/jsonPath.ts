@@ -1,12 +1,12 @@
-import * as secrets from "../../cli/lib/evaluate/resources/secrets";
-import { unknownValue } from "../../cli/lib/evaluate/resources/signatures";
+import * as secrets from "../../../cli/lib/evaluate/resources/markAndRedactSecrets";
+import { unknownValue } from "../../../cli/lib/evaluate/resources/wireFormatSignatures";
 import {
   asObject,
   isObject,
   type Json,
   type JsonObject,
   replaceDeep,
-} from "../../cli/lib/util/json";
+} from "../../../cli/lib/util/sortAndSearchJson";
 
 export { isObject, type Json, type JsonObject };
 

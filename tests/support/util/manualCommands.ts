@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { projectRoot } from "./projectFiles";
+import { projectRoot } from "../projectFiles";
 
 /** A code block or table command from the manual, and its location. */
 export interface ManualCommands {

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { runForOutput } from "./command";
-import { createTempDir } from "./scratch";
+import { runForOutput } from "./runCommand";
+import { createTempDir } from "./tempDir";
 
 /** A certificate, its key and its CA certificate, keyed as in a TLS Secret. */
 export type CertificateFiles = Readonly<Record<"tls.crt" | "tls.key" | "ca.crt", string>>;

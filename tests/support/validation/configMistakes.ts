@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { readStackConfig } from "../../cli/lib/evaluate/config/stackConfig";
-import { readProject } from "../../cli/lib/yaml/projectFile";
-import { resolveSettings } from "../../components/resolve";
-import { readComponentConfig as readArguments } from "../../stack/config";
-import { projectRoot } from "./projectFiles";
-import { type TempDir, useTempDir } from "./scratch";
+import { readStackConfig } from "../../../cli/lib/evaluate/config/readStackConfig";
+import { readProject } from "../../../cli/lib/yaml/readPulumiProjectFile";
+import { resolveSettings } from "../../../components/resolve";
+import { readComponentConfig as readArguments } from "../../../stack/config";
+import { projectRoot } from "../projectFiles";
+import { type TempDir, useTempDir } from "../util/tempDir";
 
 /** Wraps YAML in a `config:` key, unless it is already a complete stack configuration file. */
 export function toStackConfigFile(text: string): string {

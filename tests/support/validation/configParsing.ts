@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { readStackConfig } from "../../cli/lib/evaluate/config/stackConfig";
-import { readProject } from "../../cli/lib/yaml/projectFile";
-import { projectRoot } from "./projectFiles";
+import { readStackConfig } from "../../../cli/lib/evaluate/config/readStackConfig";
+import { readProject } from "../../../cli/lib/yaml/readPulumiProjectFile";
+import { projectRoot } from "../projectFiles";
 
 /** The values of a stack configuration file by key, or null if the file is rejected. */
 export type ParsedConfig = Readonly<Record<string, unknown>> | null;

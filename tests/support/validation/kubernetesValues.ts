@@ -1,4 +1,4 @@
-import type { RuleCases } from "./ruleTable";
+import type { RuleCases } from "./ruleCases";
 
 const stringOfLength = (length: number): string => "a".repeat(length);
 

@@ -1,7 +1,7 @@
-import { resolveSettings } from "../../components/resolve";
-import { Problems } from "../../components/validation/problems";
-import type { OpenNebulaArgs } from "../../index";
-import { minimal } from "./scenarios";
+import { resolveSettings } from "../../../components/resolve";
+import { Problems } from "../../../components/validation/collectValidationErrors";
+import type { OpenNebulaArgs } from "../../../index";
+import { minimal } from "../scenarios";
 
 /** Arguments without type checking, as another language or a stack configuration file can pass them. */
 export type LooseArgs = Readonly<Record<string, unknown>>;

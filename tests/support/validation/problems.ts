@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import { resolveSettings } from "../../components/resolve";
+import { resolveSettings } from "../../../components/resolve";
 import {
   type Problem,
   type ProblemCode,
   Problems,
   ValidationError,
-} from "../../components/validation";
-import { type LooseArgs, withMinimalArgs } from "./refusals";
-import { expectSnapshot } from "./snapshot";
+} from "../../../components/validation";
+import { expectSnapshot } from "../mocha/snapshot";
+import { type LooseArgs, withMinimalArgs } from "./looseArgs";
 
 /** The code and property path of an expected problem. */
 export type ExpectedProblem = readonly [code: ProblemCode, propertyPath: string];

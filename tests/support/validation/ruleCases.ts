@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { Rule } from "../../components/validation/problems";
-import { type LooseArgs, problemsOf } from "./refusals";
+import type { Rule } from "../../../components/validation/collectValidationErrors";
+import { type LooseArgs, problemsOf } from "./looseArgs";
 
 /** Valid values, including edge cases, and invalid values. */
 export interface RuleCases<T> {

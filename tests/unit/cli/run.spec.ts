@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { UsageError } from "../../../cli/lib/util/errors";
 import { dispatch } from "../../../cli/run";
-import { expectRejection } from "../../support/errors";
+import { FakePulumiCli } from "../../support/cli/fakePulumiCli";
+import { expectRejection } from "../../support/mocha/errors";
 import { projectRoot } from "../../support/projectFiles";
-import { FakePulumiCli } from "../../support/pulumiStub";
 
 /** Runs a command line. A command that gets past parsing fails with the name of the stack that it would evaluate. */
 function runCli(line: string): ReturnType<typeof dispatch> {

@@ -6,7 +6,7 @@ import { valueAt } from "../../../components/validation/resourceHooks";
 import { type OpenNebulaArgs, ServiceType } from "../../../index";
 import { readExportedDocComments } from "../../../scripts/docs/docComments";
 import { type PropertySpec, readSchema, getShortName } from "../../../scripts/docs/schema";
-import { sampleKeys } from "../../support/sampleKeys";
+import { sampleKeys } from "../../support/util/sampleKeys";
 
 const base = { version: "7.4.0", image: { build: { registry: "registry.example.net" } } };
 const password = "a-password-of-it";

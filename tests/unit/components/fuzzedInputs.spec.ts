@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import fc from "fast-check";
 import { scenarios } from "../../support/scenarios";
-import { expectProblems, validate } from "../../support/validation";
+import { expectProblems, validate } from "../../support/validation/problems";
 
 const inputNames = Object.values(scenarios).flatMap((args) => Object.keys(args));
 const propertyNames = [

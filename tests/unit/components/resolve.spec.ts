@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { resolveSettings } from "../../../components/resolve";
+import { resolveOutput } from "../../support/pulumi/sdkInternals";
 import { minimal, scenarios } from "../../support/scenarios";
-import { resolveOutput } from "../../support/settle";
-import { describeValidation, validate } from "../../support/validation";
+import { describeValidation, validate } from "../../support/validation/problems";
 
 describe("resolveSettings", () => {
   it("keeps the values that the user set", async () => {

@@ -7,11 +7,11 @@ import {
   getArgsSpec,
   type ObjectSpec,
   resolveTypeRef,
-} from "../../../components/validation/schema";
+} from "../../../components/validation/lookUpSchemaTypes";
 import type { OpenNebulaArgs } from "../../../index";
-import { sampleKeys } from "../../support/sampleKeys";
+import { resolveOutput } from "../../support/pulumi/sdkInternals";
 import { minimal, scenarios } from "../../support/scenarios";
-import { resolveOutput } from "../../support/settle";
+import { sampleKeys } from "../../support/util/sampleKeys";
 
 const { publicKey } = sampleKeys.openssh;
 

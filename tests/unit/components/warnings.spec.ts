@@ -3,8 +3,8 @@ import { expect } from "chai";
 import { resolveSettings } from "../../../components/resolve";
 import { collectWarnings } from "../../../components/warnings";
 import type { OpenNebulaArgs } from "../../../index";
+import { createUnknownOutput } from "../../support/pulumi/sdkInternals";
 import { minimal, scenarios } from "../../support/scenarios";
-import { createUnknownOutput } from "../../support/settle";
 
 type Args = Partial<OpenNebulaArgs>;
 

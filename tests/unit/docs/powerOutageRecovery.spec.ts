@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { runCommand } from "../support/command";
-import { readManualCommands } from "../support/manual";
-import { useTempDir } from "../support/scratch";
-import { skipWithout } from "../support/skip";
+import { skipWithout } from "../../support/mocha/skip";
+import { readManualCommands } from "../../support/util/manualCommands";
+import { runCommand } from "../../support/util/runCommand";
+import { useTempDir } from "../../support/util/tempDir";
 
 /** Returns a VM as OpenNebula 7.4.0 lists it. `userId` is the user who last stopped the VM, or -1 if no user did. */
 function buildVm(id: number, state: number, userId: number, secondsAgo: number): object {

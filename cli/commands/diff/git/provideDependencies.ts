@@ -1,17 +1,17 @@
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { buildProgramEnvironment } from "../../../lib/evaluate/runtime/environment";
-import { warn } from "../../../lib/terminal/output";
+import { buildProgramEnvironment } from "../../../lib/evaluate/runtime/programEnvironmentVariables";
+import { warn } from "../../../lib/terminal/sanitizedOutput";
 import { UsageError } from "../../../lib/util/errors";
-import { omitGitVariables } from "../../../lib/util/git";
+import { omitGitVariables } from "../../../lib/util/runGit";
 import {
   parseDependencies,
   canResolvePackage,
   linkModules,
   type WorkspacePackage,
   listWorkspacePackages,
-} from "./workspaces";
+} from "./linkNpmWorkspaces";
 
 /** A checkout of another commit, and the working tree that it is compared with. */
 export interface CommitCheckout {

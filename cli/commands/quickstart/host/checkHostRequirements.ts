@@ -4,16 +4,21 @@ import { Address4 } from "ip-address";
 import { imageReferenceRule } from "../../../../components/image";
 import { formatKubeContext } from "../../../../components/kubeClient";
 import { componentNameRule } from "../../../../components/validation";
-import { isLocalAddress } from "../../../lib/kubernetes/hostIdentity";
+import { isLocalAddress } from "../../../lib/kubernetes/findLocalNode";
 import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
-import { findClass } from "../../../lib/preflight/context";
+import { findClass } from "../../../lib/preflight/sharedCheckHelpers";
 import { getFailureReason } from "../../../lib/pulumi/cli/subprocess";
 import { getErrorMessage } from "../../../lib/util/errors";
-import { tryParseJson, type JsonObject, getObjects, getString } from "../../../lib/util/json";
-import type { LocalCluster } from "../cluster";
+import {
+  tryParseJson,
+  type JsonObject,
+  getObjects,
+  getString,
+} from "../../../lib/util/sortAndSearchJson";
+import type { LocalCluster } from "../findAndAwaitCluster";
 import type { QuickstartOptions } from "../options";
-import type { Host } from "./host";
-import { k3sInstaller, k3sRanges } from "./k3s";
+import type { Host } from "./inspectLocalHost";
+import { k3sInstaller, k3sRanges } from "./installAndRemoveK3s";
 
 // Each check returns a list of messages, which is empty if the check passes. None of them changes the host.
 

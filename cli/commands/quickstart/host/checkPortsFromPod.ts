@@ -2,21 +2,21 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { shell } from "../../../../components/util";
-import type { ObjectRef, KubeApi } from "../../../lib/kubernetes/client";
+import type { ObjectRef, KubeApi } from "../../../lib/kubernetes/apiClient";
+import { diagnosePod } from "../../../lib/kubernetes/diagnosePodStatus";
 import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
-import { getName } from "../../../lib/kubernetes/objectMeta";
-import { diagnosePod } from "../../../lib/kubernetes/podStatus";
+import { getName } from "../../../lib/kubernetes/objectMetadataHelpers";
 import { UsageError } from "../../../lib/util/errors";
+import { formatList } from "../../../lib/util/messageFormatting";
 import {
   type JsonObject,
   getObjects,
   getString,
   getStrings,
   getValue,
-} from "../../../lib/util/json";
-import { formatList } from "../../../lib/util/text";
-import type { LocalCluster } from "../cluster";
-import type { Host } from "./host";
+} from "../../../lib/util/sortAndSearchJson";
+import type { LocalCluster } from "../findAndAwaitCluster";
+import type { Host } from "./inspectLocalHost";
 
 const probePod: ObjectRef = {
   apiVersion: "v1",

@@ -1,4 +1,4 @@
-import type { Host } from "./host";
+import type { Host } from "./inspectLocalHost";
 
 const rootKeysFile = "/root/.ssh/authorized_keys";
 

@@ -1,13 +1,13 @@
 import { isIP } from "node:net";
-import { isLocalAddress } from "../../../lib/kubernetes/hostIdentity";
+import { isLocalAddress } from "../../../lib/kubernetes/findLocalNode";
 import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
 import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
-import { getString } from "../../../lib/util/json";
-import { type LocalCluster, waitForCluster } from "../cluster";
-import type { StackSettings } from "../settings";
-import type { Host } from "./host";
-import { isManagedK3s } from "./k3s";
-import { describeStaleAddress } from "./preflight";
+import { getString } from "../../../lib/util/sortAndSearchJson";
+import { type LocalCluster, waitForCluster } from "../findAndAwaitCluster";
+import type { StackSettings } from "../stackConfigValues";
+import { describeStaleAddress } from "./checkHostRequirements";
+import type { Host } from "./inspectLocalHost";
+import { isManagedK3s } from "./installAndRemoveK3s";
 
 /** Restarts k3s if its node has an address that this host no longer has. Returns the cluster with the current address. */
 export async function refreshNodeAddress(

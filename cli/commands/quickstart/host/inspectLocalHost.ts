@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync, type StatsFs, statfsSync } from "node:fs";
 import { connect, type NetConnectOpts } from "node:net";
-import { normalizeProxyVariables } from "../../../lib/images/buildProxy";
+import { normalizeProxyVariables } from "../../../lib/images/httpProxyVariables";
 import { getLocalAddress } from "../../../lib/kubernetes/nodeAddresses";
 import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
 import { ProcessRunner } from "../../../lib/pulumi/cli/subprocess";
 import { getErrorMessage, UsageError } from "../../../lib/util/errors";
-import { findExecutable } from "../../../lib/util/pulumiBinaries";
+import { findExecutable } from "../../../lib/util/findExecutablesAndPlugins";
 
 /** CPU architectures for which OpenNebula has packages, as `uname -m` names them. */
 export type Architecture = "x86_64" | "aarch64";

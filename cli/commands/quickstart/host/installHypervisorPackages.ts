@@ -1,7 +1,7 @@
 import { buildPackageInstallScript } from "../../../../components/hypervisors";
 import { officialPackages } from "../../../../components/image";
-import type { StackSettings } from "../settings";
-import type { Host } from "./host";
+import type { StackSettings } from "../stackConfigValues";
+import type { Host } from "./inspectLocalHost";
 
 const aptProxyFile = "/etc/apt/apt.conf.d/90opennebula-quickstart-proxy";
 

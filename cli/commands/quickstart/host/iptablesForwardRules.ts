@@ -1,4 +1,4 @@
-import type { Host } from "./host";
+import type { Host } from "./inspectLocalHost";
 
 const unitName = "opennebula-quickstart-forward.service";
 const unitFile = `/etc/systemd/system/${unitName}`;

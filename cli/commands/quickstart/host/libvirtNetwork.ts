@@ -1,5 +1,5 @@
 import { shell } from "../../../../components/util";
-import type { Host } from "./host";
+import type { Host } from "./inspectLocalHost";
 
 export interface LibvirtNetwork {
   readonly bridge: string;

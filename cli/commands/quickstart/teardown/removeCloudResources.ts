@@ -2,17 +2,17 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { hasOwnerLabels, getPodName } from "../../../../components/kubernetes";
 import { packageName, shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import { listUnrelatedWorkloads } from "../../../lib/frontend/foreignWorkloads";
-import { type ObjectRef, toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
-import { getName } from "../../../lib/kubernetes/objectMeta";
+import { listUnrelatedWorkloads } from "../../../lib/frontend/listUnrelatedWorkloads";
+import { type ObjectRef, toObjectRef, type KubeApi } from "../../../lib/kubernetes/apiClient";
+import { getName } from "../../../lib/kubernetes/objectMetadataHelpers";
 import { getErrorMessage } from "../../../lib/util/errors";
-import { type JsonObject, getString, getValue } from "../../../lib/util/json";
-import { formatShortList } from "../../../lib/util/text";
-import type { StackSettings } from "../settings";
-import { imageNames } from "../vm/diskImage";
-import { vmName } from "../vm/firstVm";
-import { OneClient, selectOwned } from "../vm/oneClient";
-import { InvalidXml, type XmlElement } from "../vm/xml";
+import { formatShortList } from "../../../lib/util/messageFormatting";
+import { type JsonObject, getString, getValue } from "../../../lib/util/sortAndSearchJson";
+import type { StackSettings } from "../stackConfigValues";
+import { vmName } from "../vm/createFirstVm";
+import { imageNames } from "../vm/ensureAlpineImage";
+import { InvalidXml, type XmlElement } from "../vm/parseXml";
+import { OneClient, selectOwned } from "../vm/runOpenNebulaCommands";
 
 /** The stack that `quickstart` created. */
 type ManagedStack = Pick<StackSettings, "name" | "namespace" | "hypervisor" | "listResources">;

@@ -1,23 +1,23 @@
 import { formatKubeContext } from "../../../../components/kubeClient";
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import { listWorkloadNamespaces } from "../../../lib/frontend/foreignWorkloads";
-import type { KubeApi } from "../../../lib/kubernetes/client";
+import { listWorkloadNamespaces } from "../../../lib/frontend/listUnrelatedWorkloads";
+import type { KubeApi } from "../../../lib/kubernetes/apiClient";
 import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
-import { getName } from "../../../lib/kubernetes/objectMeta";
+import { getName } from "../../../lib/kubernetes/objectMetadataHelpers";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
 import { getErrorMessage, UsageError } from "../../../lib/util/errors";
-import { formatList, formatShortList } from "../../../lib/util/text";
-import { findCluster, type LocalCluster } from "../cluster";
-import { removeAuthorizedKey } from "../host/authorizedKeys";
-import type { Host } from "../host/host";
-import { removeForwarding } from "../host/ipForwarding";
-import { isManagedK3s, removeK3s } from "../host/k3s";
+import { formatList, formatShortList } from "../../../lib/util/messageFormatting";
+import { findCluster, type LocalCluster } from "../findAndAwaitCluster";
+import { removeAuthorizedKey } from "../host/editRootAuthorizedKeys";
+import { planHypervisorUpdate, refreshNodeAddress } from "../host/handleHostAddressChange";
+import type { Host } from "../host/inspectLocalHost";
+import { isManagedK3s, removeK3s } from "../host/installAndRemoveK3s";
+import { removeAptProxy } from "../host/installHypervisorPackages";
+import { removeForwarding } from "../host/iptablesForwardRules";
 import { stopNetwork } from "../host/libvirtNetwork";
-import { planHypervisorUpdate, refreshNodeAddress } from "../host/nodeAddress";
-import { removeAptProxy } from "../host/packages";
 import { runSubcommand, waitForLock } from "../runSubcommand";
-import { StackSettings } from "../settings";
+import { StackSettings } from "../stackConfigValues";
 import {
   removeVmAndHostFiles,
   isEnrolled,
@@ -28,7 +28,7 @@ import {
   releaseVolumes,
   removeVolumes,
   waitForNamespaceDeletion,
-} from "./inventory";
+} from "./removeCloudResources";
 
 /** Deletes what `quickstart` created, and nothing that was added since. Returns the summary to print. */
 export async function tearDown(

@@ -2,11 +2,16 @@ import { randomBytes } from "node:crypto";
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
 import { getErrorMessage } from "../../../lib/util/errors";
-import type { Architecture } from "../host/host";
+import type { Architecture } from "../host/inspectLocalHost";
 import type { LibvirtNetwork } from "../host/libvirtNetwork";
-import { ensureImage, imageNames, removeIncompatibleImage, type Upload } from "./diskImage";
-import { type Attributes, oneadminUserId, type OneClient, readVector } from "./oneClient";
-import type { XmlElement } from "./xml";
+import { ensureImage, imageNames, removeIncompatibleImage, type Upload } from "./ensureAlpineImage";
+import type { XmlElement } from "./parseXml";
+import {
+  type Attributes,
+  oneadminUserId,
+  type OneClient,
+  readVector,
+} from "./runOpenNebulaCommands";
 
 export const vmName = "first";
 

@@ -1,8 +1,8 @@
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import type { Architecture } from "../host/host";
-import { oneadminUserId, type OneClient } from "./oneClient";
-import type { XmlElement } from "./xml";
+import type { Architecture } from "../host/inspectLocalHost";
+import type { XmlElement } from "./parseXml";
+import { oneadminUserId, type OneClient } from "./runOpenNebulaCommands";
 
 /** Names of the first VM's image and template, by the source of the disk. */
 export const imageNames = { marketplace: "alpine", file: "disk" } as const;

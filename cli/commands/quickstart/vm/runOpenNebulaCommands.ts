@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ObjectRef, KubeApi } from "../../../lib/kubernetes/client";
-import { parseXml, type XmlElement } from "./xml";
+import type { ObjectRef, KubeApi } from "../../../lib/kubernetes/apiClient";
+import { parseXml, type XmlElement } from "./parseXml";
 
 // The XML element of each kind of object, by the name of its command without "one".
 const elementNames = {

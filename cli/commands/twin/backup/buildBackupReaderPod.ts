@@ -1,9 +1,14 @@
 import { randomBytes } from "node:crypto";
-import { evaluateProgram } from "../../../lib/evaluate/evaluate";
-import { getObjectKey, hasLabels, getKind, getName } from "../../../lib/kubernetes/objectMeta";
+import { evaluateProgram } from "../../../lib/evaluate/evaluateProgramOffline";
+import {
+  getObjectKey,
+  hasLabels,
+  getKind,
+  getName,
+} from "../../../lib/kubernetes/objectMetadataHelpers";
 import { parseJsonOutput } from "../../../lib/pulumi/cli/runner";
-import type { StackOptions } from "../../../lib/pulumi/stackOptions";
-import type { Backend } from "../../../lib/pulumi/state/backend";
+import type { StackOptions } from "../../../lib/pulumi/parseStackOptions";
+import type { Backend } from "../../../lib/pulumi/state/findAndUseBackend";
 import {
   type JsonObject,
   mapObject,
@@ -11,9 +16,9 @@ import {
   getObjects,
   replaceDeep,
   getString,
-} from "../../../lib/util/json";
-import { backupReaderLabel } from "../clone/manifests";
-import type { UpgradeTarget } from "../upgradeTargets";
+} from "../../../lib/util/sortAndSearchJson";
+import { backupReaderLabel } from "../clone/buildCloneManifests";
+import type { UpgradeTarget } from "../listFrontEndsToTest";
 
 /** The objects that read the backup repository for a clone. */
 export interface BackupReader {

@@ -1,22 +1,27 @@
 import type { Writable } from "node:stream";
 import { CodedError } from "../../../../components/util";
-import { entrypoint } from "../../../lib/frontend/entrypoint";
+import { entrypoint } from "../../../lib/frontend/execEntrypointCommand";
 import {
   parseFailureReason,
   parseResultLine,
   unknownCommandExitCode,
-} from "../../../lib/frontend/imageOutput";
-import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
-import { TextSink } from "../../../lib/kubernetes/execStreams";
+} from "../../../lib/frontend/parseContainerOutput";
+import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/apiClient";
 import {
   getStartBlocker,
   diagnosePod,
   isContainerRunning,
-} from "../../../lib/kubernetes/podStatus";
-import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
+} from "../../../lib/kubernetes/diagnosePodStatus";
+import { TextSink } from "../../../lib/kubernetes/execStreams";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+} from "../../../lib/util/sortAndSearchJson";
 import { waitForPod } from "../clone/waitForPod";
-import type { InterruptibleSession } from "../interrupt";
-import type { BackupReader } from "./readerPod";
+import type { InterruptibleSession } from "../handleInterruptSignals";
+import type { BackupReader } from "./buildBackupReaderPod";
 
 /** The backup from which a clone is restored. */
 export interface CloneBackup {

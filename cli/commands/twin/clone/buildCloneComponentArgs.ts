@@ -1,5 +1,10 @@
-import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
-import type { ImageRelease, UpgradeTarget } from "../upgradeTargets";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+} from "../../../lib/util/sortAndSearchJson";
+import type { ImageRelease, UpgradeTarget } from "../listFrontEndsToTest";
 
 /** The namespace of a clone, and credentials generated only for that clone. */
 export interface CloneIdentity {

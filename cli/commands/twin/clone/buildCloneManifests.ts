@@ -1,14 +1,14 @@
 import { buildDatabaseInitSql } from "../../../../components/database";
-import { isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
-import { getLabel, getKind } from "../../../lib/kubernetes/objectMeta";
-import { withPodSpec } from "../../../lib/simulation/manifests";
+import { isFrontEnd } from "../../../lib/kubernetes/identifyFrontEndObjects";
+import { getLabel, getKind } from "../../../lib/kubernetes/objectMetadataHelpers";
+import { withPodSpec } from "../../../lib/simulation/renderSimulationManifests";
 import {
   type JsonObject,
   getObject,
   getObjects,
   replaceDeep,
   getString,
-} from "../../../lib/util/json";
+} from "../../../lib/util/sortAndSearchJson";
 
 /** Label on a clone's namespace. Its value is the namespace of the original front-end. */
 export const cloneLabel = "opennebula-kubernetes/twin-of";

@@ -1,12 +1,12 @@
 import { buildImage } from "../../../lib/images/build";
 import { deliverImages } from "../../../lib/images/loadIntoCluster";
-import { checkImageExists } from "../../../lib/preflight/registry";
+import { checkImageExists } from "../../../lib/preflight/checkImageRegistry";
 import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
 import { ProcessRunner } from "../../../lib/pulumi/cli/subprocess";
-import type { DesiredState } from "../../../lib/pulumi/desiredState";
-import type { ClusterConnection } from "../../../lib/pulumi/openStack";
-import type { InterruptibleSession } from "../interrupt";
-import type { UpgradeTarget } from "../upgradeTargets";
+import type { ClusterConnection } from "../../../lib/pulumi/connectStackAndCluster";
+import type { DesiredState } from "../../../lib/pulumi/evaluateDesiredState";
+import type { InterruptibleSession } from "../handleInterruptSignals";
+import type { UpgradeTarget } from "../listFrontEndsToTest";
 
 /** Builds and pushes the front-end images that are missing from their registry, as `up` would. */
 export async function ensureCloneImages(

@@ -2,33 +2,33 @@ import { randomBytes } from "node:crypto";
 import { PassThrough } from "node:stream";
 import { CodedError } from "../../../../components/util";
 import { type Downtime, monitorDowntime } from "../../../lib/frontend/downtimeMonitor";
-import { entrypoint } from "../../../lib/frontend/entrypoint";
-import { inlineCause } from "../../../lib/frontend/imageOutput";
-import { type ObjectRef, type KubeApi, ApiError } from "../../../lib/kubernetes/client";
-import { TextSink } from "../../../lib/kubernetes/execStreams";
+import { entrypoint } from "../../../lib/frontend/execEntrypointCommand";
+import { inlineCause } from "../../../lib/frontend/parseContainerOutput";
+import { type ObjectRef, type KubeApi, ApiError } from "../../../lib/kubernetes/apiClient";
 import {
   isReady,
   getStartBlocker,
   type PodProblem,
   diagnosePod,
   isContainerRunning,
-} from "../../../lib/kubernetes/podStatus";
+} from "../../../lib/kubernetes/diagnosePodStatus";
+import { TextSink } from "../../../lib/kubernetes/execStreams";
 import { UsageError } from "../../../lib/util/errors";
-import { type JsonObject, getString } from "../../../lib/util/json";
-import type { CloneBackup, BackupSource } from "../backup/backupSource";
-import { deleteCloneNamespace } from "../cleanup";
-import { raceInterrupt, type InterruptibleSession } from "../interrupt";
-import type { CloneIsolation } from "../report/report";
-import { getStartupOverhead } from "../report/startupOverhead";
-import type { ImageRelease, UpgradeTarget } from "../upgradeTargets";
+import { type JsonObject, getString } from "../../../lib/util/sortAndSearchJson";
+import type { CloneBackup, BackupSource } from "../backup/openBackupForClone";
+import { deleteCloneNamespace } from "../deleteCloneNamespace";
+import { raceInterrupt, type InterruptibleSession } from "../handleInterruptSignals";
+import type { ImageRelease, UpgradeTarget } from "../listFrontEndsToTest";
+import type { CloneIsolation } from "../report/formatUpgradeTestResult";
+import { getStartupOverhead } from "../report/measureCloneStartupOverhead";
 import {
   buildDenyAllPolicies,
   buildIsolationContainer,
   stageAnnotation,
   type CloneStage,
   buildCloneNamespace,
-} from "./manifests";
-import { verifyNetworkPolicies } from "./networkPolicyCheck";
+} from "./buildCloneManifests";
+import { verifyNetworkPolicies } from "./verifyNetworkPolicyEnforcement";
 import { waitForPod } from "./waitForPod";
 
 /** Thrown if the clone's pod can't start and a retry wouldn't help. */

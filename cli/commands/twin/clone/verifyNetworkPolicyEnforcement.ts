@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { CodedError } from "../../../../components/util";
-import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
-import { TextSink } from "../../../lib/kubernetes/execStreams";
+import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/apiClient";
 import {
   getStartBlocker,
   diagnosePod,
   isContainerRunning,
-} from "../../../lib/kubernetes/podStatus";
-import { type JsonObject, getString } from "../../../lib/util/json";
-import type { InterruptibleSession } from "../interrupt";
-import type { ImageRelease } from "../upgradeTargets";
-import { buildPolicy } from "./manifests";
+} from "../../../lib/kubernetes/diagnosePodStatus";
+import { TextSink } from "../../../lib/kubernetes/execStreams";
+import { type JsonObject, getString } from "../../../lib/util/sortAndSearchJson";
+import type { InterruptibleSession } from "../handleInterruptSignals";
+import type { ImageRelease } from "../listFrontEndsToTest";
+import { buildPolicy } from "./buildCloneManifests";
 import { waitForPod } from "./waitForPod";
 
 interface ProbeContext {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { CodedError } from "../../../../components/util";
-import type { JsonObject } from "../../../lib/util/json";
-import type { InterruptibleSession } from "../interrupt";
+import type { JsonObject } from "../../../lib/util/sortAndSearchJson";
+import type { InterruptibleSession } from "../handleInterruptSignals";
 
 // Brief delays aren't reported. The timeout leaves time for a cluster to add a node, or for a registry to recover.
 const [quietSeconds, timeoutSeconds] = [5, 300];

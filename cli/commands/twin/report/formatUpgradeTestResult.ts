@@ -1,6 +1,6 @@
-import { formatList, formatShortList, formatCount } from "../../../lib/util/text";
-import type { CloneBackup } from "../backup/backupSource";
-import type { DatabaseUpgrade } from "./databaseLog";
+import { formatList, formatShortList, formatCount } from "../../../lib/util/messageFormatting";
+import type { CloneBackup } from "../backup/openBackupForClone";
+import type { DatabaseUpgrade } from "./parseDatabaseUpgradeLog";
 
 /** Comparison of the OpenNebula objects of one kind before and after an upgrade. */
 export interface ObjectComparison {

@@ -1,7 +1,7 @@
-import { findLogPhase } from "../../../lib/frontend/imageOutput";
-import { getContainerStartTime } from "../../../lib/kubernetes/podStatus";
-import type { JsonObject } from "../../../lib/util/json";
-import type { CloneStage } from "../clone/manifests";
+import { findLogPhase } from "../../../lib/frontend/parseContainerOutput";
+import { getContainerStartTime } from "../../../lib/kubernetes/diagnosePodStatus";
+import type { JsonObject } from "../../../lib/util/sortAndSearchJson";
+import type { CloneStage } from "../clone/buildCloneManifests";
 
 /**
  * Returns the seconds of startup that only a clone needs: network isolation, the database sidecar, and the setup of

@@ -1,4 +1,4 @@
-import { findLogPhase } from "../../../lib/frontend/imageOutput";
+import { findLogPhase } from "../../../lib/frontend/parseContainerOutput";
 
 /** The result of a database upgrade, according to the log of the oned container. */
 export interface DatabaseUpgrade {

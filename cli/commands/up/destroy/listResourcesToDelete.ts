@@ -1,4 +1,9 @@
-import { type JsonObject, getObject, getString, getStrings } from "../../../lib/util/json";
+import {
+  type JsonObject,
+  getObject,
+  getString,
+  getStrings,
+} from "../../../lib/util/sortAndSearchJson";
 import type { UpOptions } from "../options";
 
 /** Returns the resources that `destroy` deletes, taking --target, --exclude and --exclude-protected into account. */

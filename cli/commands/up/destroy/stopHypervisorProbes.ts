@@ -1,8 +1,13 @@
 import { componentType } from "../../../../components/util";
-import type { KubeApi } from "../../../lib/kubernetes/client";
-import { findCommandPod, isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
-import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
-import { formatShortList } from "../../../lib/util/text";
+import type { KubeApi } from "../../../lib/kubernetes/apiClient";
+import { findCommandPod, isFrontEnd } from "../../../lib/kubernetes/identifyFrontEndObjects";
+import { formatShortList } from "../../../lib/util/messageFormatting";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+} from "../../../lib/util/sortAndSearchJson";
 
 const scheduleCommand = [
   "ruby",

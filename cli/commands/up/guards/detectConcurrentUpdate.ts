@@ -1,6 +1,6 @@
-import { readState } from "../../../lib/pulumi/state/checkpoint";
-import type { JsonObject } from "../../../lib/util/json";
-import type { UpContext } from "../context";
+import { readState } from "../../../lib/pulumi/state/readStackState";
+import type { JsonObject } from "../../../lib/util/sortAndSearchJson";
+import type { UpContext } from "../upContextType";
 
 /**
  * Rereads the state. Returns an updated context if the stack was deployed since the preview, and undefined otherwise.

@@ -1,13 +1,13 @@
 import { componentType, shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import { toObjectRef } from "../../../lib/kubernetes/client";
-import { isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
-import { getName } from "../../../lib/kubernetes/objectMeta";
-import type { PlanStep } from "../../../lib/plan/compare/step";
-import { getObject, getString } from "../../../lib/util/json";
-import { formatList } from "../../../lib/util/text";
-import type { UpContext } from "../context";
-import type { UpdatePlan } from "../plan/plan";
+import { toObjectRef } from "../../../lib/kubernetes/apiClient";
+import { isFrontEnd } from "../../../lib/kubernetes/identifyFrontEndObjects";
+import { getName } from "../../../lib/kubernetes/objectMetadataHelpers";
+import type { PlanStep } from "../../../lib/plan/compare/stepTypes";
+import { formatList } from "../../../lib/util/messageFormatting";
+import { getObject, getString } from "../../../lib/util/sortAndSearchJson";
+import type { UpdatePlan } from "../plan/buildUpdatePlan";
+import type { UpContext } from "../upContextType";
 
 /**
  * Returns an error message if the plan deletes a running front-end, which only `destroy` may do. The usual cause is an

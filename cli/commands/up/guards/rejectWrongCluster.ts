@@ -2,9 +2,9 @@ import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
 import { getClusterId } from "../../../lib/kubernetes/clusterId";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
-import type { ClusterConnection } from "../../../lib/pulumi/openStack";
-import type { Backend } from "../../../lib/pulumi/state/backend";
-import { readCluster } from "../../../lib/pulumi/state/stackTags";
+import type { ClusterConnection } from "../../../lib/pulumi/connectStackAndCluster";
+import { readCluster } from "../../../lib/pulumi/state/deploymentRecordsInTags";
+import type { Backend } from "../../../lib/pulumi/state/findAndUseBackend";
 import { UsageError } from "../../../lib/util/errors";
 import type { UpOptions } from "../options";
 

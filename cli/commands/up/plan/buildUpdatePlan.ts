@@ -1,15 +1,15 @@
-import type { StackSnapshot } from "../../../lib/plan/compare/snapshot";
-import type { PlanStep } from "../../../lib/plan/compare/step";
-import { convertEngineSteps } from "../../../lib/plan/engine/steps";
-import { groupByFrontEnd, formatObject } from "../../../lib/plan/frontEndChange";
-import { type PlanSection, buildPlanSections } from "../../../lib/plan/plan";
-import { formatStepTitle } from "../../../lib/plan/render/text";
-import { isObjectRetained } from "../../../lib/plan/rules/auxiliaryResources";
-import { listChangedInputs } from "../../../lib/plan/rules/restartReasons";
-import type { ChangedInputs } from "../../../lib/pulumi/state/stackTags";
-import { toSingleLine } from "../../../lib/terminal/output";
-import { formatList } from "../../../lib/util/text";
-import type { EngineEventCollector } from "../progress/engineEvents";
+import type { StackSnapshot } from "../../../lib/plan/compare/createRedactedSnapshot";
+import type { PlanStep } from "../../../lib/plan/compare/stepTypes";
+import { type PlanSection, buildPlanSections } from "../../../lib/plan/computePlan";
+import { convertEngineSteps } from "../../../lib/plan/engine/eventsToPlanSteps";
+import { groupByFrontEnd, formatObject } from "../../../lib/plan/groupStepsByFrontEnd";
+import { formatStepTitle } from "../../../lib/plan/render/formatStepsAndDiffs";
+import { isObjectRetained } from "../../../lib/plan/rules/describeAuxiliaryResources";
+import { listChangedInputs } from "../../../lib/plan/rules/restart/findInputsCausingRestart";
+import type { ChangedInputs } from "../../../lib/pulumi/state/deploymentRecordsInTags";
+import { toSingleLine } from "../../../lib/terminal/sanitizedOutput";
+import { formatList } from "../../../lib/util/messageFormatting";
+import type { EngineEventCollector } from "../progress/collectEngineEvents";
 
 /** What an update will do, according to the engine's preview. */
 export interface UpdatePlan {

@@ -2,8 +2,8 @@ import { createInterface } from "node:readline/promises";
 import type { Readable } from "node:stream";
 import { promptLine } from "../../../lib/terminal/prompt";
 import { UsageError } from "../../../lib/util/errors";
-import { formatShortList } from "../../../lib/util/text";
-import type { UpdatePlan } from "./plan";
+import { formatShortList } from "../../../lib/util/messageFormatting";
+import type { UpdatePlan } from "./buildUpdatePlan";
 
 /** Returns true if the CLI runs in an interactive terminal. */
 export function canPrompt(): boolean {

@@ -1,18 +1,18 @@
 import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
-import type { DesiredState } from "../../../lib/pulumi/desiredState";
-import { readUnfinished, readRestarts } from "../../../lib/pulumi/state/stackTags";
-import { withTimeoutFallback } from "../../../lib/util/async";
-import { readProject } from "../../../lib/yaml/projectFile";
-import type { UpContext } from "../context";
-import { EngineEventCollector } from "../progress/engineEvents";
+import type { DesiredState } from "../../../lib/pulumi/evaluateDesiredState";
+import { readUnfinished, readRestarts } from "../../../lib/pulumi/state/deploymentRecordsInTags";
+import { withTimeoutFallback } from "../../../lib/util/withTimeoutFallback";
+import { readProject } from "../../../lib/yaml/readPulumiProjectFile";
+import { getPreviewArgs } from "../buildPulumiFlags";
+import { listUnboundPvcs } from "../deleteUnboundPvcs";
+import { EngineEventCollector } from "../progress/collectEngineEvents";
 import { needsPassphrase, runWithProgress } from "../progress/runWithProgress";
-import { getPreviewArgs } from "../pulumiFlags";
-import { listUnboundPvcs } from "../unboundPvcs";
-import { canPrompt, promptSecret } from "./confirm";
-import { getDesiredStateFromPreview } from "./desiredFromPreview";
-import { areStepsNoOps } from "./noOpSteps";
-import { type UpdatePlan, buildUpdatePlan } from "./plan";
+import type { UpContext } from "../upContextType";
+import { type UpdatePlan, buildUpdatePlan } from "./buildUpdatePlan";
+import { getDesiredStateFromPreview } from "./desiredStateFromPreview";
+import { areStepsNoOps } from "./detectNoOpSteps";
+import { canPrompt, promptSecret } from "./promptConfirmationAndSecrets";
 
 type PreviewContext = Pick<UpContext, "upOptions" | "backend" | "printed" | "cluster">;
 

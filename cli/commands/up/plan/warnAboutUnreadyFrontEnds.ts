@@ -1,10 +1,10 @@
 import { listReplicaPods } from "../../../lib/frontend/downtimeMonitor";
-import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
-import { getName, getNamespace } from "../../../lib/kubernetes/objectMeta";
-import { isReady, diagnosePod } from "../../../lib/kubernetes/podStatus";
-import { listStateFrontEnds } from "../../../lib/pulumi/state/checkpoint";
-import { toSingleLine } from "../../../lib/terminal/output";
-import type { JsonObject } from "../../../lib/util/json";
+import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/apiClient";
+import { isReady, diagnosePod } from "../../../lib/kubernetes/diagnosePodStatus";
+import { getName, getNamespace } from "../../../lib/kubernetes/objectMetadataHelpers";
+import { listStateFrontEnds } from "../../../lib/pulumi/state/readStackState";
+import { toSingleLine } from "../../../lib/terminal/sanitizedOutput";
+import type { JsonObject } from "../../../lib/util/sortAndSearchJson";
 
 /**
  * Describes each front-end that is already down before the update, because the plan's downtime estimate then means

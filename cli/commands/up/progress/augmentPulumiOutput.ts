@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { formatProgressLine, progressVariable } from "../../../../components/progress";
 import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
-import type { Terminal } from "../../../lib/terminal/output";
-import type { JobLogListener } from "./jobLogs";
+import type { Terminal } from "../../../lib/terminal/sanitizedOutput";
+import type { JobLogListener } from "./pollJobLogs";
 
 /**
  * Adds Job logs to Pulumi's native output. On a terminal, Pulumi draws over anything that other processes print, so the

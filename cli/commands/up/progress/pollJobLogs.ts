@@ -1,11 +1,11 @@
 import { stripVTControlCharacters } from "node:util";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
-import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
-import { hasLabels, sortNewestFirst } from "../../../lib/kubernetes/objectMeta";
-import { truncate, escapeControlCharacters } from "../../../lib/terminal/output";
-import { type JsonObject, getObjects, getString } from "../../../lib/util/json";
-import { abortIfStuck } from "./abortPreflightJob";
-import { type AwaitedJob, AwaitedJobs } from "./engineEvents";
+import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/apiClient";
+import { hasLabels, sortNewestFirst } from "../../../lib/kubernetes/objectMetadataHelpers";
+import { truncate, escapeControlCharacters } from "../../../lib/terminal/sanitizedOutput";
+import { type JsonObject, getObjects, getString } from "../../../lib/util/sortAndSearchJson";
+import { abortIfStuck } from "./abortStuckPreflightJob";
+import { type AwaitedJob, AwaitedJobs } from "./collectEngineEvents";
 
 /** Receives the latest log line of a Job. */
 export type JobLogListener = (job: AwaitedJob, text: string) => void;

@@ -1,7 +1,7 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { shell } from "../../../../components/util";
-import { simplifyError } from "./errorText";
-import { simplifyRow } from "./nativeOutput";
+import { simplifyRow } from "./augmentPulumiOutput";
+import { simplifyError } from "./simplifyProviderErrors";
 
 /** Prints diagnostics from the program, the providers and the engine, without duplicates. */
 export class DiagnosticPrinter {

@@ -6,12 +6,12 @@ import {
   truncate,
   escapeControlCharacters,
   type Terminal,
-} from "../../../lib/terminal/output";
-import { formatList } from "../../../lib/util/text";
-import { formatDuration } from "../../../lib/util/time";
-import { DiagnosticPrinter } from "./diagnostics";
-import { simplifyStatus } from "./errorText";
-import type { JobLogListener } from "./jobLogs";
+} from "../../../lib/terminal/sanitizedOutput";
+import { formatDuration } from "../../../lib/util/formatTimeAgo";
+import { formatList } from "../../../lib/util/messageFormatting";
+import type { JobLogListener } from "./pollJobLogs";
+import { DiagnosticPrinter } from "./printDiagnostics";
+import { simplifyStatus } from "./simplifyProviderErrors";
 
 /**
  * The verb that is logged when a step completes. Steps of other operations only read or clean up the state, and aren't

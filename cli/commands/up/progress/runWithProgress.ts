@@ -1,12 +1,12 @@
 import { commandName } from "../../../lib/args/parse";
-import type { KubeApi } from "../../../lib/kubernetes/client";
+import type { KubeApi } from "../../../lib/kubernetes/apiClient";
 import type { ObserveResult, ExecOptions } from "../../../lib/pulumi/cli/runner";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
-import { parseLocks, describeLocks } from "../../../lib/pulumi/state/lock";
-import type { DisplayMode } from "../pulumiFlags";
-import type { EngineEventCollector } from "./engineEvents";
-import { JobLogPoller } from "./jobLogs";
-import { NativeProgress, getRowFormatter } from "./nativeOutput";
+import { parseLocks, describeLocks } from "../../../lib/pulumi/state/inspectStackLocks";
+import type { DisplayMode } from "../buildPulumiFlags";
+import { NativeProgress, getRowFormatter } from "./augmentPulumiOutput";
+import type { EngineEventCollector } from "./collectEngineEvents";
+import { JobLogPoller } from "./pollJobLogs";
 import { ProgressRenderer } from "./renderer";
 
 /** Describes a run of `pulumi preview` or `pulumi up`. */

@@ -1,4 +1,4 @@
-import { simplifyRow } from "./nativeOutput";
+import { simplifyRow } from "./augmentPulumiOutput";
 
 // Boilerplate that the provider puts before the reason for a failure. Our output already names the resource.
 const prefixes: readonly RegExp[] = [

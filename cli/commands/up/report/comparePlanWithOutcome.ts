@@ -1,12 +1,12 @@
 import type { Downtime } from "../../../lib/frontend/downtimeMonitor";
-import type { StepOperation, PlanStep } from "../../../lib/plan/compare/step";
-import { convertEngineSteps } from "../../../lib/plan/engine/steps";
-import { formatObject } from "../../../lib/plan/frontEndChange";
-import type { PlanSection } from "../../../lib/plan/plan";
+import type { StepOperation, PlanStep } from "../../../lib/plan/compare/stepTypes";
+import type { PlanSection } from "../../../lib/plan/computePlan";
+import { convertEngineSteps } from "../../../lib/plan/engine/eventsToPlanSteps";
+import { formatObject } from "../../../lib/plan/groupStepsByFrontEnd";
 import { getExpectedSteps, type PlanItem } from "../../../lib/plan/planItem";
-import { formatList } from "../../../lib/util/text";
-import type { UpdatePlan } from "../plan/plan";
-import type { EngineEventCollector } from "../progress/engineEvents";
+import { formatList } from "../../../lib/util/messageFormatting";
+import type { UpdatePlan } from "../plan/buildUpdatePlan";
+import type { EngineEventCollector } from "../progress/collectEngineEvents";
 
 /** How well a plan matched the update. */
 export interface PlanAccuracy {

@@ -1,12 +1,17 @@
 import { componentType } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
 import type { Downtime } from "../../../lib/frontend/downtimeMonitor";
-import type { DowntimeSeconds } from "../../../lib/pulumi/state/stackTags";
-import { toSingleLine } from "../../../lib/terminal/output";
-import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
-import { formatShortList } from "../../../lib/util/text";
-import type { UpdatePlan } from "../plan/plan";
-import type { EngineEventCollector } from "../progress/engineEvents";
+import type { DowntimeSeconds } from "../../../lib/pulumi/state/deploymentRecordsInTags";
+import { toSingleLine } from "../../../lib/terminal/sanitizedOutput";
+import { formatShortList } from "../../../lib/util/messageFormatting";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+} from "../../../lib/util/sortAndSearchJson";
+import type { UpdatePlan } from "../plan/buildUpdatePlan";
+import type { EngineEventCollector } from "../progress/collectEngineEvents";
 
 /**
  * Returns the lines that are printed for each front-end after an update: its Sunstone URL and its pending hypervisors.

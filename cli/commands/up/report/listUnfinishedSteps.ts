@@ -1,10 +1,10 @@
 import { componentType } from "../../../../components/util";
-import { getResourceKey } from "../../../lib/plan/compare/resourceKey";
-import { formatObject } from "../../../lib/plan/frontEndChange";
-import { formatShortList } from "../../../lib/util/text";
-import { formatDuration } from "../../../lib/util/time";
-import type { UpdatePlan } from "../plan/plan";
-import type { EngineEventCollector } from "../progress/engineEvents";
+import { getResourceKey } from "../../../lib/plan/compare/urnToResourceKey";
+import { formatObject } from "../../../lib/plan/groupStepsByFrontEnd";
+import { formatDuration } from "../../../lib/util/formatTimeAgo";
+import { formatShortList } from "../../../lib/util/messageFormatting";
+import type { UpdatePlan } from "../plan/buildUpdatePlan";
+import type { EngineEventCollector } from "../progress/collectEngineEvents";
 
 /** Describes a failed or canceled update, and lists the planned steps that didn't complete. */
 export function describeRemainingWork(

@@ -6,13 +6,13 @@ import {
   type ProviderSettings,
 } from "../../../../components/kubeClient";
 import { componentType } from "../../../../components/util";
-import { isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
-import type { StateProvider, StackState } from "../../../lib/pulumi/state/checkpoint";
+import { isFrontEnd } from "../../../lib/kubernetes/identifyFrontEndObjects";
+import type { StateProvider, StackState } from "../../../lib/pulumi/state/readStackState";
 import { getErrorMessage, tryOrUndefined } from "../../../lib/util/errors";
-import { getObject } from "../../../lib/util/json";
-import { formatList } from "../../../lib/util/text";
-import { listDestroyTargets } from "../destroy/targets";
-import { describeVolumeOutcome } from "../destroy/volumes";
+import { formatList } from "../../../lib/util/messageFormatting";
+import { getObject } from "../../../lib/util/sortAndSearchJson";
+import { listDestroyTargets } from "../destroy/listResourcesToDelete";
+import { describeVolumeOutcome } from "../destroy/reportRetainedVolumes";
 import { isUpOrPreview, type UpOptions } from "../options";
 
 const actions: Readonly<Record<UpOptions["command"], (clusters: string) => string>> = {

@@ -1,16 +1,16 @@
 import type { ProviderSettings } from "../../../../components/kubeClient";
 import { commandName } from "../../../lib/args/parse";
-import { resolveEntryPoint } from "../../../lib/evaluate/runtime/languages";
+import { resolveEntryPoint } from "../../../lib/evaluate/runtime/launchCommandPerLanguage";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
-import { type ClusterConnection, connectCluster } from "../../../lib/pulumi/openStack";
-import { type Backend, readProviderSettings } from "../../../lib/pulumi/state/backend";
-import { readState, type StackState } from "../../../lib/pulumi/state/checkpoint";
+import { type ClusterConnection, connectCluster } from "../../../lib/pulumi/connectStackAndCluster";
+import { type Backend, readProviderSettings } from "../../../lib/pulumi/state/findAndUseBackend";
+import { readState, type StackState } from "../../../lib/pulumi/state/readStackState";
 import { UsageError } from "../../../lib/util/errors";
-import { readProject } from "../../../lib/yaml/projectFile";
-import { checkClusterIdentity } from "../guards/clusterIdentity";
-import { identifyFrontEnds, describeIdentityMismatch } from "../guards/objectIdentity";
+import { readProject } from "../../../lib/yaml/readPulumiProjectFile";
+import { identifyFrontEnds, describeIdentityMismatch } from "../guards/compareFrontEndUids";
+import { checkClusterIdentity } from "../guards/rejectWrongCluster";
 import { isUpOrPreview, type UpOptions } from "../options";
-import { describeTarget, getFrontEndProvider } from "./describeTarget";
+import { describeTarget, getFrontEndProvider } from "./describeStackAndCluster";
 
 /** The state and the cluster that an operation works on. */
 export interface OperationTarget {

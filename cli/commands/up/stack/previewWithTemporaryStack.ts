@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { findStackFile, removeEncryptionSalt } from "../../../lib/evaluate/config/stackConfig";
+import { findStackFile, removeEncryptionSalt } from "../../../lib/evaluate/config/readStackConfig";
 import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
 import type { CommandResult, CommandContext } from "../../../lib/pulumi/commandContext";
 import { writeFileAtomically } from "../../../lib/util/atomicWrite";
-import { readProject } from "../../../lib/yaml/projectFile";
+import { readProject } from "../../../lib/yaml/readPulumiProjectFile";
 
 /**
  * Runs a preview of a stack that doesn't exist yet. Pulumi requires a stack, so `run` creates one and calls

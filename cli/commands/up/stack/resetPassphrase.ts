@@ -5,30 +5,35 @@ import {
   findStackFile,
   isSecure,
   removeEncryptionSalt,
-} from "../../../lib/evaluate/config/stackConfig";
+} from "../../../lib/evaluate/config/readStackConfig";
 import {
   toPulumiError,
   type ExecOptions,
   type ProcessResult,
 } from "../../../lib/pulumi/cli/runner";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
-import { getArchiveName } from "../../../lib/pulumi/state/archivedStack";
-import { Backend, findBackend } from "../../../lib/pulumi/state/backend";
+import { getArchiveName } from "../../../lib/pulumi/state/archivedStackNames";
+import { Backend, findBackend } from "../../../lib/pulumi/state/findAndUseBackend";
 import {
   hasPassphrase,
   isLocalBackend,
   createLocalBackend,
   withGeneratedPassphrase,
   withPassphrase,
-} from "../../../lib/pulumi/state/localBackend";
+} from "../../../lib/pulumi/state/localBackendAndPassphrase";
 import { confirm } from "../../../lib/terminal/prompt";
 import { writeFileAtomically } from "../../../lib/util/atomicWrite";
 import { UsageError } from "../../../lib/util/errors";
-import { isObject, type Json, type JsonObject, getObject } from "../../../lib/util/json";
-import { formatList } from "../../../lib/util/text";
-import { readProject, readYaml } from "../../../lib/yaml/projectFile";
+import { formatList } from "../../../lib/util/messageFormatting";
+import {
+  isObject,
+  type Json,
+  type JsonObject,
+  getObject,
+} from "../../../lib/util/sortAndSearchJson";
+import { readProject, readYaml } from "../../../lib/yaml/readPulumiProjectFile";
 import type { UpOptions } from "../options";
-import { canPrompt, promptSecret, promptConfigSecrets } from "../plan/confirm";
+import { canPrompt, promptSecret, promptConfigSecrets } from "../plan/promptConfirmationAndSecrets";
 
 interface ResetOptions {
   readonly stack: string;

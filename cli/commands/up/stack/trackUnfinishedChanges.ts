@@ -4,14 +4,14 @@ import {
   recordCluster,
   recordUnfinished,
   readUnfinished,
-} from "../../../lib/pulumi/state/stackTags";
-import { warn } from "../../../lib/terminal/output";
-import { withTimeoutFallback } from "../../../lib/util/async";
+} from "../../../lib/pulumi/state/deploymentRecordsInTags";
+import { warn } from "../../../lib/terminal/sanitizedOutput";
 import { getErrorMessage } from "../../../lib/util/errors";
-import { readProject } from "../../../lib/yaml/projectFile";
-import type { UpContext } from "../context";
-import { type UpdatePlan, buildUpdatePlan } from "../plan/plan";
-import type { EngineEventCollector } from "../progress/engineEvents";
+import { withTimeoutFallback } from "../../../lib/util/withTimeoutFallback";
+import { readProject } from "../../../lib/yaml/readPulumiProjectFile";
+import { type UpdatePlan, buildUpdatePlan } from "../plan/buildUpdatePlan";
+import type { EngineEventCollector } from "../progress/collectEngineEvents";
+import type { UpContext } from "../upContextType";
 
 /**
  * Runs an update, and keeps its changed inputs in a stack tag until an update succeeds. After an interruption, the next

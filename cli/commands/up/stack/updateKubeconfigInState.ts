@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { findClusterEntry, type ProviderSettings } from "../../../../components/kubeClient";
 import { loadKubeconfig } from "../../../../components/yaml";
-import { toStateSecret } from "../../../lib/adopt/providerState/stateSecrets";
-import type { Backend } from "../../../lib/pulumi/state/backend";
+import { toStateSecret } from "../../../lib/adopt/providerState/wrapSecretsForImport";
+import type { Backend } from "../../../lib/pulumi/state/findAndUseBackend";
 import { UsageError, tryOrUndefined } from "../../../lib/util/errors";
 import {
   asObject,
@@ -11,9 +11,9 @@ import {
   getObject,
   getObjects,
   getString,
-} from "../../../lib/util/json";
+} from "../../../lib/util/sortAndSearchJson";
 import type { UpOptions } from "../options";
-import type { OperationTarget } from "./resolveTarget";
+import type { OperationTarget } from "./loadStateAndConnect";
 
 /**
  * Copies the configured kubeconfig into the default provider's state. Otherwise Pulumi would interpret a new address or

@@ -1,5 +1,5 @@
-import { isSecret, markSecret, revealSecrets } from "../../evaluate/resources/secrets";
-import { getKind, getName, getNamespace } from "../../kubernetes/objectMeta";
+import { isSecret, markSecret, revealSecrets } from "../../evaluate/resources/markAndRedactSecrets";
+import { getKind, getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import {
   asObject,
   isObject,
@@ -8,9 +8,9 @@ import {
   mapObject,
   getObject,
   getString,
-} from "../../util/json";
-import { findPulumiManager } from "../fieldManagers";
-import { toStateSecret } from "./stateSecrets";
+} from "../../util/sortAndSearchJson";
+import { findPulumiManager } from "../findFieldManagers";
+import { toStateSecret } from "./wrapSecretsForImport";
 
 /** Annotation that the Kubernetes provider sets on auto-named objects. */
 const autonamed = "pulumi.com/autonamed";

@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
 import type { ProviderSettings } from "../../../../components/kubeClient";
 import { packageName } from "../../../../components/util";
-import { kubernetesProviderType } from "../../kubernetes/providerCluster";
-import type { Backend } from "../../pulumi/state/backend";
-import { getProviderReference } from "../../pulumi/state/checkpoint";
+import { kubernetesProviderType } from "../../kubernetes/findProviderCluster";
+import type { Backend } from "../../pulumi/state/findAndUseBackend";
+import { getProviderReference } from "../../pulumi/state/readStackState";
 import { UsageError } from "../../util/errors";
-import { type JsonObject, getString } from "../../util/json";
-import { toStateSecret } from "./stateSecrets";
+import { type JsonObject, getString } from "../../util/sortAndSearchJson";
+import { toStateSecret } from "./wrapSecretsForImport";
 
 /** Major versions of the providers whose state layout this adapter reproduces. */
 export const supportedProviderMajors = { kubernetes: 4, random: 4, tls: 5 };

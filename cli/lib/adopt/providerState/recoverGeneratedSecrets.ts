@@ -1,10 +1,10 @@
 import { createHash, createPrivateKey, createPublicKey } from "node:crypto";
-import type { Registration } from "../../evaluate/resources/resource";
 import {
   createPlaceholder,
   placeholderPrefix,
   revealSecrets,
-} from "../../evaluate/resources/secrets";
+} from "../../evaluate/resources/markAndRedactSecrets";
+import type { Registration } from "../../evaluate/resources/resourceTypesAndUrns";
 import {
   asObject,
   isObject,
@@ -12,8 +12,8 @@ import {
   type JsonObject,
   mapObject,
   getObject,
-} from "../../util/json";
-import { toStateSecret } from "./stateSecrets";
+} from "../../util/sortAndSearchJson";
+import { toStateSecret } from "./wrapSecretsForImport";
 
 /** Generated values found in live Secrets, keyed by the placeholder that represents each during evaluation. */
 export type GeneratedValues = ReadonlyMap<string, string>;

@@ -10,15 +10,15 @@ import {
   getObject,
   type Json,
   type JsonObject,
-} from "../../util/json";
-import { type Project, readProject, readYaml } from "../../yaml/projectFile";
-import { createSettingPlaceholder } from "../resources/secrets";
+} from "../../util/sortAndSearchJson";
+import { type Project, readProject, readYaml } from "../../yaml/readPulumiProjectFile";
+import { createSettingPlaceholder } from "../resources/markAndRedactSecrets";
 import {
   type ConfigType,
   listConfigDeclarations,
   checkConfigType,
   type ConfigDeclaration,
-} from "./projectConfig";
+} from "./projectConfigDeclarations";
 import { checkStackFileStructure } from "./validateStackFile";
 
 /** A stack's configuration as the SDK reads it. */

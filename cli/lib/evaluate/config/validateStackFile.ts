@@ -1,8 +1,8 @@
 import { findUnknownConfigKeys } from "../../../../components/util";
 import { decodeTextFile } from "../../../../components/yaml";
 import { UsageError } from "../../util/errors";
-import { readSettingsFile } from "../../util/inputLimits";
-import { isObject, type JsonObject } from "../../util/json";
+import { readSettingsFile } from "../../util/inputSizeLimits";
+import { isObject, type JsonObject } from "../../util/sortAndSearchJson";
 
 /** Top-level keys that Pulumi reads in a stack configuration file. */
 const pulumiKeys = /^(config|environment|secretsprovider|encryptedkey|encryptionsalt)$/;

@@ -1,10 +1,10 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { getKind } from "../../kubernetes/objectMeta";
-import { type JsonObject, getObject, getObjects, getString } from "../../util/json";
+import { getKind } from "../../kubernetes/objectMetadataHelpers";
+import { type JsonObject, getObject, getObjects, getString } from "../../util/sortAndSearchJson";
 import { toYaml } from "../../yaml/dump";
-import { readYaml } from "../../yaml/projectFile";
-import type { ManifestFile } from "./files";
+import { readYaml } from "../../yaml/readPulumiProjectFile";
+import type { ManifestFile } from "./writeManifestFiles";
 
 /**
  * Keeps each StatefulSet's `volumeClaimTemplates` as previously written to `directory`, because the field is immutable.

@@ -1,5 +1,5 @@
 import { createHash, scryptSync } from "node:crypto";
-import { getName } from "../../kubernetes/objectMeta";
+import { getName } from "../../kubernetes/objectMetadataHelpers";
 import {
   asObject,
   isObject,
@@ -10,9 +10,8 @@ import {
   getString,
   getValue,
   type JsonObject,
-} from "../../util/json";
-import { listImmutableFields } from "../resources/replacementFields";
-import type { ResourceRequest } from "../resources/resource";
+} from "../../util/sortAndSearchJson";
+import { listImmutableFields } from "../resources/fieldsForcingReplacement";
 import {
   concealSecrets,
   isSecret,
@@ -20,7 +19,8 @@ import {
   createPlaceholder,
   placeholderPrefix,
   revealSecrets,
-} from "../resources/secrets";
+} from "../resources/markAndRedactSecrets";
+import type { ResourceRequest } from "../resources/resourceTypesAndUrns";
 
 /** A Kubernetes object as it would be applied. */
 export interface Manifest {

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { hasLabels, getKind, getName, getNamespace } from "../../kubernetes/objectMeta";
+import { hasLabels, getKind, getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { UsageError } from "../../util/errors";
-import { isObject, getString, type Json, type JsonObject } from "../../util/json";
+import { isObject, getString, type Json, type JsonObject } from "../../util/sortAndSearchJson";
 import { toYaml } from "../../yaml/dump";
-import { finalizeManifest, type Manifest } from "./render";
+import { finalizeManifest, type Manifest } from "./resourceToManifest";
 
 export interface ManifestFile {
   readonly file: string;

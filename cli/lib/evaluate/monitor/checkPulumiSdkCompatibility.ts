@@ -3,8 +3,8 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { isAtLeast } from "../../../../components/util";
 import { UsageError, tryOrUndefined } from "../../util/errors";
-import { tryParseJson, getString } from "../../util/json";
-import type { Project } from "../../yaml/projectFile";
+import { tryParseJson, getString } from "../../util/sortAndSearchJson";
+import type { Project } from "../../yaml/readPulumiProjectFile";
 
 /** Oldest supported version of `@pulumi/pulumi`. All later 3.x versions are supported. */
 export const oldestSdkVersion = "3.248.0";

@@ -4,12 +4,12 @@ import * as resource from "@pulumi/pulumi/proto/resource_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { Struct, Value } from "google-protobuf/google/protobuf/struct_pb";
 import { getErrorMessage } from "../../util/errors";
-import type { JsonObject } from "../../util/json";
-import type { ComponentPlugin } from "./componentPlugin";
-import type { MockMonitor } from "./mockMonitor";
+import type { JsonObject } from "../../util/sortAndSearchJson";
+import { toResourceRequest } from "./convertRegistrationRequests";
+import type { MockMonitor } from "./mockResourceMonitor";
 import { fromStruct, toStruct } from "./protoStruct";
-import { toResourceRequest } from "./registration";
-import type { TransformRunner } from "./transforms";
+import type { ComponentPlugin } from "./runComponentProviderPlugin";
+import type { TransformRunner } from "./runResourceTransforms";
 
 /** Handles one gRPC call. */
 export type RpcHandler = (

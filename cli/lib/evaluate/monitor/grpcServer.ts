@@ -16,12 +16,12 @@ import {
   SetRootResourceResponse,
 } from "@pulumi/pulumi/proto/engine_pb";
 import { ResourceMonitorService } from "@pulumi/pulumi/proto/resource_grpc_pb";
-import { ComponentPlugin } from "./componentPlugin";
-import { createMonitorHandlers, type RpcHandler, createUnaryHandler } from "./handlers";
-import { type MonitorEndpoint, openEndpoint } from "./listener";
-import type { MockMonitor } from "./mockMonitor";
-import { loadSchema } from "./schemaLoader";
-import { TransformRunner } from "./transforms";
+import { createMonitorHandlers, type RpcHandler, createUnaryHandler } from "./grpcHandlers";
+import { loadSchema } from "./loadPackageSchema";
+import type { MockMonitor } from "./mockResourceMonitor";
+import { type MonitorEndpoint, openEndpoint } from "./openPortAndQueueConnections";
+import { ComponentPlugin } from "./runComponentProviderPlugin";
+import { TransformRunner } from "./runResourceTransforms";
 
 /** Serves the engine's gRPC services, backed by the mock monitor, for programs in any language. */
 export async function serveMonitor(

@@ -1,8 +1,8 @@
 // Adapter for the Pulumi SDK's internals: its gRPC protocol, mock hooks and program runner. Nothing else in the CLI may use them.
-import { buildProgramCommand, type ProgramLaunch } from "../runtime/languages";
+import { buildProgramCommand, type ProgramLaunch } from "../runtime/launchCommandPerLanguage";
 import { type ProgramResult, runProgram } from "../runtime/runProgram";
-import { openEndpoint } from "./listener";
-import { MockMonitor } from "./mockMonitor";
+import { MockMonitor } from "./mockResourceMonitor";
+import { openEndpoint } from "./openPortAndQueueConnections";
 
 /** Runs a program in a child process, and serves the mock monitor to it over gRPC. */
 export async function runWithMonitorServer(
@@ -14,13 +14,15 @@ export async function runWithMonitorServer(
   const command = buildProgramCommand(launch, address);
   const result =
     "host" in command
-      ? import("./languageHost.js").then(({ runWithLanguageHost }) =>
+      ? import("./runWithLanguageHost.js").then(({ runWithLanguageHost }) =>
           runWithLanguageHost(command.host, launch, address),
         )
       : runProgram(command, launch, output);
   // The server's modules load while the program starts.
   const monitor = new MockMonitor(launch);
-  const server = import("./server.js").then(({ serveMonitor }) => serveMonitor(monitor, endpoint));
+  const server = import("./grpcServer.js").then(({ serveMonitor }) =>
+    serveMonitor(monitor, endpoint),
+  );
   try {
     return { ...(await result), findings: monitor };
   } finally {

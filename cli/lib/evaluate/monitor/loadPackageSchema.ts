@@ -6,9 +6,9 @@ import { ResourceProviderClient } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import * as provider from "@pulumi/pulumi/proto/provider_pb";
 import { packageName, packageRoot } from "../../../../components/util";
 import { UsageError } from "../../util/errors";
-import { findPlugin } from "../../util/pulumiBinaries";
-import { startPluginProcess } from "../runtime/pluginProcess";
-import { promisifyRpc } from "./promisify";
+import { findPlugin } from "../../util/findExecutablesAndPlugins";
+import { startPluginProcess } from "../runtime/startPluginProcess";
+import { promisifyRpc } from "./promisifyRpc";
 
 /** Loads a package schema: from schema.json for this package, and from the provider plugin for any other. */
 export async function loadSchema(

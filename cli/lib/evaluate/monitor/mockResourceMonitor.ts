@@ -1,4 +1,4 @@
-import { getKind } from "../../kubernetes/objectMeta";
+import { getKind } from "../../kubernetes/objectMetadataHelpers";
 import { getErrorMessage } from "../../util/errors";
 import {
   mapObject,
@@ -7,12 +7,21 @@ import {
   getString,
   type Json,
   type JsonObject,
-} from "../../util/json";
+} from "../../util/sortAndSearchJson";
 import { loadAll } from "../../yaml/jsYaml";
-import type { Project } from "../../yaml/projectFile";
-import { renderManifest, type Manifest } from "../manifests/render";
-import { buildMockResponse, hasMockOutputs, type Placeholder } from "../resources/placeholders";
-import { computeIdentityHash } from "../resources/replacementFields";
+import type { Project } from "../../yaml/readPulumiProjectFile";
+import { renderManifest, type Manifest } from "../manifests/resourceToManifest";
+import { computeIdentityHash } from "../resources/fieldsForcingReplacement";
+import {
+  createPlaceholder,
+  collectSecretStrings,
+  findNonStringSecrets,
+} from "../resources/markAndRedactSecrets";
+import {
+  buildMockResponse,
+  hasMockOutputs,
+  type Placeholder,
+} from "../resources/mockOutputPlaceholders";
 import {
   getResourceClass,
   getProviderUrn,
@@ -21,14 +30,9 @@ import {
   type ResourceResult,
   type Registration,
   type ResourceRequest,
-} from "../resources/resource";
-import {
-  createPlaceholder,
-  collectSecretStrings,
-  findNonStringSecrets,
-} from "../resources/secrets";
-import { unknownValue, unwrapOutputValues } from "../resources/signatures";
-import { invokeGetPublicKey } from "./tlsInvoke";
+} from "../resources/resourceTypesAndUrns";
+import { unknownValue, unwrapOutputValues } from "../resources/wireFormatSignatures";
+import { invokeGetPublicKey } from "./tlsGetPublicKey";
 
 /** The stack under evaluation, as seen by the program, the monitor and plugins. */
 export interface EvaluationContext {

@@ -1,5 +1,5 @@
 import { Struct } from "google-protobuf/google/protobuf/struct_pb";
-import type { JsonObject } from "../../util/json";
+import type { JsonObject } from "../../util/sortAndSearchJson";
 
 export function fromStruct(message: Struct | undefined): JsonObject {
   return message?.toJavaScript() ?? {};

@@ -4,12 +4,12 @@ import { ResourceProviderClient } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { ConstructRequest, type ConstructResponse } from "@pulumi/pulumi/proto/provider_pb";
 import type { RegisterResourceRequest, TransformRequest } from "@pulumi/pulumi/proto/resource_pb";
 import { packageName, packageRoot } from "../../../../components/util";
-import type { ResourceResult, ResourceRequest } from "../resources/resource";
-import { type PluginProcess, startPluginProcess } from "../runtime/pluginProcess";
-import type { EvaluationContext } from "./mockMonitor";
-import { promisifyRpc } from "./promisify";
+import type { ResourceResult, ResourceRequest } from "../resources/resourceTypesAndUrns";
+import { type PluginProcess, startPluginProcess } from "../runtime/startPluginProcess";
+import { getTransformOptions, toTransformRequest } from "./convertRegistrationRequests";
+import type { EvaluationContext } from "./mockResourceMonitor";
+import { promisifyRpc } from "./promisifyRpc";
 import { fromStruct } from "./protoStruct";
-import { getTransformOptions, toTransformRequest } from "./registration";
 
 /**
  * Runs this package as a provider plugin in a child process, to construct the component for programs in other

@@ -1,9 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { ComponentPlugin } from "./componentPlugin";
-import { createMonitorHandlers } from "./handlers";
-import type { MockMonitor } from "./mockMonitor";
-import { checkMockApi } from "./sdk";
-import { TransformRunner } from "./transforms";
+import { checkMockApi } from "./checkPulumiSdkCompatibility";
+import { createMonitorHandlers } from "./grpcHandlers";
+import type { MockMonitor } from "./mockResourceMonitor";
+import { ComponentPlugin } from "./runComponentProviderPlugin";
+import { TransformRunner } from "./runResourceTransforms";
 
 /** Runs a program in this process, with the mock monitor in place of the engine's. */
 export async function runInProcess(
@@ -29,7 +29,7 @@ export async function runInProcess(
 /** Creates the monitor client that the SDK uses instead of a gRPC connection. */
 function createClient(monitor: MockMonitor): object {
   const getAddress = async (): Promise<string> => {
-    const { serveMonitor } = await import("./server.js");
+    const { serveMonitor } = await import("./grpcServer.js");
     return (await serveMonitor(monitor)).address;
   };
   const plugin = new ComponentPlugin(monitor.context, getAddress);

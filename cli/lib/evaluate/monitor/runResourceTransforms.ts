@@ -10,9 +10,9 @@ import {
   type TransformRequest,
   TransformResponse,
 } from "@pulumi/pulumi/proto/resource_pb";
-import type { MockMonitor } from "./mockMonitor";
-import { promisifyRpc } from "./promisify";
-import { getTransformOptions, toTransformRequest } from "./registration";
+import { getTransformOptions, toTransformRequest } from "./convertRegistrationRequests";
+import type { MockMonitor } from "./mockResourceMonitor";
+import { promisifyRpc } from "./promisifyRpc";
 
 /** Runs a program's resource transforms, which are callbacks in the program's process. */
 export class TransformRunner {

@@ -1,10 +1,10 @@
 import { credentials } from "@grpc/grpc-js";
 import { LanguageRuntimeClient } from "@pulumi/pulumi/proto/language_grpc_pb";
 import { ProgramInfo, RunRequest, type RunResponse } from "@pulumi/pulumi/proto/language_pb";
-import { getInheritedEnvironment, type ProgramLaunch } from "../runtime/languages";
-import { startPluginProcess } from "../runtime/pluginProcess";
+import { getInheritedEnvironment, type ProgramLaunch } from "../runtime/launchCommandPerLanguage";
 import type { ProgramResult } from "../runtime/runProgram";
-import { promisifyRpc } from "./promisify";
+import { startPluginProcess } from "../runtime/startPluginProcess";
+import { promisifyRpc } from "./promisifyRpc";
 import { toStruct } from "./protoStruct";
 
 /** Runs a program with Pulumi's language host, as the engine does. */

@@ -1,5 +1,5 @@
-import { getString, type JsonObject } from "../../util/json";
-import { placeholderPrefix, createPlaceholder } from "../resources/secrets";
+import { getString, type JsonObject } from "../../util/sortAndSearchJson";
+import { placeholderPrefix, createPlaceholder } from "../resources/markAndRedactSecrets";
 
 /**
  * Implements the TLS provider's `getPublicKey`, because manifests contain public keys. Returns a placeholder if the

@@ -1,7 +1,13 @@
 import { createHmac } from "node:crypto";
-import { asObject, type JsonObject, sortKeysDeep, getString, getValue } from "../../util/json";
-import type { Registration } from "./resource";
-import { revealSecrets } from "./secrets";
+import {
+  asObject,
+  type JsonObject,
+  sortKeysDeep,
+  getString,
+  getValue,
+} from "../../util/sortAndSearchJson";
+import { revealSecrets } from "./markAndRedactSecrets";
+import type { Registration } from "./resourceTypesAndUrns";
 
 const contentFields = ["data", "binaryData", "stringData"];
 

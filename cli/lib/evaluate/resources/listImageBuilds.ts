@@ -7,9 +7,9 @@ import {
   getObjects,
   getString,
   getStrings,
-} from "../../util/json";
-import type { Registration } from "./resource";
-import { maskSecrets, placeholderPrefix, revealSecrets } from "./secrets";
+} from "../../util/sortAndSearchJson";
+import { maskSecrets, placeholderPrefix, revealSecrets } from "./markAndRedactSecrets";
+import type { Registration } from "./resourceTypesAndUrns";
 
 /** Replaces the value of a secret build argument in `ImageBuild.args`. */
 export const maskedArgument = "[secret]";

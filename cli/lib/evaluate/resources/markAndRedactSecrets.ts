@@ -6,8 +6,8 @@ import {
   type JsonObject,
   replaceDeep,
   getValue,
-} from "../../util/json";
-import { signatureKey, signatures } from "./signatures";
+} from "../../util/sortAndSearchJson";
+import { signatureKey, signatures } from "./wireFormatSignatures";
 
 /** Prefix of every placeholder. The image's `prepare` command rejects secrets that start with it. */
 export const placeholderPrefix = "placeholder-for-";

@@ -1,6 +1,6 @@
 import { isIPv6 } from "node:net";
 import { componentType, packageName } from "../../../../components/util";
-import { getKind, getName, getNamespace } from "../../kubernetes/objectMeta";
+import { getKind, getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import {
   asObject,
   getArray,
@@ -8,9 +8,8 @@ import {
   getString,
   type Json,
   type JsonObject,
-} from "../../util/json";
-import { type Manifest } from "../manifests/render";
-import { getResourceClass, type ResourceRequest } from "./resource";
+} from "../../util/sortAndSearchJson";
+import { type Manifest } from "../manifests/resourceToManifest";
 import {
   isSecret,
   markSecret,
@@ -18,7 +17,8 @@ import {
   placeholderPrefix,
   placeholderPattern,
   wrapAsKey,
-} from "./secrets";
+} from "./markAndRedactSecrets";
+import { getResourceClass, type ResourceRequest } from "./resourceTypesAndUrns";
 
 /** A string that replaces a value known only after deployment, with a description of that value. */
 export interface Placeholder {

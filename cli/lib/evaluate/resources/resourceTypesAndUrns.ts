@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from "../../util/json";
+import type { Json, JsonObject } from "../../util/sortAndSearchJson";
 
 /** A previous identity of a resource: its URN, or the parts of the URN that differed. */
 export type ResourceAlias =

@@ -3,13 +3,13 @@ import { createRequire } from "node:module";
 import * as path from "node:path";
 import { packageRoot } from "../../../../components/util";
 import { UsageError } from "../../util/errors";
-import { limits, formatSizeLimit } from "../../util/inputLimits";
-import { getString, type Json, type JsonObject } from "../../util/json";
-import { findExecutable } from "../../util/pulumiBinaries";
-import type { Project } from "../../yaml/projectFile";
-import type { EvaluationContext } from "../monitor/mockMonitor";
-import { findSdkRunner } from "../monitor/sdk";
-import { buildProgramEnvironment } from "./environment";
+import { findExecutable } from "../../util/findExecutablesAndPlugins";
+import { limits, formatSizeLimit } from "../../util/inputSizeLimits";
+import { getString, type Json, type JsonObject } from "../../util/sortAndSearchJson";
+import type { Project } from "../../yaml/readPulumiProjectFile";
+import { findSdkRunner } from "../monitor/checkPulumiSdkCompatibility";
+import type { EvaluationContext } from "../monitor/mockResourceMonitor";
+import { buildProgramEnvironment } from "./programEnvironmentVariables";
 
 /** A program to run, with its stack and options. */
 export interface ProgramLaunch extends EvaluationContext {

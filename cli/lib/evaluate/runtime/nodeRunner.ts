@@ -4,8 +4,8 @@ import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
 import { serialize } from "node:v8";
 import type * as pulumi from "@pulumi/pulumi";
-import { runInProcess } from "../monitor/inProcess";
-import { MockMonitor, type EvaluationContext } from "../monitor/mockMonitor";
+import { MockMonitor, type EvaluationContext } from "../monitor/mockResourceMonitor";
+import { runInProcess } from "../monitor/runProgramInProcess";
 import { recordFd } from "./runProgram";
 
 // Entry point of the child process that evaluates a JavaScript program against an in-process monitor. Pulumi's runner takes

@@ -3,9 +3,9 @@ import { Readable } from "node:stream";
 import { stripVTControlCharacters } from "node:util";
 import { deserialize } from "node:v8";
 import { UsageError } from "../../util/errors";
-import { limits } from "../../util/inputLimits";
-import type { ProgramRecord, EvaluationContext } from "../monitor/mockMonitor";
-import type { ProgramCommand } from "./languages";
+import { limits } from "../../util/inputSizeLimits";
+import type { ProgramRecord, EvaluationContext } from "../monitor/mockResourceMonitor";
+import type { ProgramCommand } from "./launchCommandPerLanguage";
 
 /** The result of running a program. */
 export interface ProgramResult {

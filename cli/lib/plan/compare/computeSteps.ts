@@ -1,9 +1,9 @@
-import { findCascadingReplacements, isDeletedFirst } from "./cascade";
-import { isRenamed, type ResourcePair, ResourceMatcher } from "./matchResources";
-import { GeneratedNames } from "./normalizeGenerated";
+import { findCascadingReplacements, isDeletedFirst } from "./cascadingReplacements";
+import type { StackSnapshot } from "./createRedactedSnapshot";
+import { isRenamed, type ResourcePair, ResourceMatcher } from "./matchOldAndNewResources";
+import { GeneratedNames } from "./normalizeGeneratedValues";
 import { diffResource } from "./resourceDiff";
-import type { StackSnapshot } from "./snapshot";
-import { type PlanStep, getStepIdentity } from "./step";
+import { type PlanStep, getStepIdentity } from "./stepTypes";
 
 /** Computes the steps for the changed resources, in registration order like the Pulumi engine. */
 export function computeSteps(before: StackSnapshot, after: StackSnapshot): PlanStep[] {

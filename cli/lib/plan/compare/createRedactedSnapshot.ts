@@ -1,13 +1,6 @@
 import { createHmac } from "node:crypto";
 import { componentType } from "../../../../components/util";
-import type { Evaluation } from "../../evaluate/evaluate";
-import {
-  getResourceClass,
-  resolveAliasUrns,
-  type LifecycleOptions,
-  getProviderUrn,
-  type Registration,
-} from "../../evaluate/resources/resource";
+import type { Evaluation } from "../../evaluate/evaluateProgramOffline";
 import {
   mapScalars,
   markSecret,
@@ -15,9 +8,16 @@ import {
   placeholderPattern,
   replaceSecrets,
   revealSecrets,
-} from "../../evaluate/resources/secrets";
-import { getName } from "../../kubernetes/objectMeta";
-import { findProviderCluster, kubernetesProviderType } from "../../kubernetes/providerCluster";
+} from "../../evaluate/resources/markAndRedactSecrets";
+import {
+  getResourceClass,
+  resolveAliasUrns,
+  type LifecycleOptions,
+  getProviderUrn,
+  type Registration,
+} from "../../evaluate/resources/resourceTypesAndUrns";
+import { findProviderCluster, kubernetesProviderType } from "../../kubernetes/findProviderCluster";
+import { getName } from "../../kubernetes/objectMetadataHelpers";
 import {
   asObject,
   isObject,
@@ -25,9 +25,9 @@ import {
   mapObject,
   replaceDeep,
   getString,
-} from "../../util/json";
-import { toReadableValue } from "./readableValues";
-import { getResourceKey } from "./resourceKey";
+} from "../../util/sortAndSearchJson";
+import { toReadableValue } from "./simplifyReferencesAndAssets";
+import { getResourceKey } from "./urnToResourceKey";
 
 export interface SnapshotResource {
   /** Identifies the resource across snapshots. */

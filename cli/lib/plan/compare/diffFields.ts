@@ -1,5 +1,5 @@
-import { isObject, type Json, tryParseJson, type JsonObject } from "../../util/json";
-import { isFingerprint } from "./snapshot";
+import { isObject, type Json, tryParseJson, type JsonObject } from "../../util/sortAndSearchJson";
+import { isFingerprint } from "./createRedactedSnapshot";
 
 /** A field that differs. `before` or `after` is undefined if the field is absent on that side. */
 export interface FieldChange {

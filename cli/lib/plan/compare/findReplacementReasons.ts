@@ -1,12 +1,12 @@
-import { hasPlaceholder } from "../../evaluate/resources/placeholders";
 import {
   listImmutableFields,
   isGeneratedResource,
-} from "../../evaluate/resources/replacementFields";
-import { kubernetesProviderType } from "../../kubernetes/providerCluster";
-import { isObject, type Json, type JsonObject } from "../../util/json";
-import { type FieldChange, diffFields, splitPropertyPath } from "./fields";
-import { type SnapshotResource, isFingerprint } from "./snapshot";
+} from "../../evaluate/resources/fieldsForcingReplacement";
+import { hasPlaceholder } from "../../evaluate/resources/mockOutputPlaceholders";
+import { kubernetesProviderType } from "../../kubernetes/findProviderCluster";
+import { isObject, type Json, type JsonObject } from "../../util/sortAndSearchJson";
+import { type SnapshotResource, isFingerprint } from "./createRedactedSnapshot";
+import { type FieldChange, diffFields, splitPropertyPath } from "./diffFields";
 
 type ResourceInputs = Pick<SnapshotResource, "type" | "inputs" | "changesInPlace">;
 

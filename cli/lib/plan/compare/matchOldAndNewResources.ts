@@ -1,5 +1,5 @@
-import { getInheritedKey } from "./resourceKey";
-import type { SnapshotResource, StackSnapshot } from "./snapshot";
+import type { SnapshotResource, StackSnapshot } from "./createRedactedSnapshot";
+import { getInheritedKey } from "./urnToResourceKey";
 
 /** The two versions of a resource. One is absent if the resource is created or deleted. */
 export interface ResourcePair {

@@ -1,11 +1,14 @@
-import { identitySuffix } from "../../evaluate/resources/placeholders";
-import { placeholderPrefix, placeholderPattern } from "../../evaluate/resources/secrets";
-import { asObject, type JsonObject, replaceDeep, getStrings } from "../../util/json";
-import { type FieldChange, diffFields } from "./fields";
+import {
+  placeholderPrefix,
+  placeholderPattern,
+} from "../../evaluate/resources/markAndRedactSecrets";
+import { identitySuffix } from "../../evaluate/resources/mockOutputPlaceholders";
+import { asObject, type JsonObject, replaceDeep, getStrings } from "../../util/sortAndSearchJson";
+import { type SnapshotResource, isFingerprint } from "./createRedactedSnapshot";
+import { type FieldChange, diffFields } from "./diffFields";
 import { applyIgnoreChanges } from "./ignoreChanges";
-import { isRenamed, type ResourcePair } from "./matchResources";
-import { getResourceKey, formatResourceKey } from "./resourceKey";
-import { type SnapshotResource, isFingerprint } from "./snapshot";
+import { isRenamed, type ResourcePair } from "./matchOldAndNewResources";
+import { getResourceKey, formatResourceKey } from "./urnToResourceKey";
 
 /**
  * Maps generated names and values to their resources. Every evaluation generates different ones, so the comparison uses

@@ -1,6 +1,10 @@
-import { placeholderPrefix } from "../../evaluate/resources/secrets";
-import { signatureKey, signatures, unknownValue } from "../../evaluate/resources/signatures";
-import { isObject, mapObject, type Json } from "../../util/json";
+import { placeholderPrefix } from "../../evaluate/resources/markAndRedactSecrets";
+import {
+  signatureKey,
+  signatures,
+  unknownValue,
+} from "../../evaluate/resources/wireFormatSignatures";
+import { isObject, mapObject, type Json } from "../../util/sortAndSearchJson";
 
 /** Converts a resource reference to its URN, and an asset or archive to its source. Secrets stay marked. */
 export function toReadableValue(value: Json): Json {

@@ -1,5 +1,5 @@
-import type { FieldChange } from "./fields";
-import { type SnapshotResource, getResourceKind } from "./snapshot";
+import { type SnapshotResource, getResourceKind } from "./createRedactedSnapshot";
+import type { FieldChange } from "./diffFields";
 
 /** What an update does to a resource. "rename" means that an alias changes only the name or parent. */
 export type StepOperation = "create" | "update" | "replace" | "delete" | "rename";

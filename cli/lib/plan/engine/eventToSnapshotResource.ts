@@ -1,6 +1,6 @@
 import type { StepEventMetadata, StepEventStateMetadata } from "@pulumi/pulumi/automation";
 import { componentType } from "../../../../components/util";
-import { signatureKey, signatures } from "../../evaluate/resources/signatures";
+import { signatureKey, signatures } from "../../evaluate/resources/wireFormatSignatures";
 import {
   asObject,
   isObject,
@@ -9,11 +9,11 @@ import {
   getString,
   type Json,
   type JsonObject,
-} from "../../util/json";
-import { splitPropertyPath } from "../compare/fields";
-import { toReadableValue } from "../compare/readableValues";
-import { getResourceKey } from "../compare/resourceKey";
-import { type SnapshotResource, createSecretMark } from "../compare/snapshot";
+} from "../../util/sortAndSearchJson";
+import { type SnapshotResource, createSecretMark } from "../compare/createRedactedSnapshot";
+import { splitPropertyPath } from "../compare/diffFields";
+import { toReadableValue } from "../compare/simplifyReferencesAndAssets";
+import { getResourceKey } from "../compare/urnToResourceKey";
 
 export type StepSide = "before" | "after";
 

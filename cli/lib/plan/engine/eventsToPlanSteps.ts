@@ -1,10 +1,10 @@
 import type { OpType, StepEventMetadata, StepEventStateMetadata } from "@pulumi/pulumi/automation";
-import { isRenamed } from "../compare/matchResources";
-import { diffInputs, GeneratedNames } from "../compare/normalizeGenerated";
-import { findReplacingPaths } from "../compare/replacement";
-import type { SnapshotResource, StackSnapshot } from "../compare/snapshot";
-import { type StepOperation, type PlanStep, getStepIdentity } from "../compare/step";
-import { toSnapshotResource, type StepSide, findFrontEndName } from "./state";
+import type { SnapshotResource, StackSnapshot } from "../compare/createRedactedSnapshot";
+import { findReplacingPaths } from "../compare/findReplacementReasons";
+import { isRenamed } from "../compare/matchOldAndNewResources";
+import { diffInputs, GeneratedNames } from "../compare/normalizeGeneratedValues";
+import { type StepOperation, type PlanStep, getStepIdentity } from "../compare/stepTypes";
+import { toSnapshotResource, type StepSide, findFrontEndName } from "./eventToSnapshotResource";
 
 // The other operations only read resources or clean up the state.
 const operations: Readonly<Partial<Record<OpType, StepOperation>>> = {

@@ -1,9 +1,9 @@
-import { toSingleLine, truncate } from "../../terminal/output";
-import { someDeep, type Json } from "../../util/json";
-import type { FieldChange } from "../compare/fields";
-import { isFingerprint } from "../compare/snapshot";
-import type { PlanStep } from "../compare/step";
-import type { StackPlan } from "../plan";
+import { toSingleLine, truncate } from "../../terminal/sanitizedOutput";
+import { someDeep, type Json } from "../../util/sortAndSearchJson";
+import { isFingerprint } from "../compare/createRedactedSnapshot";
+import type { FieldChange } from "../compare/diffFields";
+import type { PlanStep } from "../compare/stepTypes";
+import type { StackPlan } from "../computePlan";
 
 /** The heading of the VM failover forecast, shown if hypervisors are removed. */
 export const failoverHeading = "VM failover after removing the hypervisors";

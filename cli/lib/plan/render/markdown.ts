@@ -1,12 +1,12 @@
-import { toSingleLine, escapeControlCharacters } from "../../terminal/output";
-import { type StackPlan, getVerdict } from "../plan";
+import { toSingleLine, escapeControlCharacters } from "../../terminal/sanitizedOutput";
+import { type StackPlan, getVerdict } from "../computePlan";
 import {
   formatSectionTitle,
   criticalFindingsHeading,
   summarizePreview,
   failoverHeading,
   formatResourceDiffs,
-} from "./text";
+} from "./formatStepsAndDiffs";
 
 /** Returns the hidden first line that identifies the comment for a scope (project, program and stacks). */
 export function getCommentMarker(scope = ""): string {

@@ -1,14 +1,14 @@
 import { componentType } from "../../../../components/util";
-import type { PlanStep } from "../compare/step";
+import type { PlanStep } from "../compare/stepTypes";
 import {
   getFieldChanges,
   type FrontEndChange,
   getObjectName,
   findStep,
   getInputStrings,
-} from "../frontEndChange";
+} from "../groupStepsByFrontEnd";
 import { type PlanRule, type PlanItem, createItem } from "../planItem";
-import { hasChangedInputs } from "./restartReasons";
+import { hasChangedInputs } from "./restart/findInputsCausingRestart";
 
 export const imageBuildRule: PlanRule = ({ steps, existed }) =>
   steps

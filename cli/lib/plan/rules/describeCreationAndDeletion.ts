@@ -1,11 +1,16 @@
 import { listUpdateRejections } from "../../../../components/updateGuards";
 import { componentType } from "../../../../components/util";
-import { formatList } from "../../util/text";
-import type { PlanStep } from "../compare/step";
-import { type FrontEndChange, findStep, getInputStrings, formatObject } from "../frontEndChange";
+import { formatList } from "../../util/messageFormatting";
+import type { PlanStep } from "../compare/stepTypes";
+import {
+  type FrontEndChange,
+  findStep,
+  getInputStrings,
+  formatObject,
+} from "../groupStepsByFrontEnd";
 import { type PlanRule, type PlanItem, createItem } from "../planItem";
-import { explainChange } from "./podRestart";
-import { getComponentInputs, hasChangedInputs } from "./restartReasons";
+import { explainChange } from "./restart/detectPodRestart";
+import { getComponentInputs, hasChangedInputs } from "./restart/findInputsCausingRestart";
 
 /** Reports a front-end that is created or deleted. */
 export const lifecycleRule: PlanRule = ({ name, existed, exists, steps }) => {

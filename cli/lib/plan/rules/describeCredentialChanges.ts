@@ -1,9 +1,9 @@
-import type { StepOperation, PlanStep } from "../compare/step";
-import { getFieldChanges, type FrontEndChange, findStep } from "../frontEndChange";
+import type { StepOperation, PlanStep } from "../compare/stepTypes";
+import { getFieldChanges, type FrontEndChange, findStep } from "../groupStepsByFrontEnd";
 import { type PlanRule, type PlanItem, type PlanItems, createItem } from "../planItem";
-import { causesDowntime } from "./podRestart";
-import { listChangedInputs, hasChangedInputs } from "./restartReasons";
-import { isTlsKey } from "./tls";
+import { isTlsKey } from "./describeTlsChanges";
+import { causesDowntime } from "./restart/detectPodRestart";
+import { listChangedInputs, hasChangedInputs } from "./restart/findInputsCausingRestart";
 
 /** The path of the oneadmin password in the credentials Secret. */
 export const passwordField = "stringData.oneadmin-password";

@@ -1,8 +1,8 @@
-import type { PlanStep } from "../compare/step";
-import type { FrontEndChange } from "../frontEndChange";
+import type { PlanStep } from "../compare/stepTypes";
+import type { FrontEndChange } from "../groupStepsByFrontEnd";
 import { type PlanRule, type PlanItem, createItem } from "../planItem";
-import { explainChange } from "./podRestart";
-import { listChangedInputs, hasChangedInputs } from "./restartReasons";
+import { explainChange } from "./restart/detectPodRestart";
+import { listChangedInputs, hasChangedInputs } from "./restart/findInputsCausingRestart";
 
 type Description = readonly [summary: string, ...details: string[]];
 

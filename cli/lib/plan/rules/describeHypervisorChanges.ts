@@ -1,13 +1,18 @@
 import { compareVersions } from "../../../../components/validation";
-import { hasPlaceholder } from "../../evaluate/resources/placeholders";
-import { tryParseJson, getObjects, getString, getValue } from "../../util/json";
-import { formatList, formatShortList } from "../../util/text";
-import type { PlanStep } from "../compare/step";
-import { getFieldChanges, type FrontEndChange, findStep, getInputStrings } from "../frontEndChange";
+import { hasPlaceholder } from "../../evaluate/resources/mockOutputPlaceholders";
+import { formatList, formatShortList } from "../../util/messageFormatting";
+import { tryParseJson, getObjects, getString, getValue } from "../../util/sortAndSearchJson";
+import type { PlanStep } from "../compare/stepTypes";
+import {
+  getFieldChanges,
+  type FrontEndChange,
+  findStep,
+  getInputStrings,
+} from "../groupStepsByFrontEnd";
 import { formatSentences, type PlanRule, type PlanItem, createItem } from "../planItem";
-import { explainChange, restartsFrontEnd } from "./podRestart";
-import { describeFailoverChanges, findRecoverySteps } from "./recovery";
-import { getComponentInputs, hasChangedInputs } from "./restartReasons";
+import { describeFailoverChanges, findRecoverySteps } from "./describeVmFailoverChanges";
+import { explainChange, restartsFrontEnd } from "./restart/detectPodRestart";
+import { getComponentInputs, hasChangedInputs } from "./restart/findInputsCausingRestart";
 
 const configPath = "data[hypervisors.json]";
 const settingsDigest = "spec.template.spec.containers[hypervisors].env[OPENNEBULA_SETTINGS_DIGEST]";

@@ -1,16 +1,16 @@
 import { isIPv4 } from "node:net";
-import { getObjects, getValue } from "../../util/json";
-import { formatList, quoteValue } from "../../util/text";
-import type { PlanStep } from "../compare/step";
+import { formatList, quoteValue } from "../../util/messageFormatting";
+import { getObjects, getValue } from "../../util/sortAndSearchJson";
+import type { PlanStep } from "../compare/stepTypes";
 import {
   getFieldChanges,
   type FrontEndChange,
   getObjectName,
   getInputStrings,
-} from "../frontEndChange";
+} from "../groupStepsByFrontEnd";
 import { type PlanRule, createItem, type PlanItem, type PlanItems } from "../planItem";
-import { explainChange } from "./podRestart";
-import { listChangedInputs } from "./restartReasons";
+import { explainChange } from "./restart/detectPodRestart";
+import { listChangedInputs } from "./restart/findInputsCausingRestart";
 
 /** Reports changes to the front-end's addresses, and to the clients that can connect. */
 export const networkRule: PlanRule = (change) =>

@@ -1,9 +1,9 @@
-import { formatList, formatShortList } from "../../util/text";
-import { isRenamed } from "../compare/matchResources";
-import type { PlanStep } from "../compare/step";
-import { type FrontEndChange, getObjectName } from "../frontEndChange";
+import { formatList, formatShortList } from "../../util/messageFormatting";
+import { isRenamed } from "../compare/matchOldAndNewResources";
+import type { PlanStep } from "../compare/stepTypes";
+import { type FrontEndChange, getObjectName } from "../groupStepsByFrontEnd";
 import { type PlanItem, createItem } from "../planItem";
-import { explainChange } from "./podRestart";
+import { explainChange } from "./restart/detectPodRestart";
 
 /** Describes the resources that an alias renames or moves to another parent. */
 export function describeRenames(steps: readonly PlanStep[]): PlanItem | undefined {

@@ -1,14 +1,14 @@
 import { claimSuffix } from "../../../../components/storage";
 import { parseQuantity } from "../../../../components/validation";
-import { quoteValue } from "../../util/text";
-import type { PlanStep } from "../compare/step";
+import { quoteValue } from "../../util/messageFormatting";
+import type { PlanStep } from "../compare/stepTypes";
 import {
   getFieldChanges,
   type FrontEndChange,
   getObjectName,
   findStep,
   getInputStrings,
-} from "../frontEndChange";
+} from "../groupStepsByFrontEnd";
 import {
   type PlanItemCode,
   type PlanRule,
@@ -16,8 +16,8 @@ import {
   type PlanItems,
   createItem,
 } from "../planItem";
-import { isObjectRetained } from "./auxiliaryResources";
-import { explainChange, restartsDatabase } from "./podRestart";
+import { isObjectRetained } from "./describeAuxiliaryResources";
+import { explainChange, restartsDatabase } from "./restart/detectPodRestart";
 
 export const storageRule: PlanRule = (change) => {
   const statefulSet = findStep(change, "StatefulSet");

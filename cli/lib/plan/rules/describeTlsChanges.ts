@@ -1,9 +1,9 @@
 import { portTable } from "../../../../components/daemons";
-import { formatList } from "../../util/text";
-import type { PlanStep } from "../compare/step";
-import { getFieldChanges, type FrontEndChange, getObjectName } from "../frontEndChange";
+import { formatList } from "../../util/messageFormatting";
+import type { PlanStep } from "../compare/stepTypes";
+import { getFieldChanges, type FrontEndChange, getObjectName } from "../groupStepsByFrontEnd";
 import { type PlanRule, type PlanItem, type PlanItems, createItem } from "../planItem";
-import { explainChange, causesDowntime } from "./podRestart";
+import { explainChange, causesDowntime } from "./restart/detectPodRestart";
 
 export const tlsRule: PlanRule = (change) => {
   const services = change.steps.filter(({ kind }) => kind === "Service");

@@ -1,11 +1,15 @@
-import { hasPlaceholder } from "../../evaluate/resources/placeholders";
-import { formatList, formatShortList, formatCount } from "../../util/text";
-import type { PlanStep } from "../compare/step";
-import { type FrontEndChange, formatObject } from "../frontEndChange";
+import { hasPlaceholder } from "../../evaluate/resources/mockOutputPlaceholders";
+import { formatList, formatShortList, formatCount } from "../../util/messageFormatting";
+import type { PlanStep } from "../compare/stepTypes";
+import { type FrontEndChange, formatObject } from "../groupStepsByFrontEnd";
 import { type PlanItem, type PlanItems, createItem } from "../planItem";
-import { isObjectRetained, describeStep } from "./auxiliaryResources";
-import { explainChange, causesDowntime } from "./podRestart";
-import { formatChangedInputs, hasChangedInputs, listEditedInputs } from "./restartReasons";
+import { isObjectRetained, describeStep } from "./describeAuxiliaryResources";
+import { explainChange, causesDowntime } from "./restart/detectPodRestart";
+import {
+  formatChangedInputs,
+  hasChangedInputs,
+  listEditedInputs,
+} from "./restart/findInputsCausingRestart";
 
 // Kinds that only support other objects, which have plan items of their own.
 const supportingKinds = [

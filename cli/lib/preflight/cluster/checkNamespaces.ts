@@ -1,10 +1,10 @@
 import { getPodSecurityLevel } from "../../../../components/kubernetes";
-import { getName, getNamespace } from "../../kubernetes/objectMeta";
-import { listDesiredObjects } from "../../pulumi/desiredState";
-import { type JsonObject, getObject } from "../../util/json";
-import { type PreflightContext, usesHostNetwork } from "../context";
-import { pass, fail, warn, type PreflightFinding } from "../result";
-import { checkBarePodAdmission, checkPodAdmission } from "./admission";
+import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
+import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
+import { type JsonObject, getObject } from "../../util/sortAndSearchJson";
+import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
+import { type PreflightContext, usesHostNetwork } from "../sharedCheckHelpers";
+import { checkBarePodAdmission, checkPodAdmission } from "./checkPodAdmission";
 import { checkSccAccess } from "./openShiftScc";
 
 /** Checks that each namespace exists or will be created, and that it admits the pods. */

@@ -1,11 +1,11 @@
-import type { KubeApi } from "../../kubernetes/client";
-import { getKind, getName, isTerminating } from "../../kubernetes/objectMeta";
-import { listDesiredObjects } from "../../pulumi/desiredState";
-import { type JsonObject, getObjects, getString } from "../../util/json";
-import { formatList, formatMebibytes } from "../../util/text";
-import type { PreflightContext } from "../context";
-import { pass, warn, type PreflightFinding } from "../result";
-import { ownsPod, listDesiredPods, type DesiredPod } from "./desiredPods";
+import type { KubeApi } from "../../kubernetes/apiClient";
+import { getKind, getName, isTerminating } from "../../kubernetes/objectMetadataHelpers";
+import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
+import { formatList, formatMebibytes } from "../../util/messageFormatting";
+import { type JsonObject, getObjects, getString } from "../../util/sortAndSearchJson";
+import { pass, warn, type PreflightFinding } from "../createAndFormatFindings";
+import type { PreflightContext } from "../sharedCheckHelpers";
+import { ownsPod, listDesiredPods, type DesiredPod } from "./listDesiredPods";
 import {
   matchesPodAffinity,
   type ResourceAmounts,
@@ -15,7 +15,7 @@ import {
   listArchitectures,
   getPodRequests,
   toleratesTaints,
-} from "./nodes";
+} from "./matchPodsToNodes";
 
 /** A node, its free allocatable resources, and the pods that stay on it. */
 interface NodeSlot {

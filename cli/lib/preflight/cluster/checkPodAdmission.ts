@@ -1,10 +1,10 @@
-import { type KubeApi, ApiError } from "../../kubernetes/client";
-import { getName, getNamespace } from "../../kubernetes/objectMeta";
-import { listDesiredObjects, type DesiredState } from "../../pulumi/desiredState";
+import { type KubeApi, ApiError } from "../../kubernetes/apiClient";
+import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
+import { listDesiredObjects, type DesiredState } from "../../pulumi/evaluateDesiredState";
 import { getErrorMessage } from "../../util/errors";
-import { type JsonObject, getObject, getObjects, getString } from "../../util/json";
-import { usesHostNetwork } from "../context";
-import { pass, fail, warn, type PreflightFinding } from "../result";
+import { type JsonObject, getObject, getObjects, getString } from "../../util/sortAndSearchJson";
+import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
+import { usesHostNetwork } from "../sharedCheckHelpers";
 import { checkSccAccess, describeSccRejection } from "./openShiftScc";
 
 /** A finding about a pod's admission. `PolicyRejection` marks a rejection that the update can't resolve. */

@@ -5,16 +5,22 @@ import {
   type Replica,
   zoneLabel,
 } from "../../../../components/replicas";
-import { describeBundledDatabase, findReplicas } from "../../frontend/replicas";
-import { ApiError } from "../../kubernetes/client";
-import { getName, getNamespace } from "../../kubernetes/objectMeta";
-import { isReady } from "../../kubernetes/podStatus";
-import { listFrontEndStatefulSets, listDesiredObjects } from "../../pulumi/desiredState";
-import { type JsonObject, getObject, getObjects, getString, getValue } from "../../util/json";
-import { formatShortList } from "../../util/text";
-import type { PreflightContext } from "../context";
-import { fail, type PreflightFinding, pass, warn } from "../result";
-import { matchesNodeSelection, toleratesTaints } from "./nodes";
+import { describeBundledDatabase, findReplicas } from "../../frontend/readReplicaHealth";
+import { ApiError } from "../../kubernetes/apiClient";
+import { isReady } from "../../kubernetes/diagnosePodStatus";
+import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
+import { listFrontEndStatefulSets, listDesiredObjects } from "../../pulumi/evaluateDesiredState";
+import { formatShortList } from "../../util/messageFormatting";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+  getValue,
+} from "../../util/sortAndSearchJson";
+import { fail, type PreflightFinding, pass, warn } from "../createAndFormatFindings";
+import type { PreflightContext } from "../sharedCheckHelpers";
+import { matchesNodeSelection, toleratesTaints } from "./matchPodsToNodes";
 
 /** Checks that all replicas are available, and that no single node's failure would stop the API. */
 export async function checkAvailability(context: PreflightContext): Promise<PreflightFinding[]> {

@@ -1,11 +1,11 @@
 import { claimSuffix } from "../../../../components/storage";
-import { type ObjectRef, toObjectRef, type KubeApi } from "../../kubernetes/client";
-import { getName, getNamespace } from "../../kubernetes/objectMeta";
-import { describeTerminatingPvc } from "../../kubernetes/terminatingPvc";
-import { listDesiredObjects } from "../../pulumi/desiredState";
-import { type JsonObject, getObject, getObjects, getString } from "../../util/json";
-import { findClass, type PreflightContext } from "../context";
-import { pass, fail, warn, type PreflightFinding } from "../result";
+import { type ObjectRef, toObjectRef, type KubeApi } from "../../kubernetes/apiClient";
+import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
+import { describeTerminatingPvc } from "../../kubernetes/terminatingPvcRescueHint";
+import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
+import { type JsonObject, getObject, getObjects, getString } from "../../util/sortAndSearchJson";
+import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
+import { findClass, type PreflightContext } from "../sharedCheckHelpers";
 
 const backupVolume = "backup.repository.volume";
 

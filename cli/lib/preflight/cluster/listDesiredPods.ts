@@ -1,5 +1,5 @@
-import { toObjectRef, type KubeApi } from "../../kubernetes/client";
-import { hasLabels, getKind, getName, getNamespace } from "../../kubernetes/objectMeta";
+import { toObjectRef, type KubeApi } from "../../kubernetes/apiClient";
+import { hasLabels, getKind, getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import {
   type Json,
   type JsonObject,
@@ -7,7 +7,7 @@ import {
   getObjects,
   getString,
   getValue,
-} from "../../util/json";
+} from "../../util/sortAndSearchJson";
 
 /** A pod that a stack's workload will create. */
 export interface DesiredPod {

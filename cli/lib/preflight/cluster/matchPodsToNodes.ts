@@ -1,5 +1,5 @@
 import { parseQuantity } from "../../../../components/validation";
-import { hasLabels, getName, getNamespace } from "../../kubernetes/objectMeta";
+import { hasLabels, getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import {
   type JsonObject,
   getObject,
@@ -7,7 +7,7 @@ import {
   getString,
   getStrings,
   getValue,
-} from "../../util/json";
+} from "../../util/sortAndSearchJson";
 
 /** Resource quantities by name: CPU in cores, memory in bytes, and other resources as counts. */
 export type ResourceAmounts = Readonly<Record<string, number>>;

@@ -1,6 +1,6 @@
-import type { KubeApi } from "../../kubernetes/client";
-import type { JsonObject } from "../../util/json";
-import { usesHostNetwork } from "../context";
+import type { KubeApi } from "../../kubernetes/apiClient";
+import type { JsonObject } from "../../util/sortAndSearchJson";
+import { usesHostNetwork } from "../sharedCheckHelpers";
 
 const group = "security.openshift.io";
 

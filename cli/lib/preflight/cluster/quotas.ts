@@ -1,9 +1,9 @@
-import type { KubeApi } from "../../kubernetes/client";
-import { getKind, getName } from "../../kubernetes/objectMeta";
-import { listDesiredObjects, type DesiredState } from "../../pulumi/desiredState";
+import type { KubeApi } from "../../kubernetes/apiClient";
+import { getKind, getName } from "../../kubernetes/objectMetadataHelpers";
+import { listDesiredObjects, type DesiredState } from "../../pulumi/evaluateDesiredState";
 import { getErrorMessage } from "../../util/errors";
-import type { PreflightContext } from "../context";
-import { fail, type PreflightFinding } from "../result";
+import { fail, type PreflightFinding } from "../createAndFormatFindings";
+import type { PreflightContext } from "../sharedCheckHelpers";
 
 /** Reports the objects that a ResourceQuota or LimitRange rejects. */
 export async function checkQuotas({ api, stack }: PreflightContext): Promise<PreflightFinding[]> {

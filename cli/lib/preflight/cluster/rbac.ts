@@ -1,7 +1,7 @@
-import type { ResourceAccess, KubeApi } from "../../kubernetes/client";
-import { formatList } from "../../util/text";
-import type { PreflightContext } from "../context";
-import { pass, fail, warn, type PreflightFinding } from "../result";
+import type { ResourceAccess, KubeApi } from "../../kubernetes/apiClient";
+import { formatList } from "../../util/messageFormatting";
+import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
+import type { PreflightContext } from "../sharedCheckHelpers";
 import {
   listGrantedPermissions,
   listRequiredPermissions,

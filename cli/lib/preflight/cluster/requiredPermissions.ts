@@ -1,7 +1,7 @@
-import type { ResourceAccess } from "../../kubernetes/client";
-import { getName, getNamespace } from "../../kubernetes/objectMeta";
-import type { DesiredResource, DesiredState } from "../../pulumi/desiredState";
-import { getObjects, getString, getStrings } from "../../util/json";
+import type { ResourceAccess } from "../../kubernetes/apiClient";
+import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
+import type { DesiredResource, DesiredState } from "../../pulumi/evaluateDesiredState";
+import { getObjects, getString, getStrings } from "../../util/sortAndSearchJson";
 
 /** An RBAC permission that `up` needs. */
 export interface RequiredPermission {

@@ -1,9 +1,15 @@
-import type { KubeApi } from "../../kubernetes/client";
-import { getNamespace } from "../../kubernetes/objectMeta";
-import { listDesiredObjects } from "../../pulumi/desiredState";
-import { type JsonObject, getObject, getString, getStrings, getValue } from "../../util/json";
-import { readCondition, type PreflightContext } from "../context";
-import { pass, fail, warn, type PreflightFinding } from "../result";
+import type { KubeApi } from "../../kubernetes/apiClient";
+import { getNamespace } from "../../kubernetes/objectMetadataHelpers";
+import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
+import {
+  type JsonObject,
+  getObject,
+  getString,
+  getStrings,
+  getValue,
+} from "../../util/sortAndSearchJson";
+import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
+import { readCondition, type PreflightContext } from "../sharedCheckHelpers";
 
 const certManager = "cert-manager.io";
 

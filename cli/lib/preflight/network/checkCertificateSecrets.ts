@@ -1,11 +1,17 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { type KubeApi, ApiError } from "../../kubernetes/client";
-import { getName, getNamespace } from "../../kubernetes/objectMeta";
-import { listDesiredObjects } from "../../pulumi/desiredState";
+import { type KubeApi, ApiError } from "../../kubernetes/apiClient";
+import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
+import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
 import { tryOrUndefined } from "../../util/errors";
-import { type JsonObject, getObject, getObjects, getString, getStrings } from "../../util/json";
-import type { PreflightContext } from "../context";
-import { pass, fail, warn, type PreflightFinding } from "../result";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+  getStrings,
+} from "../../util/sortAndSearchJson";
+import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
+import type { PreflightContext } from "../sharedCheckHelpers";
 
 // Matches the Prometheus alert, which fires 14 days before a certificate expires.
 const warningDays = 14;

@@ -1,9 +1,9 @@
-import { getLoadBalancerAddresses } from "../../kubernetes/frontEndObjects";
-import { getName } from "../../kubernetes/objectMeta";
-import { listDesiredObjects } from "../../pulumi/desiredState";
-import { getObjects, getString, getStrings } from "../../util/json";
-import { type PreflightContext, usesHostNetwork } from "../context";
-import { warn, type PreflightFinding } from "../result";
+import { getLoadBalancerAddresses } from "../../kubernetes/identifyFrontEndObjects";
+import { getName } from "../../kubernetes/objectMetadataHelpers";
+import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
+import { getObjects, getString, getStrings } from "../../util/sortAndSearchJson";
+import { warn, type PreflightFinding } from "../createAndFormatFindings";
+import { type PreflightContext, usesHostNetwork } from "../sharedCheckHelpers";
 import { isLoadBalancer } from "./loadBalancer";
 
 /** Warns about the sysctl that a pod with host networking can't set itself. */

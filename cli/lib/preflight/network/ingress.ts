@@ -1,9 +1,9 @@
-import type { KubeApi } from "../../kubernetes/client";
-import { getName, getNamespace } from "../../kubernetes/objectMeta";
-import { listDesiredObjects } from "../../pulumi/desiredState";
-import { type JsonObject, getObjects, getString } from "../../util/json";
-import { findClass, readCondition, type PreflightContext } from "../context";
-import { pass, fail, warn, type PreflightFinding } from "../result";
+import type { KubeApi } from "../../kubernetes/apiClient";
+import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
+import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
+import { type JsonObject, getObjects, getString } from "../../util/sortAndSearchJson";
+import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
+import { findClass, readCondition, type PreflightContext } from "../sharedCheckHelpers";
 
 const gatewayApi = "gateway.networking.k8s.io/v1";
 

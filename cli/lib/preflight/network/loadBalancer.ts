@@ -1,9 +1,9 @@
-import { getLoadBalancerAddresses } from "../../kubernetes/frontEndObjects";
-import { getName } from "../../kubernetes/objectMeta";
-import { listDesiredObjects } from "../../pulumi/desiredState";
-import { type JsonObject, getObjects, getString } from "../../util/json";
-import type { PreflightContext } from "../context";
-import { pass, warn, type PreflightFinding } from "../result";
+import { getLoadBalancerAddresses } from "../../kubernetes/identifyFrontEndObjects";
+import { getName } from "../../kubernetes/objectMetadataHelpers";
+import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
+import { type JsonObject, getObjects, getString } from "../../util/sortAndSearchJson";
+import { pass, warn, type PreflightFinding } from "../createAndFormatFindings";
+import type { PreflightContext } from "../sharedCheckHelpers";
 
 /** Checks that the cluster has a load balancer, if the stack needs one. */
 export async function checkLoadBalancer(context: PreflightContext): Promise<PreflightFinding[]> {

@@ -1,10 +1,16 @@
-import type { KubeApi } from "../../kubernetes/client";
-import { getName, getNamespace } from "../../kubernetes/objectMeta";
-import { listDesiredObjects, type DesiredState } from "../../pulumi/desiredState";
-import { type JsonObject, getObject, getObjects, getStrings, getValue } from "../../util/json";
-import { matchesLabelSelector } from "../cluster/nodes";
-import { type PreflightContext, usesHostNetwork } from "../context";
-import { fail, type PreflightFinding, pass } from "../result";
+import type { KubeApi } from "../../kubernetes/apiClient";
+import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
+import { listDesiredObjects, type DesiredState } from "../../pulumi/evaluateDesiredState";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getStrings,
+  getValue,
+} from "../../util/sortAndSearchJson";
+import { matchesLabelSelector } from "../cluster/matchPodsToNodes";
+import { fail, type PreflightFinding, pass } from "../createAndFormatFindings";
+import { type PreflightContext, usesHostNetwork } from "../sharedCheckHelpers";
 
 type Direction = "Ingress" | "Egress";
 

@@ -1,11 +1,11 @@
 import { getPodName } from "../../../../components/kubernetes";
 import { buildInlineRubyCommand } from "../../frontend/inlineRubyScript";
-import { findCommandPod } from "../../kubernetes/frontEndObjects";
-import { getName } from "../../kubernetes/objectMeta";
-import { listFrontEndStatefulSets } from "../../pulumi/desiredState";
+import { findCommandPod } from "../../kubernetes/identifyFrontEndObjects";
+import { getName } from "../../kubernetes/objectMetadataHelpers";
+import { listFrontEndStatefulSets } from "../../pulumi/evaluateDesiredState";
 import { getErrorMessage } from "../../util/errors";
-import type { PreflightContext } from "../context";
-import { pass, fail, warn, type PreflightFinding } from "../result";
+import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
+import type { PreflightContext } from "../sharedCheckHelpers";
 
 /** The result of connecting to an LDAP server, as printed by the image's doctor/login.rb. */
 export interface LdapTestResult {

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
-import { tryParseJson, getString } from "../../util/json";
-import { preferInstalledCommands, isExecutable } from "../../util/pulumiBinaries";
+import { preferInstalledCommands, isExecutable } from "../../util/findExecutablesAndPlugins";
+import { tryParseJson, getString } from "../../util/sortAndSearchJson";
 
 /** How to start the Pulumi CLI. */
 export interface Executable {

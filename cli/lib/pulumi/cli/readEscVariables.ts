@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { withAbsoluteKubeconfig } from "../../../../components/kubeClient";
-import { importsEnvironment } from "../../evaluate/config/stackConfig";
-import { resolveEntryPoint } from "../../evaluate/runtime/languages";
-import { readProject } from "../../yaml/projectFile";
+import { importsEnvironment } from "../../evaluate/config/readStackConfig";
+import { resolveEntryPoint } from "../../evaluate/runtime/launchCommandPerLanguage";
+import { readProject } from "../../yaml/readPulumiProjectFile";
 import { toPulumiError, type ExecOptions, type PulumiCli } from "./runner";
 
 /** What Pulumi prints in place of a secret that it doesn't decrypt. */

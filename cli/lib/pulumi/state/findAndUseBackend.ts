@@ -1,8 +1,14 @@
 import type { ProviderSettings } from "../../../../components/kubeClient";
-import { asObject, type JsonObject, getObject, getObjects, getString } from "../../util/json";
-import { readProject } from "../../yaml/projectFile";
-import { readEscVariables, secretPlaceholder } from "../cli/escEnvironment";
-import { omitAgentVariables } from "../cli/prefetch";
+import {
+  asObject,
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+} from "../../util/sortAndSearchJson";
+import { readProject } from "../../yaml/readPulumiProjectFile";
+import { omitAgentVariables } from "../cli/prefetchPulumiQueries";
+import { readEscVariables, secretPlaceholder } from "../cli/readEscVariables";
 import {
   checkPulumiVersion,
   toPulumiError,
@@ -11,7 +17,7 @@ import {
   type PulumiCli,
   type ProcessResult,
 } from "../cli/runner";
-import { getLocalStateDir, listBackendCandidates } from "./localBackend";
+import { getLocalStateDir, listBackendCandidates } from "./localBackendAndPassphrase";
 
 /** A stack's configuration, as an update sees it. */
 export interface StackConfiguration {

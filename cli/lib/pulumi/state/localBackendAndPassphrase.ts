@@ -3,8 +3,8 @@ import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeSync } from "n
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { commandName } from "../../args/parse";
-import { warn } from "../../terminal/output";
 import { confirm } from "../../terminal/prompt";
+import { warn } from "../../terminal/sanitizedOutput";
 import type { ExecOptions } from "../cli/runner";
 
 const notLoggedIn = "Pulumi isn't logged in to a backend";

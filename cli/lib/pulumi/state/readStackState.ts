@@ -1,5 +1,5 @@
 import { type ProviderSettings, collectProviderSettings } from "../../../../components/kubeClient";
-import { isFrontEnd } from "../../kubernetes/frontEndObjects";
+import { isFrontEnd } from "../../kubernetes/identifyFrontEndObjects";
 import {
   type Json,
   type JsonObject,
@@ -7,8 +7,8 @@ import {
   getString,
   getValue,
   getObject,
-} from "../../util/json";
-import type { Backend } from "./backend";
+} from "../../util/sortAndSearchJson";
+import type { Backend } from "./findAndUseBackend";
 
 /** A Kubernetes provider that has objects in a stack's state. */
 export interface StateProvider {

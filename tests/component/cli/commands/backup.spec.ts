@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { runBackup } from "../../cli/commands/backup/command";
-import { isFrontEnd } from "../../cli/lib/kubernetes/frontEndObjects";
-import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
-import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
-import { getObject } from "../../cli/lib/util/json";
-import { useCliWithFakeCluster } from "../support/apiStub";
-import { getFrontEndDesiredState } from "../support/declaredStack";
+import { runBackup } from "../../../../cli/commands/backup/command";
+import { isFrontEnd } from "../../../../cli/lib/kubernetes/identifyFrontEndObjects";
+import type { CommandResult } from "../../../../cli/lib/pulumi/commandContext";
+import type { DesiredState } from "../../../../cli/lib/pulumi/evaluateDesiredState";
+import { getObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import { getFrontEndDesiredState } from "../../../support/cli/desiredState";
+import { useCliWithFakeCluster } from "../../../support/kubernetes/fakeApiServer";
 
 describe("the `backup` command", () => {
   const { operation, cluster } = useCliWithFakeCluster();

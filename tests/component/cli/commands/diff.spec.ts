@@ -2,13 +2,13 @@ import { EventEmitter, once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { runDiff } from "../../cli/commands/diff/command";
-import type { StackPlan } from "../../cli/lib/plan/plan";
-import { type CommandResult, toErrorResult } from "../../cli/lib/pulumi/commandContext";
-import { DiffProject } from "../support/diffProject";
-import { FakePullRequestApi } from "../support/fakePullRequestApi";
-import { buildSingleItemPlan, emptyPlan, buildRoleStep } from "../support/plans";
-import { createTempDir } from "../support/scratch";
+import { runDiff } from "../../../../cli/commands/diff/command";
+import type { StackPlan } from "../../../../cli/lib/plan/computePlan";
+import { type CommandResult, toErrorResult } from "../../../../cli/lib/pulumi/commandContext";
+import { DiffProject } from "../../../support/cli/diffProject";
+import { buildSingleItemPlan, emptyPlan, buildRoleStep } from "../../../support/plan/planBuilders";
+import { FakePullRequestApi } from "../../../support/servers/fakePullRequestApi";
+import { createTempDir } from "../../../support/util/tempDir";
 
 const issue = "/repos/cloud/infrastructure/issues";
 

@@ -1,16 +1,19 @@
 import { readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { compareRevisions, type CompareOptions } from "../../cli/commands/diff/compare";
-import { renderPlanJson } from "../../cli/commands/diff/renderJson";
-import { renderPlanText } from "../../cli/commands/diff/renderText";
-import type { StackPlan } from "../../cli/lib/plan/plan";
-import { renderPlanMarkdown } from "../../cli/lib/plan/render/markdown";
-import { DiffProject } from "../support/diffProject";
-import { listItemTexts } from "../support/plans";
-import { minimal } from "../support/scenarios";
-import { createTempDir } from "../support/scratch";
-import { findExecutableOnPath } from "../support/searchPath";
+import {
+  compareRevisions,
+  type CompareOptions,
+} from "../../../../cli/commands/diff/compareRevisions";
+import { renderPlanJson } from "../../../../cli/commands/diff/renderJson";
+import { renderPlanText } from "../../../../cli/commands/diff/renderText";
+import type { StackPlan } from "../../../../cli/lib/plan/computePlan";
+import { renderPlanMarkdown } from "../../../../cli/lib/plan/render/markdown";
+import { DiffProject } from "../../../support/cli/diffProject";
+import { listItemTexts } from "../../../support/plan/planBuilders";
+import { minimal } from "../../../support/scenarios";
+import { findExecutableOnPath } from "../../../support/util/findExecutable";
+import { createTempDir } from "../../../support/util/tempDir";
 
 const canaries = ["canary-of-the-base", "canary-of-the-head"] as const;
 

@@ -1,16 +1,16 @@
 import { expect } from "chai";
-import { runDoctor } from "../../cli/commands/doctor/command";
-import type { TitledFinding } from "../../cli/lib/preflight/result";
-import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
-import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
-import { useCliWithFakeCluster } from "../support/apiStub";
+import { runDoctor } from "../../../../cli/commands/doctor/command";
+import type { TitledFinding } from "../../../../cli/lib/preflight/createAndFormatFindings";
+import type { CommandResult } from "../../../../cli/lib/pulumi/commandContext";
+import type { DesiredState } from "../../../../cli/lib/pulumi/evaluateDesiredState";
 import {
   buildImageBuild,
   getFrontEndDesiredState,
   buildKubeObject,
-} from "../support/declaredStack";
-import { FakeRegistry } from "../support/registryStub";
-import { minimal } from "../support/scenarios";
+} from "../../../support/cli/desiredState";
+import { useCliWithFakeCluster } from "../../../support/kubernetes/fakeApiServer";
+import { minimal } from "../../../support/scenarios";
+import { FakeRegistry } from "../../../support/servers/fakeRegistry";
 
 describe("the `doctor` command", () => {
   const { operation, cluster } = useCliWithFakeCluster();

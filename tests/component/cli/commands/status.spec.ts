@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { runStatus } from "../../cli/commands/status/command";
-import type { StackStatus } from "../../cli/commands/status/stackStatus";
-import { getName } from "../../cli/lib/kubernetes/objectMeta";
-import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
-import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
-import { useCliWithFakeCluster } from "../support/apiStub";
-import { getFrontEndDesiredState, buildKubeObject } from "../support/declaredStack";
-import { findFreeLoopbackAddress } from "../support/listen";
+import { runStatus } from "../../../../cli/commands/status/command";
+import type { StackStatus } from "../../../../cli/commands/status/readStackStatus";
+import { getName } from "../../../../cli/lib/kubernetes/objectMetadataHelpers";
+import type { CommandResult } from "../../../../cli/lib/pulumi/commandContext";
+import type { DesiredState } from "../../../../cli/lib/pulumi/evaluateDesiredState";
+import { getFrontEndDesiredState, buildKubeObject } from "../../../support/cli/desiredState";
+import { useCliWithFakeCluster } from "../../../support/kubernetes/fakeApiServer";
+import { findFreeLoopbackAddress } from "../../../support/servers/fakeHttpServer";
 
 describe("the `status` command", () => {
   const { operation, cluster } = useCliWithFakeCluster();

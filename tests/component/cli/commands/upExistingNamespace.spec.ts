@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { up } from "../../cli/commands/up/command";
-import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
-import type { JsonObject } from "../../cli/lib/util/json";
-import { useCliWithFakeCluster } from "../support/apiStub";
-import { evaluateFrontEnd } from "../support/declaredStack";
+import { up } from "../../../../cli/commands/up/command";
+import type { DesiredState } from "../../../../cli/lib/pulumi/evaluateDesiredState";
+import type { JsonObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import { evaluateFrontEnd } from "../../../support/cli/desiredState";
+import { useCliWithFakeCluster } from "../../../support/kubernetes/fakeApiServer";
 
 describe("the first `up` with `retain: false` in an existing namespace", () => {
   const { operation, cluster } = useCliWithFakeCluster();

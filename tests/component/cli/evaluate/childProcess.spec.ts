@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { evaluateProgram } from "../../cli/lib/evaluate/evaluate";
-import { expectRejection } from "../support/errors";
-import { UserProject } from "../support/rehearsalProject";
+import { evaluateProgram } from "../../../../cli/lib/evaluate/evaluateProgramOffline";
+import { UserProject } from "../../../support/cli/userProject";
+import { expectRejection } from "../../../support/mocha/errors";
 
 // offlineEvaluation.spec.ts covers results and errors in-process, which is faster.
 describe("offline evaluation in a child process", () => {

@@ -1,15 +1,18 @@
 import { Alias } from "@pulumi/pulumi/proto/alias_pb";
 import { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb";
 import { expect } from "chai";
-import { ComponentPlugin } from "../../cli/lib/evaluate/monitor/componentPlugin";
-import { MockMonitor } from "../../cli/lib/evaluate/monitor/mockMonitor";
-import { toStruct } from "../../cli/lib/evaluate/monitor/protoStruct";
-import { serveMonitor } from "../../cli/lib/evaluate/monitor/server";
-import type { ResourceResult } from "../../cli/lib/evaluate/resources/resource";
-import type { JsonObject } from "../../cli/lib/util/json";
-import { componentType } from "../../components/util";
-import { buildResourceRequest, buildEvaluationContext } from "../support/resources";
-import { minimal } from "../support/scenarios";
+import { serveMonitor } from "../../../../cli/lib/evaluate/monitor/grpcServer";
+import { MockMonitor } from "../../../../cli/lib/evaluate/monitor/mockResourceMonitor";
+import { toStruct } from "../../../../cli/lib/evaluate/monitor/protoStruct";
+import { ComponentPlugin } from "../../../../cli/lib/evaluate/monitor/runComponentProviderPlugin";
+import type { ResourceResult } from "../../../../cli/lib/evaluate/resources/resourceTypesAndUrns";
+import type { JsonObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import { componentType } from "../../../../components/util";
+import {
+  buildResourceRequest,
+  buildEvaluationContext,
+} from "../../../support/pulumi/evaluationBuilders";
+import { minimal } from "../../../support/scenarios";
 
 const stack = buildResourceRequest("pulumi:pulumi:Stack", "p-s", { custom: false });
 

@@ -4,11 +4,14 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { formatEvaluation, formatEvaluationJson } from "../../cli/commands/manifests/summary";
-import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
-import { evaluateFunction, evaluateInProcess } from "../support/inProcess";
-import { readFixture, projectRoot } from "../support/projectFiles";
-import { repositoryProgram } from "../support/rehearsed";
+import {
+  formatEvaluation,
+  formatEvaluationJson,
+} from "../../../../cli/commands/manifests/formatResourceTreeAndJson";
+import type { Evaluation } from "../../../../cli/lib/evaluate/evaluateProgramOffline";
+import { readFixture, projectRoot } from "../../../support/projectFiles";
+import { evaluateFunction, evaluateInProcess } from "../../../support/pulumi/evaluateInProcess";
+import { repositoryProgram } from "../../../support/pulumi/renderedManifests";
 
 const createConfigMap = (data: pulumi.Input<object>, opts?: pulumi.CustomResourceOptions): void => {
   const metadata = { name: "a" };

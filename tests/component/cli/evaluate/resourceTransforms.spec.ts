@@ -2,8 +2,8 @@ import { ConfigMap } from "@pulumi/kubernetes/core/v1";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
-import { evaluateFunction } from "../support/inProcess";
+import type { Evaluation } from "../../../../cli/lib/evaluate/evaluateProgramOffline";
+import { evaluateFunction } from "../../../support/pulumi/evaluateInProcess";
 
 function getManifestData({ files }: Evaluation): unknown {
   return (load(files[0]?.text ?? "") as { data?: unknown }).data;

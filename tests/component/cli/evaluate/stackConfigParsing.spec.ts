@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { TempDir, createTempDir } from "../support/scratch";
-import { parseConfigWithCli, readRecordedConfigs } from "../support/stackFiles";
-import { configSamples } from "../support/writtenFiles";
+import { TempDir, createTempDir } from "../../../support/util/tempDir";
+import { parseConfigWithCli, readRecordedConfigs } from "../../../support/validation/configParsing";
+import { configSamples } from "../../../support/validation/configSamples";
 
 // The long test suite checks these recordings against the engine, and rewrites them with UPDATE_SNAPSHOTS=1.
 describe("stack configuration file parsing", () => {

@@ -1,9 +1,12 @@
 import { expect } from "chai";
-import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
-import { computePlan } from "../../cli/lib/plan/plan";
-import { snapshotInProcess } from "../support/inProcess";
-import { listStepNames, listItemTexts } from "../support/plans";
-import { cascadingProgram, expectedReplacements } from "../support/replacements";
+import type { StackSnapshot } from "../../../../cli/lib/plan/compare/createRedactedSnapshot";
+import { computePlan } from "../../../../cli/lib/plan/computePlan";
+import {
+  cascadingProgram,
+  expectedReplacements,
+} from "../../../support/engine/replacementPrograms";
+import { listStepNames, listItemTexts } from "../../../support/plan/planBuilders";
+import { snapshotInProcess } from "../../../support/pulumi/evaluateInProcess";
 
 describe("the plan for a custom program", () => {
   it("lists the resources that are replaced along with a fixed-name Secret, and the reason", async () => {

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { computeSteps } from "../../cli/lib/plan/compare/computeSteps";
-import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
-import { snapshotInProcess } from "../support/inProcess";
-import { listStepNames } from "../support/plans";
-import { readFixture } from "../support/projectFiles";
+import { computeSteps } from "../../../../cli/lib/plan/compare/computeSteps";
+import type { StackSnapshot } from "../../../../cli/lib/plan/compare/createRedactedSnapshot";
+import { listStepNames } from "../../../support/plan/planBuilders";
+import { readFixture } from "../../../support/projectFiles";
+import { snapshotInProcess } from "../../../support/pulumi/evaluateInProcess";
 
 /** A custom program whose annotations are hashes of names and values that are known only after deployment. */
 const derivingProgram = readFixture("programs/derived.js");

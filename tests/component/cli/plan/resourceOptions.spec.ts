@@ -1,9 +1,12 @@
 import { expect } from "chai";
-import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
-import { computePlan } from "../../cli/lib/plan/plan";
-import { snapshotInProcess } from "../support/inProcess";
-import { listStepNames, listItemTexts } from "../support/plans";
-import { lifecycleProgram, expectedReplacements } from "../support/replacements";
+import type { StackSnapshot } from "../../../../cli/lib/plan/compare/createRedactedSnapshot";
+import { computePlan } from "../../../../cli/lib/plan/computePlan";
+import {
+  lifecycleProgram,
+  expectedReplacements,
+} from "../../../support/engine/replacementPrograms";
+import { listStepNames, listItemTexts } from "../../../support/plan/planBuilders";
+import { snapshotInProcess } from "../../../support/pulumi/evaluateInProcess";
 
 const plainProgram = `
 const { core } = require("@pulumi/kubernetes");

@@ -1,14 +1,14 @@
 import { expect } from "chai";
-import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
-import { computePlan } from "../../cli/lib/plan/plan";
-import { expectItemTexts, listItemTexts } from "../support/plans";
+import type { StackSnapshot } from "../../../../cli/lib/plan/compare/createRedactedSnapshot";
+import { computePlan } from "../../../../cli/lib/plan/computePlan";
+import { expectItemTexts, listItemTexts } from "../../../support/plan/planBuilders";
 import {
   expectCompletePlan,
   furtherChanges,
   snapshotWith,
   typicalChanges,
   typicalMoves,
-} from "../support/typicalChanges";
+} from "../../../support/plan/typicalChanges";
 
 describe("the plan", () => {
   let base: StackSnapshot;

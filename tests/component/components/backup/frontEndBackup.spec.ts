@@ -1,10 +1,10 @@
 import { rootCertificates } from "node:tls";
 import { expect } from "chai";
-import { itDeploys } from "../support/deploys";
-import { listResourcesOfType, deploy, type RecordedResource } from "../support/mocks";
-import { generatedValues } from "../support/providerAnswers";
-import { canaries, minimal } from "../support/scenarios";
-import { getStringAt } from "../support/wire";
+import { listResourcesOfType, deploy, type RecordedResource } from "../../../support/mocks";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import { generatedValues } from "../../../support/pulumi/mockProviders";
+import { canaries, minimal } from "../../../support/scenarios";
+import { getStringAt } from "../../../support/util/jsonPath";
 
 const [caCertificate = ""] = rootCertificates;
 const credentials = { accessKeyId: "canary-key-id", secretAccessKey: "canary-key" };

@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import type { OpenNebulaArgs, Restore } from "../../index";
-import { itDeploys } from "../support/deploys";
-import { replicaTestArgs } from "../support/members";
-import { deploy } from "../support/mocks";
-import { generatedValues, restoredCredentials } from "../support/providerAnswers";
-import { sampleKeys } from "../support/sampleKeys";
-import { minimal } from "../support/scenarios";
-import { getListAt, getStringAt } from "../support/wire";
+import type { OpenNebulaArgs, Restore } from "../../../../index";
+import { replicaTestArgs } from "../../../support/cluster/replicaSettings";
+import { deploy } from "../../../support/mocks";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import { generatedValues, restoredCredentials } from "../../../support/pulumi/mockProviders";
+import { minimal } from "../../../support/scenarios";
+import { getListAt, getStringAt } from "../../../support/util/jsonPath";
+import { sampleKeys } from "../../../support/util/sampleKeys";
 
 const restore: Restore = {
   repository: { volume: { existingClaim: "nas" } },

@@ -1,4 +1,4 @@
-import { itDeploys } from "../support/deploys";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
 
 const primary = {
   endpoint: "https://s3.example.net",

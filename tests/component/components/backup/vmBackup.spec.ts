@@ -1,6 +1,6 @@
 import { rootCertificates } from "node:tls";
-import { itDeploys } from "../support/deploys";
-import { replicaTestArgs } from "../support/members";
+import { replicaTestArgs } from "../../../support/cluster/replicaSettings";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
 
 const s3 = {
   endpoint: "https://s3.example.net",

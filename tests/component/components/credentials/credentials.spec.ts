@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { itDeploys } from "../support/deploys";
-import { generatedValues } from "../support/providerAnswers";
-import { sampleKeys } from "../support/sampleKeys";
-import { describeValidation } from "../support/validation";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import { generatedValues } from "../../../support/pulumi/mockProviders";
+import { sampleKeys } from "../../../support/util/sampleKeys";
+import { describeValidation } from "../../../support/validation/problems";
 
 const { credentials, pkcs1 } = sampleKeys;
 const oneadminPassword = "canary-password";

@@ -1,6 +1,6 @@
 import { rootCertificates } from "node:tls";
 import * as pulumi from "@pulumi/pulumi";
-import { itDeploys } from "../support/deploys";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
 
 const [caCertificate = ""] = rootCertificates;
 const base = "dc=example,dc=net";

@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import type { KeyRotation } from "../../index";
-import { itDeploys } from "../support/deploys";
-import { getEnrollmentPlan } from "../support/enrolmentJob";
-import { deploy } from "../support/mocks";
-import { generatedValues } from "../support/providerAnswers";
-import { buildFakePublicKey } from "../support/sampleKeys";
-import { minimal } from "../support/scenarios";
-import { resolveOutput } from "../support/settle";
-import { getAt } from "../support/wire";
+import type { KeyRotation } from "../../../../index";
+import { deploy } from "../../../support/mocks";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import { getEnrollmentPlan } from "../../../support/pulumi/enrollmentJob";
+import { generatedValues } from "../../../support/pulumi/mockProviders";
+import { resolveOutput } from "../../../support/pulumi/sdkInternals";
+import { minimal } from "../../../support/scenarios";
+import { getAt } from "../../../support/util/jsonPath";
+import { buildFakePublicKey } from "../../../support/util/sampleKeys";
 
 const deployWithRotation = (keyRotation: KeyRotation) => deploy({ ...minimal, keyRotation });
 const [firstKey, secondKey] = [

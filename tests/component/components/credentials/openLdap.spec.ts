@@ -2,19 +2,19 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { LdapTestResult } from "../../cli/lib/preflight/network/ldap";
+import type { LdapTestResult } from "../../../../cli/lib/preflight/network/testLdapServers";
 import {
   type LdapDirectory,
   resolveLdapDirectory,
   buildLdapServerEntry,
-} from "../../components/login/ldap";
-import { Problems } from "../../components/validation";
-import { LdapServer } from "../support/directoryServer";
-import { findFreeLoopbackAddress } from "../support/listen";
-import { projectRoot } from "../support/projectFiles";
-import { useTempDir } from "../support/scratch";
-import { resolveOutput } from "../support/settle";
-import { skipWithout } from "../support/skip";
+} from "../../../../components/login/ldap";
+import { Problems } from "../../../../components/validation";
+import { skipWithout } from "../../../support/mocha/skip";
+import { projectRoot } from "../../../support/projectFiles";
+import { resolveOutput } from "../../../support/pulumi/sdkInternals";
+import { findFreeLoopbackAddress } from "../../../support/servers/fakeHttpServer";
+import { LdapServer } from "../../../support/servers/ldapServer";
+import { useTempDir } from "../../../support/util/tempDir";
 
 describe("LDAP authentication against OpenLDAP", () => {
   skipWithout("slapd", "openssl", "ruby");

@@ -1,11 +1,15 @@
 import { expect } from "chai";
-import { isMissingLimitsError } from "../../components/preflight/preflightPod";
-import type { OpenNebulaArgs } from "../../index";
-import { listTemplateContainers, getPodTemplate, formatResourceTitle } from "../support/deploys";
-import { deploy } from "../support/mocks";
-import { minimal, scenarios } from "../support/scenarios";
-import { describeValidation } from "../support/validation";
-import { getAt, type JsonObject, getStringAt } from "../support/wire";
+import { isMissingLimitsError } from "../../../../components/preflight/preflightPod";
+import type { OpenNebulaArgs } from "../../../../index";
+import { deploy } from "../../../support/mocks";
+import {
+  listTemplateContainers,
+  getPodTemplate,
+  formatResourceTitle,
+} from "../../../support/pulumi/deploymentCases";
+import { minimal, scenarios } from "../../../support/scenarios";
+import { getAt, type JsonObject, getStringAt } from "../../../support/util/jsonPath";
+import { describeValidation } from "../../../support/validation/problems";
 
 const containerLimits = { cpu: "2", memory: "100Mi" };
 

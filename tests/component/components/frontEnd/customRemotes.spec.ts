@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import type { RemotesFile } from "../../index";
-import { itDeploys } from "../support/deploys";
-import { getEnrollmentEnv } from "../support/enrolmentJob";
-import { deploy } from "../support/mocks";
-import { minimal } from "../support/scenarios";
+import type { RemotesFile } from "../../../../index";
+import { deploy } from "../../../support/mocks";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import { getEnrollmentEnv } from "../../../support/pulumi/enrollmentJob";
+import { minimal } from "../../../support/scenarios";
 
 const fence = { path: "hooks/ft/fence_host.sh", content: "#!/bin/bash\nexit 0\n" };
 const sources = "pod.volumes.own-remotes.projected.sources";

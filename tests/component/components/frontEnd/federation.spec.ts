@@ -1,4 +1,4 @@
-import { itDeploys } from "../support/deploys";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
 
 const master = "http://192.0.2.10:2633/RPC2";
 const zoneArgs = {

@@ -1,4 +1,4 @@
-import { itDeploys } from "../support/deploys";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
 
 const storage = { datastores: { accessMode: "ReadWriteMany" } } as const;
 const scrape = "metadata.annotations.prometheus.io/scrape";

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { rejectUnmanagedNamespace } from "../../components/kubernetes/namespace";
-import { itDeploys } from "../support/deploys";
-import { expectError } from "../support/errors";
-import { deploy, getOnlyResource } from "../support/mocks";
-import { minimal } from "../support/scenarios";
-import { getAt } from "../support/wire";
+import { rejectUnmanagedNamespace } from "../../../../components/kubernetes/namespace";
+import { expectError } from "../../../support/mocha/errors";
+import { deploy, getOnlyResource } from "../../../support/mocks";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import { minimal } from "../../../support/scenarios";
+import { getAt } from "../../../support/util/jsonPath";
 
 /** Labels of a namespace that this front-end created. */
 const labels = {

@@ -1,8 +1,13 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { packageRoot } from "../../components/util";
-import { itHolds, findMismatches, getObjectAt, findDuplicates } from "../support/invariants";
-import { getAt, type JsonObject, getListAt, getStringAt } from "../support/wire";
+import { packageRoot } from "../../../../components/util";
+import {
+  itHolds,
+  findMismatches,
+  getObjectAt,
+  findDuplicates,
+} from "../../../support/pulumi/invariants";
+import { getAt, type JsonObject, getListAt, getStringAt } from "../../../support/util/jsonPath";
 
 const restricted = {
   allowPrivilegeEscalation: false,

@@ -1,5 +1,5 @@
-import type { Setting } from "../../index";
-import { itDeploys } from "../support/deploys";
+import type { Setting } from "../../../../index";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
 
 const publicSetting: Setting = { file: "/etc/one/oned.conf", path: "LOG/DEBUG_LEVEL", value: "4" };
 const secretSetting: Setting = {

@@ -1,5 +1,5 @@
-import { itDeploys } from "../support/deploys";
-import { replicaTestArgs } from "../support/members";
+import { replicaTestArgs } from "../../../support/cluster/replicaSettings";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
 
 describe("showback", () => {
   itDeploys({

@@ -1,4 +1,4 @@
-import { itDeploys } from "../support/deploys";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
 
 describe("a single-replica front-end", () => {
   itDeploys({

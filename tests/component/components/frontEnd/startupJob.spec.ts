@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { OpenNebulaArgs } from "../../index";
-import { deploy, getOnlyResource } from "../support/mocks";
-import { minimal, scenarios } from "../support/scenarios";
-import { getStringAt } from "../support/wire";
+import type { OpenNebulaArgs } from "../../../../index";
+import { deploy, getOnlyResource } from "../../../support/mocks";
+import { minimal, scenarios } from "../../../support/scenarios";
+import { getStringAt } from "../../../support/util/jsonPath";
 
 const replicas = scenarios["replicas"] ?? minimal;
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { expectObjects } from "../support/deploys";
-import { deploy, type Deployment } from "../support/mocks";
-import { minimal, scenarios } from "../support/scenarios";
+import { deploy, type Deployment } from "../../../support/mocks";
+import { expectObjects } from "../../../support/pulumi/deploymentCases";
+import { minimal, scenarios } from "../../../support/scenarios";
 
 /** A field path, its expected value, and the reason for that value. */
 type Row = readonly [path: string, value: unknown, reason: string];

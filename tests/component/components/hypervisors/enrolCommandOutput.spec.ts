@@ -1,13 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import sshpk from "sshpk";
-import type { OpenNebulaArgs } from "../../index";
-import { runCommand } from "../support/command";
-import { deploy } from "../support/mocks";
-import { generatedValues } from "../support/providerAnswers";
-import { minimal } from "../support/scenarios";
-import { useTempDir } from "../support/scratch";
-import { isKnown, createUnknownOutput, resolveOutput } from "../support/settle";
+import type { OpenNebulaArgs } from "../../../../index";
+import { deploy } from "../../../support/mocks";
+import { generatedValues } from "../../../support/pulumi/mockProviders";
+import { isKnown, createUnknownOutput, resolveOutput } from "../../../support/pulumi/sdkInternals";
+import { minimal } from "../../../support/scenarios";
+import { runCommand } from "../../../support/util/runCommand";
+import { useTempDir } from "../../../support/util/tempDir";
 
 const sshKey = generatedValues.publicKey("one-ssh-key");
 const knownHost = `one.example.net ${generatedValues.publicKey("one-host-key")}`;

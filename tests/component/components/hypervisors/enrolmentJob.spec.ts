@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import type { OpenNebulaArgs } from "../../index";
-import { itDeploys, formatResourceTitle } from "../support/deploys";
-import { tproxyOnlyArgs } from "../support/enrolmentJob";
-import { deploy, getOnlyResource } from "../support/mocks";
-import { sampleKeys } from "../support/sampleKeys";
-import { minimal, scenarios } from "../support/scenarios";
-import { getAt } from "../support/wire";
+import type { OpenNebulaArgs } from "../../../../index";
+import { deploy, getOnlyResource } from "../../../support/mocks";
+import { itDeploys, formatResourceTitle } from "../../../support/pulumi/deploymentCases";
+import { tproxyOnlyArgs } from "../../../support/pulumi/enrollmentJob";
+import { minimal, scenarios } from "../../../support/scenarios";
+import { getAt } from "../../../support/util/jsonPath";
+import { sampleKeys } from "../../../support/util/sampleKeys";
 
 const withHypervisors = scenarios["declared-hosts"] ?? minimal;
 const { scheduling = {} } = scenarios["everything"] ?? {};

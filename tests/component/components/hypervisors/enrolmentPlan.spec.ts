@@ -1,13 +1,17 @@
 import { expect } from "chai";
-import { getIfKnown } from "../../components/validation";
-import type { OpenNebulaArgs } from "../../index";
-import { itDeploys } from "../support/deploys";
-import { getEnrollmentEnv, getEnrollmentPlan, tproxyOnlyArgs } from "../support/enrolmentJob";
-import { deploy, getOnlyResource } from "../support/mocks";
-import { sampleKeys } from "../support/sampleKeys";
-import { minimal, scenarios } from "../support/scenarios";
-import { isKnown, resolveOutput } from "../support/settle";
-import { getAt, type JsonObject, withRevealedSecrets } from "../support/wire";
+import { getIfKnown } from "../../../../components/validation";
+import type { OpenNebulaArgs } from "../../../../index";
+import { deploy, getOnlyResource } from "../../../support/mocks";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import {
+  getEnrollmentEnv,
+  getEnrollmentPlan,
+  tproxyOnlyArgs,
+} from "../../../support/pulumi/enrollmentJob";
+import { isKnown, resolveOutput } from "../../../support/pulumi/sdkInternals";
+import { minimal, scenarios } from "../../../support/scenarios";
+import { getAt, type JsonObject, withRevealedSecrets } from "../../../support/util/jsonPath";
+import { sampleKeys } from "../../../support/util/sampleKeys";
 
 const withHypervisors = scenarios["declared-hosts"] ?? minimal;
 

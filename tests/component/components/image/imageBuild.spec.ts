@@ -1,11 +1,15 @@
 import { expect } from "chai";
-import { getPackagedBuildContext } from "../../components/image/buildContext";
-import { listTemplateContainers, itDeploys, getPodTemplate } from "../support/deploys";
-import { deploy, getOnlyResource } from "../support/mocks";
-import { generatedValues } from "../support/providerAnswers";
-import { canaries, minimal, scenarios } from "../support/scenarios";
-import { isKnown, resolveOutput } from "../support/settle";
-import { getStringAt } from "../support/wire";
+import { getPackagedBuildContext } from "../../../../components/image/buildContext";
+import { deploy, getOnlyResource } from "../../../support/mocks";
+import {
+  listTemplateContainers,
+  itDeploys,
+  getPodTemplate,
+} from "../../../support/pulumi/deploymentCases";
+import { generatedValues } from "../../../support/pulumi/mockProviders";
+import { isKnown, resolveOutput } from "../../../support/pulumi/sdkInternals";
+import { canaries, minimal, scenarios } from "../../../support/scenarios";
+import { getStringAt } from "../../../support/util/jsonPath";
 
 const built = scenarios["build"] ?? minimal;
 const reference = `localhost:5000/cloud/opennebula@${generatedValues.digest}`;

@@ -1,18 +1,18 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { runCommand } from "../support/command";
 import {
   deployContractCases,
   getObjectFiles,
   type ImageInputs,
   extractImageInputs,
-} from "../support/imageContract";
-import { copyImageScripts } from "../support/imageScripts";
-import { projectRoot } from "../support/projectFiles";
-import { createTempDir } from "../support/scratch";
-import { skipBecause, skipWithout } from "../support/skip";
-import type { JsonObject } from "../support/wire";
+} from "../../../support/image/imageContract";
+import { skipBecause, skipWithout } from "../../../support/mocha/skip";
+import { projectRoot } from "../../../support/projectFiles";
+import { copyImageScripts } from "../../../support/scripts/imageScripts";
+import type { JsonObject } from "../../../support/util/jsonPath";
+import { runCommand } from "../../../support/util/runCommand";
+import { createTempDir } from "../../../support/util/tempDir";
 
 const contracts = join(projectRoot, "tests", "fixtures", "images");
 const manual = readFileSync(join(projectRoot, "contributing", "stored-formats.md"), "utf8");

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { OpenNebulaArgs } from "../../index";
-import { itDeploys } from "../support/deploys";
-import type { LoadBalancerIngress } from "../support/providerAnswers";
+import type { OpenNebulaArgs } from "../../../../index";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import type { LoadBalancerIngress } from "../../../support/pulumi/mockProviders";
 
 type Args = Partial<OpenNebulaArgs>;
 

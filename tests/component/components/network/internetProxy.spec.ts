@@ -1,5 +1,5 @@
-import { itDeploys } from "../support/deploys";
-import { describeValidation } from "../support/validation";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import { describeValidation } from "../../../support/validation/problems";
 
 const url = "http://proxy.example.net:3128";
 

@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { selectIngressAddress } from "../../components/network/service/loadBalancer";
-import type { OpenNebulaArgs } from "../../index";
-import { itDeploys } from "../support/deploys";
-import { type MockOptions, deploy } from "../support/mocks";
-import type { LoadBalancerIngress } from "../support/providerAnswers";
-import { minimal, scenarios } from "../support/scenarios";
-import { isKnown } from "../support/settle";
+import { selectIngressAddress } from "../../../../components/network/service/readLoadBalancerAddress";
+import type { OpenNebulaArgs } from "../../../../index";
+import { type MockOptions, deploy } from "../../../support/mocks";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import type { LoadBalancerIngress } from "../../../support/pulumi/mockProviders";
+import { isKnown } from "../../../support/pulumi/sdkInternals";
+import { minimal, scenarios } from "../../../support/scenarios";
 
 const single: OpenNebulaArgs = { ...minimal, expose: { type: "LoadBalancer" } };
 const split = scenarios["split"] ?? minimal;

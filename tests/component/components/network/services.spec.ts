@@ -1,5 +1,5 @@
-import { itDeploys } from "../support/deploys";
-import { minimal, scenarios } from "../support/scenarios";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import { minimal, scenarios } from "../../../support/scenarios";
 
 const loadBalancer = scenarios["hypervisors"] ?? minimal;
 const nodePorts = scenarios["node-ports"] ?? minimal;

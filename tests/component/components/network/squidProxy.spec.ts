@@ -4,13 +4,13 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { promisify } from "node:util";
 import { expect } from "chai";
-import { buildProxyVariables } from "../../components/image";
-import { TestCa } from "../support/authority";
-import { findFreeLoopbackAddress, closeServer } from "../support/listen";
-import { ServerProcesses } from "../support/programs";
-import { useTempDir } from "../support/scratch";
-import { resolveOutput } from "../support/settle";
-import { skipBecause, skipWithout } from "../support/skip";
+import { buildProxyVariables } from "../../../../components/image";
+import { skipBecause, skipWithout } from "../../../support/mocha/skip";
+import { resolveOutput } from "../../../support/pulumi/sdkInternals";
+import { findFreeLoopbackAddress, closeServer } from "../../../support/servers/fakeHttpServer";
+import { ServerProcesses } from "../../../support/servers/serverProcesses";
+import { useTempDir } from "../../../support/util/tempDir";
+import { TestCa } from "../../../support/util/testCa";
 
 const run = promisify(execFile);
 

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { itDeploys } from "../support/deploys";
-import { deploy } from "../support/mocks";
-import { generatedValues } from "../support/providerAnswers";
-import { minimal } from "../support/scenarios";
+import { deploy } from "../../../support/mocks";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import { generatedValues } from "../../../support/pulumi/mockProviders";
+import { minimal } from "../../../support/scenarios";
 
 const expose = { type: "LoadBalancer" } as const;
 const selfSigned = { selfSigned: { validityDays: 90 } };

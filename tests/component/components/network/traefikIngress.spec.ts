@@ -11,11 +11,11 @@ import { request } from "node:https";
 import type { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect } from "chai";
-import { TestCa } from "../support/authority";
-import { listen, closeServer } from "../support/listen";
-import { TempDir, createTempDir } from "../support/scratch";
-import { skipWithout } from "../support/skip";
-import { Traefik } from "../support/traefik";
+import { skipWithout } from "../../../support/mocha/skip";
+import { listen, closeServer } from "../../../support/servers/fakeHttpServer";
+import { Traefik } from "../../../support/servers/traefik";
+import { TempDir, createTempDir } from "../../../support/util/tempDir";
+import { TestCa } from "../../../support/util/testCa";
 
 const host = "cloud.example.net";
 

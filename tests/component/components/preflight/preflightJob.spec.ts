@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { noBarePodsVariable } from "../../components/kubernetes";
-import { findJobFailureReason } from "../../components/preflight/preflightJob";
-import { expectObjects } from "../support/deploys";
-import { deploy } from "../support/mocks";
-import { minimal } from "../support/scenarios";
+import { noBarePodsVariable } from "../../../../components/kubernetes";
+import { findJobFailureReason } from "../../../../components/preflight/preflightJob";
+import { deploy } from "../../../support/mocks";
+import { expectObjects } from "../../../support/pulumi/deploymentCases";
+import { minimal } from "../../../support/scenarios";
 
 describe("a cluster that forbids bare pods", () => {
   beforeEach(() => {

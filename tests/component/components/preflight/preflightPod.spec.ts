@@ -1,14 +1,14 @@
 import { expect } from "chai";
-import { isBarePodRejection } from "../../components/kubernetes";
-import { listUnsupportedInputs } from "../../components/preflight/imageApiVersion";
+import { isBarePodRejection } from "../../../../components/kubernetes";
+import { listUnsupportedInputs } from "../../../../components/preflight/checkImageApiVersion";
 import {
   findOutdatedImage,
   listWorkloadImages,
   findContainerFailure,
-} from "../../components/preflight/podResult";
-import type { TerminatedState } from "../../components/preflight/podState";
-import { itDeploys } from "../support/deploys";
-import { minimal } from "../support/scenarios";
+} from "../../../../components/preflight/interpretPodOutcome";
+import type { TerminatedState } from "../../../../components/preflight/podStatusTypes";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import { minimal } from "../../../support/scenarios";
 
 const preflightPod = "Pod one-trial";
 const mariadb = "mirror.example.net/mariadb:11.4";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { buildDatabaseInitSql } from "../../components/database/bundledCredentials";
-import { itDeploys } from "../support/deploys";
-import { generatedValues } from "../support/providerAnswers";
+import { buildDatabaseInitSql } from "../../../../components/database/bundledCredentials";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
+import { generatedValues } from "../../../support/pulumi/mockProviders";
 
 const bundled = { bundled: {} };
 const external = { host: "db.example.net", existingSecret: "db-login" };

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { rejectShrinking } from "../../components/storage/claim";
-import { itDeploys } from "../support/deploys";
-import { expectError } from "../support/errors";
+import { rejectShrinking } from "../../../../components/storage/createPvc";
+import { expectError } from "../../../support/mocha/errors";
+import { itDeploys } from "../../../support/pulumi/deploymentCases";
 
 const buildPvcSpec = (storage: string, accessMode = "ReadWriteOnce") => ({
   accessModes: [accessMode],

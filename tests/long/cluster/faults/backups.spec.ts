@@ -1,14 +1,14 @@
 import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { eventually } from "../../../support/docker";
-import { TestFrontEnd } from "../../../support/frontEnd";
-import { coreServices, lowCpuServices } from "../../../support/members";
-import { Cleanup } from "../../../support/remains";
+import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
+import { eventually } from "../../../support/image/docker";
+import { Cleanup } from "../../../support/mocha/cleanup";
 import { Cloud, running } from "../../histories/cloud";
-import { FakeBmc } from "./controller";
+import { FakeBmc } from "./fakeBmc";
+import type { KvmHost } from "./kvmHost";
 import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
-import type { KvmHost } from "./server";
 
 const template = `DISK=[TYPE=fs,FORMAT=raw,SIZE=1,DEV_PREFIX=vd]
 OS=[ARCH=x86_64,MACHINE=pc]

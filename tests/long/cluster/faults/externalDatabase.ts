@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { OpenNebulaArgs } from "../../../../index";
-import { applyManifests, readJsonPath, startPod } from "../../../support/kubectl";
-import { pushDatabaseImage } from "../../../support/otherImages";
+import { pushDatabaseImage } from "../../../support/image/auxiliaryImages";
+import { applyManifests, readJsonPath, startPod } from "../../../support/kubernetes/kubectl";
 
 /**
  * Starts MariaDB on the first node and returns the `database` input for it. A bundled server would run on the worker nodes,

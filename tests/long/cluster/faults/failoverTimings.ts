@@ -1,4 +1,4 @@
-import { kubectl } from "../../../support/kubectl";
+import { kubectl } from "../../../support/kubernetes/kubectl";
 
 /** The steps of one VM's failover, in seconds since fencing of its host first became possible. */
 export interface FailoverTiming {

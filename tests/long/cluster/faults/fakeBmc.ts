@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { requireInitialized } from "../../../support/made";
-import type { KvmHost } from "./server";
+import { requireInitialized } from "../../../support/mocha/requireInitialized";
+import type { KvmHost } from "./kvmHost";
 
 const root = "/redfish/v1/Systems";
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { pickRandom } from "../../../support/chances";
-import type { KvmHost } from "./server";
+import { pickRandom } from "../../../support/util/random";
+import type { KvmHost } from "./kvmHost";
 
 /** What a host can lose. "control" is its BMC. */
 type Loss = "power" | "processors" | "network" | "front-end" | "storage" | "control";

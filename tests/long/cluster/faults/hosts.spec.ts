@@ -1,21 +1,30 @@
 import { closeSync, openSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { sampleRandom } from "../../../support/chances";
-import { eventually } from "../../../support/docker";
-import { TestFrontEnd } from "../../../support/frontEnd";
-import { forceDeletePod } from "../../../support/kubectl";
-import { requireInitialized } from "../../../support/made";
-import { coreServices, replicaTestArgs, waitForLeaderPod } from "../../../support/members";
-import { Cleanup } from "../../../support/remains";
+import {
+  coreServices,
+  replicaTestArgs,
+  waitForLeaderPod,
+} from "../../../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
+import { eventually } from "../../../support/image/docker";
+import { forceDeletePod } from "../../../support/kubernetes/kubectl";
+import { Cleanup } from "../../../support/mocha/cleanup";
+import { requireInitialized } from "../../../support/mocha/requireInitialized";
+import { sampleRandom } from "../../../support/util/random";
 import { Cloud, offline, running } from "../../histories/cloud";
-import { type Outcome, runScenarios } from "../../histories/histories";
-import { FakeBmc } from "./controller";
-import { DiskMonitor } from "./disks";
-import { injectHostFault, type InjectedFault } from "./faults";
+import { type Outcome, runScenarios } from "../../histories/scenarioRunner";
+import { DiskMonitor } from "./diskMonitor";
+import {
+  summarizeTimings,
+  formatTiming,
+  type FailoverTiming,
+  readFailoverTimings,
+} from "./failoverTimings";
+import { FakeBmc } from "./fakeBmc";
+import { injectHostFault, type InjectedFault } from "./hostFaults";
+import type { KvmHost } from "./kvmHost";
 import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
-import type { KvmHost } from "./server";
-import { summarizeTimings, formatTiming, type FailoverTiming, readFailoverTimings } from "./steps";
 
 const hostCount = 4;
 const vmCount = hostCount + 2;

@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { runForOutput, runCommand } from "../../../support/command";
-import { requireInitialized } from "../../../support/made";
-import type { ExternalHost } from "../../../support/outsideHost";
+import type { ExternalHost } from "../../../support/hosts/externalHost";
+import { requireInitialized } from "../../../support/mocha/requireInitialized";
+import { runForOutput, runCommand } from "../../../support/util/runCommand";
 
 const everywhere = "0.0.0.0/0";
 const boot = join(__dirname, "..", "..", "..", "outside-host", "boot");

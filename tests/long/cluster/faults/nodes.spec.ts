@@ -1,9 +1,15 @@
 import { randomBytes } from "node:crypto";
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../../index";
-import { callAsOneadmin } from "../../../image/xmlRpc";
-import { eventually } from "../../../support/docker";
-import { applyManifests, kubectl, removeNamespace, runJob } from "../../../support/kubectl";
+import { callAsOneadmin } from "../../../image/support/xmlRpc";
+import { eventually } from "../../../support/image/docker";
+import {
+  applyManifests,
+  kubectl,
+  removeNamespace,
+  runJob,
+} from "../../../support/kubernetes/kubectl";
+import { Cleanup } from "../../../support/mocha/cleanup";
 import {
   createFault,
   describeFault,
@@ -11,11 +17,10 @@ import {
   generateFaults,
 } from "../../../support/nodeFaults/faults";
 import { Scenario } from "../../../support/nodeFaults/scenario";
-import { Cleanup } from "../../../support/remains";
-import { FakeBmc } from "./controller";
 import { startExternalDatabase } from "./externalDatabase";
+import { FakeBmc } from "./fakeBmc";
+import type { KvmHost } from "./kvmHost";
 import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
-import type { KvmHost } from "./server";
 
 const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? 1);
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 25);

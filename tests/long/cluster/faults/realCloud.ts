@@ -1,16 +1,16 @@
 import { chownSync, existsSync } from "node:fs";
 import type { Context } from "mocha";
 import type { OpenNebulaArgs } from "../../../../index";
-import { getLoadBalancerSkipReason } from "../../../support/balancer";
-import { TestFrontEnd } from "../../../support/frontEnd";
-import { coreServices, lowCpuServices } from "../../../support/members";
-import { getExternalHostSkipReason } from "../../../support/outsideHost";
-import type { Cleanup } from "../../../support/remains";
-import { sampleKeys } from "../../../support/sampleKeys";
-import { createTempDir } from "../../../support/scratch";
-import { skipBecause } from "../../../support/skip";
-import { getTestImage } from "../../../support/testImage";
-import { KvmHost } from "./server";
+import { getLoadBalancerSkipReason } from "../../../support/cluster/loadBalancer";
+import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
+import { getExternalHostSkipReason } from "../../../support/hosts/externalHost";
+import { getTestImage } from "../../../support/image/testImage";
+import type { Cleanup } from "../../../support/mocha/cleanup";
+import { skipBecause } from "../../../support/mocha/skip";
+import { sampleKeys } from "../../../support/util/sampleKeys";
+import { createTempDir } from "../../../support/util/tempDir";
+import { KvmHost } from "./kvmHost";
 
 /** A front-end whose hosts run real VMs on local disks. */
 export interface RealCloud {

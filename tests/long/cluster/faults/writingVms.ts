@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../../../support/docker";
-import { requireInitialized } from "../../../support/made";
+import { eventually } from "../../../support/image/docker";
+import { requireInitialized } from "../../../support/mocha/requireInitialized";
+import type { KvmHost } from "./kvmHost";
 import type { RealCloud } from "./realCloud";
-import type { KvmHost } from "./server";
 
 /** The last record that tests/outside-host/guest.asm has written. */
 export interface Written {

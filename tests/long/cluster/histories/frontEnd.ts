@@ -1,6 +1,6 @@
 import type { OpenNebulaArgs } from "../../../../index";
-import { TestFrontEnd } from "../../../support/frontEnd";
-import { execInPod, type ContainerRef, readJsonPath } from "../../../support/kubectl";
+import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
+import { execInPod, type ContainerRef, readJsonPath } from "../../../support/kubernetes/kubectl";
 import { Cloud } from "../../histories/cloud";
 
 /** The parts of a front-end that the fault scenarios use. */

@@ -1,23 +1,23 @@
 import { expect } from "chai";
-import { pickRandom, sampleRandom } from "../../../support/chances";
-import { eventually } from "../../../support/docker";
-import { execInPod } from "../../../support/kubectl";
-import { coreServices } from "../../../support/members";
+import { coreServices } from "../../../support/cluster/replicaSettings";
+import { eventually } from "../../../support/image/docker";
+import { getTestImage } from "../../../support/image/testImage";
+import { execInPod } from "../../../support/kubernetes/kubectl";
+import { Cleanup } from "../../../support/mocha/cleanup";
+import { skipBecause } from "../../../support/mocha/skip";
 import { readFixture } from "../../../support/projectFiles";
-import { Cleanup } from "../../../support/remains";
-import { skipBecause } from "../../../support/skip";
-import { getTestImage } from "../../../support/testImage";
+import { pickRandom, sampleRandom } from "../../../support/util/random";
 import { type Cloud, offline, running } from "../../histories/cloud";
-import { type Outcome, runScenarios } from "../../histories/histories";
-import { expectCheckFindsMisplacedVms } from "../../histories/judge";
+import { expectCheckFindsMisplacedVms } from "../../histories/misplacedVms";
 import { Operator } from "../../histories/operator";
+import { type Outcome, runScenarios } from "../../histories/scenarioRunner";
 import {
   getSimulatedCloud,
   getOnedContainer,
   type SimulatedFrontEnd,
   deploySimulatedFrontEnd,
 } from "./frontEnd";
-import { PodProgram } from "./program";
+import { PodProgram } from "./podProgram";
 
 const size = Number(process.env["OPENNEBULA_TEST_HOSTS"] ?? 30);
 const names = Array.from({ length: size }, (_, number) => `kvm${number}`);

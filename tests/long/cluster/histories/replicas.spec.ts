@@ -1,17 +1,21 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
-import { pickRandom } from "../../../support/chances";
-import { coreServices, replicaTestArgs } from "../../../support/members";
-import { Cleanup } from "../../../support/remains";
-import { skipBecause } from "../../../support/skip";
-import { getTestImage } from "../../../support/testImage";
-import { Writers } from "../../../support/writers";
-import { type LeaderFault, listLeaderFaults, RaftCluster } from "../../../support/zone";
+import {
+  type LeaderFault,
+  listLeaderFaults,
+  RaftCluster,
+} from "../../../support/cluster/leaderFailover";
+import { coreServices, replicaTestArgs } from "../../../support/cluster/replicaSettings";
+import { Writers } from "../../../support/cluster/writers";
+import { getTestImage } from "../../../support/image/testImage";
+import { Cleanup } from "../../../support/mocha/cleanup";
+import { skipBecause } from "../../../support/mocha/skip";
+import { pickRandom } from "../../../support/util/random";
 import type { Cloud } from "../../histories/cloud";
-import { type Outcome, runScenarios } from "../../histories/histories";
-import { expectCheckFindsMisplacedVms } from "../../histories/judge";
+import { expectCheckFindsMisplacedVms } from "../../histories/misplacedVms";
 import { Operator } from "../../histories/operator";
-import { VmUsers } from "../../histories/owners";
+import { type Outcome, runScenarios } from "../../histories/scenarioRunner";
+import { VmUsers } from "../../histories/vmUsers";
 import { getSimulatedCloud, type SimulatedFrontEnd, deploySimulatedFrontEnd } from "./frontEnd";
 
 const names = Array.from({ length: 6 }, (_, number) => `kvm${number}`);

@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect } from "chai";
-import { runForOutput } from "../../support/command";
-import { buildFakeRestic } from "../../support/savedDisks";
-import { skipWithout } from "../../support/skip";
-import { VmBackupHarness } from "../../support/vmBackupRole";
+import { buildFakeRestic } from "../../../support/backups/fakeRestic";
+import { VmBackupHarness } from "../../../support/backups/vmBackupHarness";
+import { skipWithout } from "../../../support/mocha/skip";
+import { runForOutput } from "../../../support/util/runCommand";
 
 const nobodyId = 65534;
 /** Boot code that copies the first sector of its disk to the second sector, and halts. */

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { TestCa } from "../../support/authority";
-import { ScriptSandbox } from "../../support/library";
-import { type ObjectLockStore, useObjectLockStore } from "../../support/lockedStore";
-import { readFixture } from "../../support/projectFiles";
+import { type ObjectLockStore, useObjectLockStore } from "../../../support/backups/objectLockStore";
+import { readFixture } from "../../../support/projectFiles";
+import { ScriptSandbox } from "../../../support/scripts/scriptSandbox";
+import { TestCa } from "../../../support/util/testCa";
 
 const unknownKey = "the object store doesn't recognize the access key. Correct `accessKeyId`";
 const wrongSecret = "the secret key does not match the access key. Correct `secretAccessKey`";

@@ -1,8 +1,8 @@
 import { setTimeout } from "node:timers/promises";
 import { expect } from "chai";
-import { BackupScripts, expectSuccess } from "../../support/backupScripts";
-import { useObjectLockStore } from "../../support/lockedStore";
-import { readFixture } from "../../support/projectFiles";
+import { BackupScripts, expectSuccess } from "../../../support/backups/backupScripts";
+import { useObjectLockStore } from "../../../support/backups/objectLockStore";
+import { readFixture } from "../../../support/projectFiles";
 
 const scripts = new BackupScripts();
 

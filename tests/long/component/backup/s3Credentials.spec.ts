@@ -1,8 +1,8 @@
 import { createServer, type Server } from "node:http";
 import { expect } from "chai";
-import { BackupScripts } from "../../support/backupScripts";
-import { listen, closeServer } from "../../support/listen";
-import { useObjectLockStore } from "../../support/lockedStore";
+import { BackupScripts } from "../../../support/backups/backupScripts";
+import { useObjectLockStore } from "../../../support/backups/objectLockStore";
+import { listen, closeServer } from "../../../support/servers/fakeHttpServer";
 
 // Clear inherited AWS variables, so that each test controls which credentials the scripts find.
 const noCredentials = {

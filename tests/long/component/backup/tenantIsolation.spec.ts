@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { TenantIsolationCheck } from "../../support/tenantRounds";
+import { TenantIsolationCheck } from "../../../support/backups/tenantIsolation";
 
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 3);
 const firstSeed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? Date.now() % 1_000_000);

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { runCommand } from "../../support/command";
-import { ScriptSandbox } from "../../support/library";
-import { FakeCloud } from "../../support/playedCloud";
-import { projectRoot } from "../../support/projectFiles";
-import { useTempDir, createTempDir } from "../../support/scratch";
-import { emptyHost } from "../../support/vmBackupRole";
+import { emptyHost } from "../../../support/backups/vmBackupHarness";
+import { projectRoot } from "../../../support/projectFiles";
+import { FakeCloud } from "../../../support/scripts/fakeCloud";
+import { ScriptSandbox } from "../../../support/scripts/scriptSandbox";
+import { runCommand } from "../../../support/util/runCommand";
+import { useTempDir, createTempDir } from "../../../support/util/tempDir";
 
 const password = "a-password-of-12";
 const settings = { password, keepLast: 2, machines: "all", server: "one", timeoutSeconds: 300 };

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { BackupScripts, expectSuccess } from "../../support/backupScripts";
-import { useObjectLockStore } from "../../support/lockedStore";
-import { sampleVmXml } from "../../support/savedDisks";
-import { VmBackupHarness } from "../../support/vmBackupRole";
+import { BackupScripts, expectSuccess } from "../../../support/backups/backupScripts";
+import { sampleVmXml } from "../../../support/backups/fakeRestic";
+import { useObjectLockStore } from "../../../support/backups/objectLockStore";
+import { VmBackupHarness } from "../../../support/backups/vmBackupHarness";
 
 const password = "a-password-of-the-repository";
 /** Timeout of a command, allowing for a busy test host. */

@@ -1,13 +1,13 @@
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { findExecutable } from "../../../cli/lib/util/pulumiBinaries";
-import { type CommandResult, runCommand } from "../../support/command";
-import type { SkipReason } from "../../support/needs";
-import { projectRoot } from "../../support/projectFiles";
-import { UserProject, renderProgram } from "../../support/rehearsalProject";
-import { findExecutableOnPath } from "../../support/searchPath";
-import { skipBecause } from "../../support/skip";
+import { findExecutable } from "../../../../cli/lib/util/findExecutablesAndPlugins";
+import { UserProject, renderProgram } from "../../../support/cli/userProject";
+import type { SkipReason } from "../../../support/mocha/prerequisites";
+import { skipBecause } from "../../../support/mocha/skip";
+import { projectRoot } from "../../../support/projectFiles";
+import { findExecutableOnPath } from "../../../support/util/findExecutable";
+import { type CommandResult, runCommand } from "../../../support/util/runCommand";
 
 interface Language {
   /** Directory in examples/. */

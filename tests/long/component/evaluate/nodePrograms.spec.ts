@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { renderProgram } from "../../support/rehearsalProject";
-import { skipBecause } from "../../support/skip";
+import { renderProgram } from "../../../support/cli/userProject";
+import { skipBecause } from "../../../support/mocha/skip";
 
 const esModule = {
   "package.json": '{ "type": "module" }',

@@ -1,11 +1,11 @@
 import { readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { runCommand } from "../../support/command";
-import { projectRoot } from "../../support/projectFiles";
-import { UserProject } from "../../support/rehearsalProject";
-import { createTempDir } from "../../support/scratch";
-import { skipBecause } from "../../support/skip";
+import { UserProject } from "../../../support/cli/userProject";
+import { skipBecause } from "../../../support/mocha/skip";
+import { projectRoot } from "../../../support/projectFiles";
+import { runCommand } from "../../../support/util/runCommand";
+import { createTempDir } from "../../../support/util/tempDir";
 
 interface PackageFile {
   peerDependencies: Record<string, string>;

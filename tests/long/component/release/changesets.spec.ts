@@ -1,9 +1,9 @@
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { expect } from "chai";
-import { type CommandResult, runCommand } from "../../support/command";
-import { projectRoot } from "../../support/projectFiles";
-import { createTempDir } from "../../support/scratch";
+import { projectRoot } from "../../../support/projectFiles";
+import { type CommandResult, runCommand } from "../../../support/util/runCommand";
+import { createTempDir } from "../../../support/util/tempDir";
 
 const name = "opennebula-kubernetes";
 

@@ -4,17 +4,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb";
 import { expect } from "chai";
-import { ComponentPlugin } from "../../../cli/lib/evaluate/monitor/componentPlugin";
-import { MockMonitor } from "../../../cli/lib/evaluate/monitor/mockMonitor";
-import { toStruct } from "../../../cli/lib/evaluate/monitor/protoStruct";
-import { serveMonitor } from "../../../cli/lib/evaluate/monitor/server";
-import type { JsonObject } from "../../../cli/lib/util/json";
-import { componentType } from "../../../components/util";
-import { pack, writeExecutable } from "../../../scripts/release/pluginExecutable";
-import { fetchPluginSchema } from "../../support/pluginSchema";
-import { projectRoot } from "../../support/projectFiles";
-import { buildEvaluationContext } from "../../support/resources";
-import { minimal } from "../../support/scenarios";
+import { serveMonitor } from "../../../../cli/lib/evaluate/monitor/grpcServer";
+import { MockMonitor } from "../../../../cli/lib/evaluate/monitor/mockResourceMonitor";
+import { toStruct } from "../../../../cli/lib/evaluate/monitor/protoStruct";
+import { ComponentPlugin } from "../../../../cli/lib/evaluate/monitor/runComponentProviderPlugin";
+import type { JsonObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import { componentType } from "../../../../components/util";
+import { pack, writeExecutable } from "../../../../scripts/release/pluginExecutable";
+import { projectRoot } from "../../../support/projectFiles";
+import { buildEvaluationContext } from "../../../support/pulumi/evaluationBuilders";
+import { fetchPluginSchema } from "../../../support/pulumi/pluginSchema";
+import { minimal } from "../../../support/scenarios";
 
 describe("plugin executable for this platform", function () {
   this.timeout(300_000);

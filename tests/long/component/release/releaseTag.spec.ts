@@ -3,12 +3,16 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { runForOutput } from "../../support/command";
-import { FakePullRequestApi } from "../../support/fakePullRequestApi";
-import { fetchPluginSchema } from "../../support/pluginSchema";
-import { projectRoot } from "../../support/projectFiles";
-import { findInstallCommand, createReleasedRepository, releaseTag } from "../../support/releaseTag";
-import { TempDir, createTempDir } from "../../support/scratch";
+import {
+  findInstallCommand,
+  createReleasedRepository,
+  releaseTag,
+} from "../../../support/engine/releaseRepository";
+import { projectRoot } from "../../../support/projectFiles";
+import { fetchPluginSchema } from "../../../support/pulumi/pluginSchema";
+import { FakePullRequestApi } from "../../../support/servers/fakePullRequestApi";
+import { runForOutput } from "../../../support/util/runCommand";
+import { TempDir, createTempDir } from "../../../support/util/tempDir";
 
 interface Action {
   readonly inputs: Readonly<Record<string, { readonly default: string }>>;

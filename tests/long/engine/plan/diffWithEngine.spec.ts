@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { packageRoot } from "../../../components/util";
-import { runForOutput } from "../../support/command";
-import { DiffProject } from "../../support/diffProject";
-import { buildEngineEnv, useInstalledEngine } from "../../support/project";
-import { minimal } from "../../support/scenarios";
-import { getTestImage } from "../../support/testImage";
+import { packageRoot } from "../../../../components/util";
+import { DiffProject } from "../../../support/cli/diffProject";
+import { buildEngineEnv, useInstalledEngine } from "../../../support/engine/engineProject";
+import { getTestImage } from "../../../support/image/testImage";
+import { minimal } from "../../../support/scenarios";
+import { runForOutput } from "../../../support/util/runCommand";
 
 const namespace = "engine-view-test";
 const canaries = ["canary-of-what-is-deployed", "canary-of-the-head"] as const;

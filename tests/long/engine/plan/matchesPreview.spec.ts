@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { getResourceClass } from "../../../cli/lib/evaluate/resources/resource";
-import type { StackSnapshot } from "../../../cli/lib/plan/compare/snapshot";
-import { computePlan } from "../../../cli/lib/plan/plan";
-import { recordResourceChanges } from "../../support/changes";
-import { deployableChanges, TypicalChangeStack } from "../../support/plannedStack";
-import { getTestImageConfig } from "../../support/project";
+import { getResourceClass } from "../../../../cli/lib/evaluate/resources/resourceTypesAndUrns";
+import type { StackSnapshot } from "../../../../cli/lib/plan/compare/createRedactedSnapshot";
+import { computePlan } from "../../../../cli/lib/plan/computePlan";
+import { getTestImageConfig } from "../../../support/engine/engineProject";
+import { recordResourceChanges } from "../../../support/engine/resourceChanges";
+import { deployableChanges, TypicalChangeStack } from "../../../support/engine/typicalChangeStack";
 
 // Covers each kind of resource change once, in batches because previews are slow. updateEffects.spec.ts applies every
 // typical change separately.

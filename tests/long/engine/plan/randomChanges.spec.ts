@@ -1,14 +1,18 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { resolveSettings } from "../../../components/resolve";
-import type { OpenNebulaArgs } from "../../../index";
-import { createRandom, sampleRandom } from "../../support/chances";
-import { runCommand } from "../../support/command";
-import { removeNamespace } from "../../support/kubectl";
-import { getTestImageConfig, buildEngineEnv, EngineProject } from "../../support/project";
-import { getTestImage } from "../../support/testImage";
-import { furtherChanges, typicalBase, typicalChanges } from "../../support/typicalChanges";
+import { resolveSettings } from "../../../../components/resolve";
+import type { OpenNebulaArgs } from "../../../../index";
+import {
+  getTestImageConfig,
+  buildEngineEnv,
+  EngineProject,
+} from "../../../support/engine/engineProject";
+import { getTestImage } from "../../../support/image/testImage";
+import { removeNamespace } from "../../../support/kubernetes/kubectl";
+import { furtherChanges, typicalBase, typicalChanges } from "../../../support/plan/typicalChanges";
+import { createRandom, sampleRandom } from "../../../support/util/random";
+import { runCommand } from "../../../support/util/runCommand";
 
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 8);
 const seconds = Number(process.env["OPENNEBULA_TEST_SECONDS"] ?? 1200);

@@ -2,16 +2,16 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import * as automation from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import { recordResourceChanges } from "../../support/changes";
-import { DiffProject } from "../../support/diffProject";
-import { kubectl } from "../../support/kubectl";
-import { buildEngineEnv, useInstalledEngine } from "../../support/project";
+import { DiffProject } from "../../../support/cli/diffProject";
+import { buildEngineEnv, useInstalledEngine } from "../../../support/engine/engineProject";
 import {
   cascadeNamespace,
   cascadingProgram,
   lifecycleProgram,
   expectedReplacements,
-} from "../../support/replacements";
+} from "../../../support/engine/replacementPrograms";
+import { recordResourceChanges } from "../../../support/engine/resourceChanges";
+import { kubectl } from "../../../support/kubernetes/kubectl";
 
 describe("engine replacements match the plan", () => {
   before(useInstalledEngine);

@@ -1,23 +1,23 @@
 import { expect } from "chai";
-import { computePlan } from "../../../cli/lib/plan/plan";
+import { computePlan } from "../../../../cli/lib/plan/computePlan";
 import {
   readLoadBalancerIp,
   ApiPoller,
   readIdentities,
   listAnnouncedEffects,
-} from "../../support/outcome";
+} from "../../../support/engine/planEffects";
 import {
   expandableStorageClass,
   deployableChanges,
   otherStorageClass,
   TypicalChangeStack,
-} from "../../support/plannedStack";
+} from "../../../support/engine/typicalChangeStack";
 import {
   getConfiguredRepository,
   type PackageRepository,
   serveStubPackages,
-} from "../../support/repository";
-import { skipBecause } from "../../support/skip";
+} from "../../../support/image/packageRepository";
+import { skipBecause } from "../../../support/mocha/skip";
 
 const name = "outcome-test";
 // This change releases the address that the poller uses, so it runs last.

@@ -1,5 +1,4 @@
 import { expect } from "chai";
-import { runSqlAsRoot, startMariaDb } from "../../image/databaseServer";
 import {
   passwordRotationScript,
   buildKillLoop,
@@ -8,9 +7,10 @@ import {
   startMariaDbForUpgrade,
   sqliteUpgradeScript,
   mysqlUpgradeScript,
-} from "../../image/homes";
-import type { Environment, Pod } from "../../image/pod";
-import { usePod } from "../../image/testPod";
+} from "../../../image/support/databaseScripts";
+import { runSqlAsRoot, startMariaDb } from "../../../image/support/mariaDb";
+import type { Environment, Pod } from "../../../image/support/pod";
+import { usePod } from "../../../image/support/suiteHooks";
 
 const dump = "backups/before-upgrade-7.2.0-to-7.4.0";
 

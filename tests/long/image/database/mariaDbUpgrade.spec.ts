@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { runSqlAsRoot } from "../../image/databaseServer";
-import { startMariaDbForUpgrade, mysqlUpgradeScript } from "../../image/homes";
-import type { RunningContainer } from "../../image/running";
-import { usePod } from "../../image/testPod";
+import { startMariaDbForUpgrade, mysqlUpgradeScript } from "../../../image/support/databaseScripts";
+import { runSqlAsRoot } from "../../../image/support/mariaDb";
+import type { RunningContainer } from "../../../image/support/runningContainer";
+import { usePod } from "../../../image/support/suiteHooks";
 
 const dump = "before-upgrade-7.2.0-to-7.4.0.sql";
 

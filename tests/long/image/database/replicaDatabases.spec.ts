@@ -4,11 +4,11 @@ import {
   formatExports,
   mariaDbEnvironment,
   startMariaDb,
-} from "../../image/databaseServer";
-import type { Environment } from "../../image/pod";
-import type { RunningContainer } from "../../image/running";
-import { buildReplicaEnvironment, usePod } from "../../image/testPod";
-import { raftLogColumns, encodeRaftSql } from "../../support/raftLog";
+} from "../../../image/support/mariaDb";
+import type { Environment } from "../../../image/support/pod";
+import type { RunningContainer } from "../../../image/support/runningContainer";
+import { buildReplicaEnvironment, usePod } from "../../../image/support/suiteHooks";
+import { raftLogColumns, encodeRaftSql } from "../../../support/scripts/raftLog";
 
 const buildEnvironment = (ordinal: number): Environment => ({
   ...mariaDbEnvironment,

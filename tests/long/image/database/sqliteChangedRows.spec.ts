@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { useTestImage } from "../../image/testPod";
-import { docker } from "../../support/docker";
+import { useTestImage } from "../../../image/support/suiteHooks";
+import { docker } from "../../../support/image/docker";
 
 const library = "/usr/local/lib/opennebula-kubernetes/sqlite/changes.so";
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { startMariaDb } from "../../image/databaseServer";
-import { migrationScript, migrationEnvironment } from "../../image/homes";
-import { usePod } from "../../image/testPod";
+import { migrationScript, migrationEnvironment } from "../../../image/support/databaseScripts";
+import { startMariaDb } from "../../../image/support/mariaDb";
+import { usePod } from "../../../image/support/suiteHooks";
 
 const savedFile = "backups/before-move-<time>.db";
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { sqliteUpgradeScript } from "../../image/homes";
-import { usePod } from "../../image/testPod";
+import { sqliteUpgradeScript } from "../../../image/support/databaseScripts";
+import { usePod } from "../../../image/support/suiteHooks";
 
 const dump = "before-upgrade-7.2.0-to-7.4.0.db";
 const downgradeSchema = "UPDATE local_db_versioning SET version = '7.2.0'";

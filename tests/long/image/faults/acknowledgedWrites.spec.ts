@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { BusyFrontEnd, type FrontEndOptions } from "../../image/busyFrontEnd";
-import { mariaDbEnvironment, startPersistentMariaDb } from "../../image/databaseServer";
-import { sampleRandom } from "../../support/chances";
-import { requireDocker } from "../../support/docker";
-import { Cleanup } from "../../support/remains";
-import { skipBecause } from "../../support/skip";
-import { type Outcome, runScenarios } from "../histories/histories";
-import { frontEndFaults } from "./disturbances";
+import { BusyFrontEnd, type FrontEndOptions } from "../../../image/support/busyFrontEnd";
+import { mariaDbEnvironment, startPersistentMariaDb } from "../../../image/support/mariaDb";
+import { requireDocker } from "../../../support/image/docker";
+import { Cleanup } from "../../../support/mocha/cleanup";
+import { skipBecause } from "../../../support/mocha/skip";
+import { sampleRandom } from "../../../support/util/random";
+import { type Outcome, runScenarios } from "../../histories/scenarioRunner";
+import { frontEndFaults } from "./frontEndFaults";
 
 const databases: Readonly<Record<string, FrontEndOptions>> = {
   SQLite: { megabytes: 512 },

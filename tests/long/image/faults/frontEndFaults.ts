@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { BusyFrontEnd } from "../../image/busyFrontEnd";
-import { docker, eventually } from "../../support/docker";
+import type { BusyFrontEnd } from "../../../image/support/busyFrontEnd";
+import { docker, eventually } from "../../../support/image/docker";
 
 /** A fault that can be injected into a front-end, together with its recovery. */
 export interface FrontEndFault {

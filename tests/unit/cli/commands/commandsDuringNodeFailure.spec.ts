@@ -1,21 +1,32 @@
 import { expect } from "chai";
-import { backUpFrontEnds } from "../../../../cli/commands/backup/backupJob";
-import { formatAvailability, readAvailability } from "../../../../cli/commands/status/availability";
-import { readStackStatus } from "../../../../cli/commands/status/stackStatus";
-import { SchedulingCheck } from "../../../../cli/lib/frontend/jobScheduling";
-import { checkReplicas, readStatefulSetReplicas } from "../../../../cli/lib/frontend/replicas";
-import { findCommandPod } from "../../../../cli/lib/kubernetes/frontEndObjects";
-import { getName } from "../../../../cli/lib/kubernetes/objectMeta";
-import { checkAvailability } from "../../../../cli/lib/preflight/cluster/replicas";
-import { type JsonObject, getObject } from "../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../support/apiStub";
+import { backUpFrontEnds } from "../../../../cli/commands/backup/runBackupJobs";
+import { readStackStatus } from "../../../../cli/commands/status/readStackStatus";
+import {
+  formatAvailability,
+  readAvailability,
+} from "../../../../cli/commands/status/replicaAvailability";
+import { SchedulingCheck } from "../../../../cli/lib/frontend/detectUnschedulableJob";
+import {
+  checkReplicas,
+  readStatefulSetReplicas,
+} from "../../../../cli/lib/frontend/readReplicaHealth";
+import { findCommandPod } from "../../../../cli/lib/kubernetes/identifyFrontEndObjects";
+import { getName } from "../../../../cli/lib/kubernetes/objectMetadataHelpers";
+import { checkAvailability } from "../../../../cli/lib/preflight/cluster/checkReplicaAvailability";
+import { type JsonObject, getObject } from "../../../../cli/lib/util/sortAndSearchJson";
 import {
   buildFrontEndStatefulSet,
   buildKubeObject,
   createDesiredState,
-} from "../../../support/declaredStack";
-import { expectRejection } from "../../../support/errors";
-import { buildCluster, buildLocalVolume, buildNode, buildPod } from "../../../support/liveReplicas";
+} from "../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../support/kubernetes/fakeApiServer";
+import {
+  buildCluster,
+  buildLocalVolume,
+  buildNode,
+  buildPod,
+} from "../../../support/kubernetes/liveReplicas";
+import { expectRejection } from "../../../support/mocha/errors";
 
 const labels = { "app.kubernetes.io/instance": "one" };
 const statefulSet = {

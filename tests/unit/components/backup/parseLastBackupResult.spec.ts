@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { parseLastBackup } from "../../../../components/backup/lastBackup";
+import { parseLastBackup } from "../../../../components/backup/parseLastBackupResult";
 
 describe("parseLastBackup", () => {
   it("returns an empty result before the first backup", () => {

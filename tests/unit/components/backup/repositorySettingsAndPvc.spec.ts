@@ -4,11 +4,11 @@ import {
   getResticLocation,
   type Repository,
   resolveRepository,
-} from "../../../../components/backup/repository";
-import { Problems } from "../../../../components/validation/problems";
-import { sampleKeys } from "../../../support/sampleKeys";
-import { resolveOutput } from "../../../support/settle";
-import { describeValidation } from "../../../support/validation";
+} from "../../../../components/backup/repositorySettingsAndPvc";
+import { Problems } from "../../../../components/validation/collectValidationErrors";
+import { resolveOutput } from "../../../support/pulumi/sdkInternals";
+import { sampleKeys } from "../../../support/util/sampleKeys";
+import { describeValidation } from "../../../support/validation/problems";
 
 const [caCertificate = ""] = rootCertificates;
 const s3 = { bucket: "one-backups", accessKeyId: "AKIA", secretAccessKey: "canary" };

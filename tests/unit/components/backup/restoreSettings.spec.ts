@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { formatRestoreRequest, snapshotRule } from "../../../../components/backup/restoreSettings";
 import { resolveSettings } from "../../../../components/resolve";
-import { describeRule } from "../../../support/ruleTable";
-import { resolveOutput } from "../../../support/settle";
-import { describeValidation } from "../../../support/validation";
+import { resolveOutput } from "../../../support/pulumi/sdkInternals";
+import { describeValidation } from "../../../support/validation/problems";
+import { describeRule } from "../../../support/validation/ruleCases";
 
 const repository = { volume: { existingClaim: "nas" } };
 const password = "a-password-of-it";

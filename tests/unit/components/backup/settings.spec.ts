@@ -1,10 +1,13 @@
 import { expect } from "chai";
-import { resolveRetention, formatRetentionFlags } from "../../../../components/backup/retention";
+import {
+  resolveRetention,
+  formatRetentionFlags,
+} from "../../../../components/backup/retentionPolicy";
 import { snapshotHostRule } from "../../../../components/backup/settings";
-import { Problems } from "../../../../components/validation/problems";
+import { Problems } from "../../../../components/validation/collectValidationErrors";
 import type { Retention } from "../../../../index";
-import { describeRule } from "../../../support/ruleTable";
-import { describeValidation } from "../../../support/validation";
+import { describeValidation } from "../../../support/validation/problems";
+import { describeRule } from "../../../support/validation/ruleCases";
 
 describe("backup retention", () => {
   it("uses the default policy unless a custom policy replaces it", () => {

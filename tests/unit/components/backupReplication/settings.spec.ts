@@ -1,5 +1,5 @@
-import { sampleKeys } from "../../../support/sampleKeys";
-import { describeValidation } from "../../../support/validation";
+import { sampleKeys } from "../../../support/util/sampleKeys";
+import { describeValidation } from "../../../support/validation/problems";
 
 const endpoint = "https://s3.example.net";
 const primary = { endpoint, bucket: "machines", accessKeyId: "id-1", secretAccessKey: "key" };

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { warnAboutUnknownSettings } from "../../../../components/configuration/settings";
+import { warnAboutUnknownSettings } from "../../../../components/configuration/onecfgPatchSettings";
 
 const oned = "/etc/one/oned.conf";
 const [flow, gate] = ["/etc/one/oneflow-server.conf", "/etc/one/onegate-server.conf"];

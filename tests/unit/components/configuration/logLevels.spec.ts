@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { listPublicSettings } from "../../../../components/configuration/logLevels";
-import { formatSetting } from "../../../../components/configuration/settings";
+import { formatSetting } from "../../../../components/configuration/onecfgPatchSettings";
 import type { Services } from "../../../../index";
-import { resolveTestSettings } from "../../../support/podParts";
-import { describeValidation } from "../../../support/validation";
+import { resolveTestSettings } from "../../../support/pulumi/frontEndPod";
+import { describeValidation } from "../../../support/validation/problems";
 
 const formatLogSettings = (services: Services): string[] =>
   listPublicSettings(resolveTestSettings({ services })).map((setting) =>

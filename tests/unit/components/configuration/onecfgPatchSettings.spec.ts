@@ -5,10 +5,10 @@ import {
   type Setting,
   formatSetting,
   formatSettings,
-} from "../../../../components/configuration/settings";
-import { Problems } from "../../../../components/validation/problems";
-import { isKnown, createUnknownOutput, resolveOutput } from "../../../support/settle";
-import { describeValidation } from "../../../support/validation";
+} from "../../../../components/configuration/onecfgPatchSettings";
+import { Problems } from "../../../../components/validation/collectValidationErrors";
+import { isKnown, createUnknownOutput, resolveOutput } from "../../../support/pulumi/sdkInternals";
+import { describeValidation } from "../../../support/validation/problems";
 
 const oned = "/etc/one/oned.conf";
 const flow = "/etc/one/oneflow-server.conf";

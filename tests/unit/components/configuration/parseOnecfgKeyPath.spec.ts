@@ -1,5 +1,8 @@
 import { expect } from "chai";
-import { parseOnecfgKey, onecfgKeyRule } from "../../../../components/configuration/onecfgKey";
+import {
+  parseOnecfgKey,
+  onecfgKeyRule,
+} from "../../../../components/configuration/parseOnecfgKeyPath";
 
 describe("onecfg key", () => {
   for (const [path, levels, token] of [

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { derivePublicKey } from "../../../../components/credentials/publicKey";
-import { sampleKeys } from "../../../support/sampleKeys";
+import { derivePublicKey } from "../../../../components/credentials/derivePublicKey";
+import { sampleKeys } from "../../../support/util/sampleKeys";
 
 describe("derivePublicKey", () => {
   for (const format of ["pkcs1", "pkcs8", "sec1", "openssh"] as const) {

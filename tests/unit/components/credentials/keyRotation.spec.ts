@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { isRotatingKeys } from "../../../../components/credentials/keyRotation";
 import type { KeyRotation } from "../../../../index";
-import { resolveTestSettings } from "../../../support/podParts";
-import { buildFakePublicKey, sampleKeys } from "../../../support/sampleKeys";
-import { describeValidation } from "../../../support/validation";
+import { resolveTestSettings } from "../../../support/pulumi/frontEndPod";
+import { buildFakePublicKey, sampleKeys } from "../../../support/util/sampleKeys";
+import { describeValidation } from "../../../support/validation/problems";
 
 describe("isRotatingKeys", () => {
   const cases: readonly (readonly [expected: boolean, KeyRotation | undefined])[] = [

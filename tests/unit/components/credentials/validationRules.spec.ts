@@ -6,8 +6,8 @@ import {
   privateKeyRule,
   publicKeyRule,
 } from "../../../../components/credentials/sshKeyValidation";
-import { describeRule } from "../../../support/ruleTable";
-import { buildFakePublicKey, sampleKeys } from "../../../support/sampleKeys";
+import { buildFakePublicKey, sampleKeys } from "../../../support/util/sampleKeys";
+import { describeRule } from "../../../support/validation/ruleCases";
 
 const key = sampleKeys.pkcs1.privateKey;
 /** Only the cipher name inside this key shows that it has a passphrase. */

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { Probes } from "../../../../components/daemons/definition";
-import { daemons } from "../../../../components/daemons/registry";
+import { daemons } from "../../../../components/daemons/daemonCatalog";
+import type { Probes } from "../../../../components/daemons/daemonTypes";
 import { packageRoot } from "../../../../components/util";
 
 function getProbes(name: string): Probes | undefined {

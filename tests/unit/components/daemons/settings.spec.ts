@@ -5,8 +5,8 @@ import {
   resolveDaemons,
   type Services,
 } from "../../../../components/daemons";
-import { Problems } from "../../../../components/validation/problems";
-import { describeValidation } from "../../../support/validation";
+import { Problems } from "../../../../components/validation/collectValidationErrors";
+import { describeValidation } from "../../../support/validation/problems";
 
 const resolve = (services?: Services): Services => resolveDaemons(new Problems(), services);
 const tls = { names: [], publicNames: false, timeoutSeconds: 60 };

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { isMigrationComplete } from "../../../../components/database/sqliteMigration";
+import { isMigrationComplete } from "../../../../components/database/detectFinishedSqliteMigration";
 
 describe("isMigrationComplete", () => {
   const migrating = { template: { spec: { env: [{ name: "OPENNEBULA_DB_MIGRATE_FROM" }] } } };

@@ -1,4 +1,4 @@
-import { describeValidation, expectProblems, validate } from "../../../support/validation";
+import { describeValidation, expectProblems, validate } from "../../../support/validation/problems";
 
 const external = { host: "db.example.net", existingSecret: "db-login" };
 

@@ -3,9 +3,9 @@ import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../../components/args";
 import { createFederation } from "../../../../components/federation";
 import { resolveSettings } from "../../../../components/resolve";
-import { expectRejection } from "../../../support/errors";
+import { expectRejection } from "../../../support/mocha/errors";
+import { resolveOutput } from "../../../support/pulumi/sdkInternals";
 import { minimal } from "../../../support/scenarios";
-import { resolveOutput } from "../../../support/settle";
 
 const database = { host: "db.example.net", existingSecret: "login" };
 

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { describeValidation } from "../../../support/validation";
+import { describeValidation } from "../../../support/validation/problems";
 
 const master = "http://192.0.2.10:2633/RPC2";
 const credentials = { oneadminPassword: "the-masters-password" };

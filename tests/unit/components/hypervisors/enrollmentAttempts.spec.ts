@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect } from "chai";
 import { packageRoot } from "../../../../components/util";
-import { skipWithout } from "../../../support/skip";
+import { skipWithout } from "../../../support/mocha/skip";
 
 describe("the attempt counter that makes the next `up` rerun the enrollment Job", () => {
   skipWithout("bash", "sed", "jq");

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { installLibvirtScript, HostSetupSandbox } from "../../../support/plainMachine";
+import { installLibvirtScript, HostSetupSandbox } from "../../../support/hosts/hostSetupSandbox";
 
 describe("the KVM host setup script on a host that is already in use", () => {
   const host = new HostSetupSandbox();

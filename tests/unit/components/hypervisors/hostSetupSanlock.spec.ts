@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { HostSetupSandbox } from "../../../support/plainMachine";
+import { HostSetupSandbox } from "../../../support/hosts/hostSetupSandbox";
 
 describe("the host setup script's sanlock configuration", () => {
   const host = new HostSetupSandbox();

@@ -2,9 +2,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { buildPrepareCommand } from "../../../../components/hypervisors/hostSetupScript";
-import { runCommand } from "../../../support/command";
-import { installLibvirtScript, HostSetupSandbox } from "../../../support/plainMachine";
-import { resolveOutput } from "../../../support/settle";
+import { installLibvirtScript, HostSetupSandbox } from "../../../support/hosts/hostSetupSandbox";
+import { resolveOutput } from "../../../support/pulumi/sdkInternals";
+import { runCommand } from "../../../support/util/runCommand";
 
 describe("the KVM host setup script", () => {
   const host = new HostSetupSandbox();

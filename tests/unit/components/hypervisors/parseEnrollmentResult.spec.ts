@@ -3,7 +3,7 @@ import {
   getEnrollmentAttempt,
   listHostsByStatus,
   parseHypervisorStates,
-} from "../../../../components/hypervisors/hypervisorStates";
+} from "../../../../components/hypervisors/parseEnrollmentResult";
 
 describe("the enrollment result", () => {
   it("yields the host states without null fields", () => {

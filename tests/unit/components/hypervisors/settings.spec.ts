@@ -1,5 +1,5 @@
-import { buildFakePublicKey, sampleKeys } from "../../../support/sampleKeys";
-import { describeValidation } from "../../../support/validation";
+import { buildFakePublicKey, sampleKeys } from "../../../support/util/sampleKeys";
+import { describeValidation } from "../../../support/validation/problems";
 
 describeValidation(
   "a hypervisor",

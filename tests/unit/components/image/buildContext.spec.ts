@@ -7,7 +7,7 @@ import {
   stageBuildContext,
 } from "../../../../components/image/buildContext";
 import { packageRoot } from "../../../../components/util";
-import { useTempDir } from "../../../support/scratch";
+import { useTempDir } from "../../../support/util/tempDir";
 
 describe("the Docker build context", () => {
   const scratch = useTempDir();

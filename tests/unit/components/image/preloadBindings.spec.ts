@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { runForOutput } from "../../../support/command";
+import { skipWithout } from "../../../support/mocha/skip";
 import { projectRoot } from "../../../support/projectFiles";
-import { useTempDir } from "../../../support/scratch";
-import { skipWithout } from "../../../support/skip";
+import { runForOutput } from "../../../support/util/runCommand";
+import { useTempDir } from "../../../support/util/tempDir";
 
 describe("the build's check of preloaded libraries", () => {
   const scratch = useTempDir();

@@ -4,8 +4,8 @@ import {
   registryRule,
   versionRule,
 } from "../../../../components/image/referenceValidation";
-import { describeRule } from "../../../support/ruleTable";
-import { describeValidation } from "../../../support/validation";
+import { describeValidation } from "../../../support/validation/problems";
+import { describeRule } from "../../../support/validation/ruleCases";
 
 const digest = `sha256:${"0123456789abcdef".repeat(4)}`;
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { type ImageBuild, planImage } from "../../../../components/image/image";
-import { resolveTestSettings } from "../../../support/podParts";
-import { describeValidation } from "../../../support/validation";
+import { type ImageBuild, planImage } from "../../../../components/image/resolveAndBuildImage";
+import { resolveTestSettings } from "../../../support/pulumi/frontEndPod";
+import { describeValidation } from "../../../support/validation/problems";
 
 const context = { files: [], digest: "0123456789abcdef" };
 const build: ImageBuild = { registry: "localhost:5000" };

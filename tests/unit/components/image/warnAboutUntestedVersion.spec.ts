@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { warnAboutUntestedVersion } from "../../../../components/image/testedVersions";
+import { warnAboutUntestedVersion } from "../../../../components/image/warnAboutUntestedVersion";
 
 describe("the warning about untested OpenNebula versions", () => {
   it("is absent up to the patch releases of the newest tested series", () => {

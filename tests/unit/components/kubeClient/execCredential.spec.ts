@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { expect } from "chai";
-import { KubeApi } from "../../../../cli/lib/kubernetes/client";
-import { type JsonObject, getObject, getValue } from "../../../../cli/lib/util/json";
-import { resolveKubeContext } from "../../../../components/kubeClient/kubeconfig";
-import { FakeApiServer } from "../../../support/apiStub";
-import { expectRejection } from "../../../support/errors";
-import { useTempDir } from "../../../support/scratch";
+import { KubeApi } from "../../../../cli/lib/kubernetes/apiClient";
+import { type JsonObject, getObject, getValue } from "../../../../cli/lib/util/sortAndSearchJson";
+import { resolveKubeContext } from "../../../../components/kubeClient/resolveKubeconfigContext";
+import { FakeApiServer } from "../../../support/kubernetes/fakeApiServer";
+import { expectRejection } from "../../../support/mocha/errors";
+import { useTempDir } from "../../../support/util/tempDir";
 
 /** An API server stub that accepts only one token. */
 class AuthenticatingApiStub extends FakeApiServer {

@@ -1,12 +1,12 @@
 import { createServer } from "node:http";
 import { connect } from "node:net";
 import { expect } from "chai";
-import { KubeApi } from "../../../../cli/lib/kubernetes/client";
-import type { JsonObject } from "../../../../cli/lib/util/json";
-import { getProxyUrl } from "../../../../components/kubeClient/proxy";
-import { useFakeApiServer } from "../../../support/apiStub";
-import { listen, closeServer } from "../../../support/listen";
-import { buildKubeconfig } from "../../../support/operation";
+import { KubeApi } from "../../../../cli/lib/kubernetes/apiClient";
+import type { JsonObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import { getProxyUrl } from "../../../../components/kubeClient/httpProxyFromEnvironment";
+import { buildKubeconfig } from "../../../support/cli/cliHarness";
+import { useFakeApiServer } from "../../../support/kubernetes/fakeApiServer";
+import { listen, closeServer } from "../../../support/servers/fakeHttpServer";
 
 const server = "https://api.cloud.example:6443";
 const proxyAddress = "http://proxy.example:3128";

@@ -5,9 +5,9 @@ import {
   resolveKubeContext,
   formatKubeContext,
   type ProviderSettings,
-} from "../../../../components/kubeClient/kubeconfig";
-import { expectError } from "../../../support/errors";
-import { buildKubeconfig, CliHarness } from "../../../support/operation";
+} from "../../../../components/kubeClient/resolveKubeconfigContext";
+import { buildKubeconfig, CliHarness } from "../../../support/cli/cliHarness";
+import { expectError } from "../../../support/mocha/errors";
 
 const secondConfig = buildKubeconfig("https://two", "two");
 

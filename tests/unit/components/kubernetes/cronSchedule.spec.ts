@@ -4,8 +4,8 @@ import {
   getMaxIntervalSeconds,
   spreadSchedule,
 } from "../../../../components/kubernetes/cronSchedule";
-import { describeRule } from "../../../support/ruleTable";
-import { resolveOutput } from "../../../support/settle";
+import { resolveOutput } from "../../../support/pulumi/sdkInternals";
+import { describeRule } from "../../../support/validation/ruleCases";
 
 const [minute, hour, day] = [60, 3600, 86_400];
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { getCommonLabels } from "../../../../components/kubernetes/metadata";
-import { resolveTestSettings } from "../../../support/podParts";
+import { getCommonLabels } from "../../../../components/kubernetes/labelsAndObjectMetadata";
+import { resolveTestSettings } from "../../../support/pulumi/frontEndPod";
 
 describe("the common labels", () => {
   it("include Kubernetes' recommended labels, which user labels can't override", () => {

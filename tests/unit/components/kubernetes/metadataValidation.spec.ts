@@ -1,4 +1,4 @@
-import { describeValidation, expectProblems, validate } from "../../../support/validation";
+import { describeValidation, expectProblems, validate } from "../../../support/validation/problems";
 
 const recommended = ["name", "instance", "component", "version", "part-of", "managed-by"];
 const reserved = [

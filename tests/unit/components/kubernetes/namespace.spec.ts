@@ -5,8 +5,8 @@ import {
   type LiveNamespace,
   isManagedNamespace,
 } from "../../../../components/kubernetes/namespaceOwnership";
-import { describeRule } from "../../../support/ruleTable";
-import { expectProblems, validate } from "../../../support/validation";
+import { expectProblems, validate } from "../../../support/validation/problems";
+import { describeRule } from "../../../support/validation/ruleCases";
 
 const system = ["default", "kube-system", "kube-public", "kube-node-lease", "kube-flannel"];
 const regular = [

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { getObject } from "../../../../cli/lib/util/json";
+import { getObject } from "../../../../cli/lib/util/sortAndSearchJson";
 import {
   resolveClaimTemplates,
   findLive,
@@ -9,10 +9,14 @@ import {
   getDefaultAccountFields,
   unusedClaimsVariable,
 } from "../../../../components/kubernetes";
-import { rejectsBarePods } from "../../../../components/kubernetes/liveState/barePods";
-import { useFakeApiServer } from "../../../support/apiStub";
-import { buildFrontEndStatefulSet, buildKubeObject } from "../../../support/declaredStack";
-import { connectToFakeApiServer, buildLiveFrontEnd, runGuard } from "../../../support/liveFrontEnd";
+import { rejectsBarePods } from "../../../../components/kubernetes/liveState/detectBarePodRejection";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../support/kubernetes/fakeApiServer";
+import {
+  connectToFakeApiServer,
+  buildLiveFrontEnd,
+  runGuard,
+} from "../../../support/kubernetes/guardHarness";
 
 describe("the live state that the component reads", () => {
   const stub = useFakeApiServer();

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { type JsonObject, getObject, getObjects } from "../../../../cli/lib/util/json";
-import { transferFields } from "../../../../components/kubernetes/fieldOwnership";
+import { type JsonObject, getObject, getObjects } from "../../../../cli/lib/util/sortAndSearchJson";
 import { Cluster } from "../../../../components/kubernetes/liveState/clusterClient";
-import { providerRecords } from "../../../support/providerRecords";
+import { transferFields } from "../../../../components/kubernetes/transferFieldOwnership";
+import { providerRecords } from "../../../support/pulumi/providerRecords";
 
 describe("the transfer of a new object's fields", () => {
   const { live, state } = providerRecords["created by 4.32"];

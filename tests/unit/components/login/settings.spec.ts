@@ -1,5 +1,5 @@
 import { rootCertificates } from "node:tls";
-import { describeValidation } from "../../../support/validation";
+import { describeValidation } from "../../../support/validation/problems";
 
 const [certificate = "", otherCertificate = ""] = rootCertificates;
 const directory = { hosts: ["ldap.example.net"], base: "dc=example,dc=net" };

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { buildDashboard } from "../../../../components/metrics/dashboard";
-import { describeValidation } from "../../../support/validation";
+import { buildDashboard } from "../../../../components/metrics/grafanaDashboard";
+import { describeValidation } from "../../../support/validation/problems";
 
 describeValidation("metrics", (metrics) => ({ metrics }), {
   invalid: [

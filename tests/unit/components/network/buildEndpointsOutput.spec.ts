@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { buildEndpoints } from "../../../../components/network/endpoints";
+import { buildEndpoints } from "../../../../components/network/buildEndpointsOutput";
 import {
   listExternalPorts,
   listLoopbackDaemons,
 } from "../../../../components/network/service/externalPorts";
 import type { OpenNebulaArgs } from "../../../../index";
-import { resolveTestSettings } from "../../../support/podParts";
-import { resolveOutput } from "../../../support/settle";
+import { resolveTestSettings } from "../../../support/pulumi/frontEndPod";
+import { resolveOutput } from "../../../support/pulumi/sdkInternals";
 
 const getEndpoints = (args: Partial<OpenNebulaArgs>, address = "192.0.2.1") =>
   resolveOutput(buildEndpoints(resolveTestSettings(args), pulumi.output(address)));

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { buildNetworkPolicySpec } from "../../../../components/network/policy/networkPolicy";
 import { buildExternalServiceSpec } from "../../../../components/network/service/services";
-import { resolveTestSettings } from "../../../support/podParts";
-import { describeValidation } from "../../../support/validation";
+import { resolveTestSettings } from "../../../support/pulumi/frontEndPod";
+import { describeValidation } from "../../../support/validation/problems";
 
 const withAuth = (value: string) => ({
   version: "7.0.1",

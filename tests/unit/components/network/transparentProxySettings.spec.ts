@@ -6,9 +6,13 @@ import {
   buildProxyEntries,
   resolveTransparentProxy,
   type TransparentProxy,
-} from "../../../../components/network/tproxy";
-import { Problems } from "../../../../components/validation/problems";
-import { collectProblems, type ExpectedProblem, expectProblems } from "../../../support/validation";
+} from "../../../../components/network/transparentProxySettings";
+import { Problems } from "../../../../components/validation/collectValidationErrors";
+import {
+  collectProblems,
+  type ExpectedProblem,
+  expectProblems,
+} from "../../../support/validation/problems";
 
 const entry = (servicePort: number, overrides: Partial<ProxiedService> = {}): ProxiedService => ({
   servicePort,

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { mergeContainerParts } from "../../../../components/pod/podPart";
+import { mergeContainerParts } from "../../../../components/pod/mergePodFragments";
 
 describe("merging container parts", () => {
   const probe = { exec: { command: ["true"] } };

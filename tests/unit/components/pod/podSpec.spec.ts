@@ -6,7 +6,7 @@ import {
   listPodContainers,
   type PlainPod,
   deployPodSpec,
-} from "../../../support/podParts";
+} from "../../../support/pulumi/frontEndPod";
 import { scenarios } from "../../../support/scenarios";
 
 const off = { enabled: false };

@@ -1,4 +1,4 @@
-import { describeValidation } from "../../../support/validation";
+import { describeValidation } from "../../../support/validation/problems";
 
 const exists = { key: "cloud", operator: "Exists" };
 

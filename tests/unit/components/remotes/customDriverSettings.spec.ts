@@ -1,7 +1,10 @@
 import { expect } from "chai";
-import { resolveRemotes, getUnknownRemotesWarnings } from "../../../../components/remotes/settings";
-import { Problems } from "../../../../components/validation/problems";
-import { describeValidation } from "../../../support/validation";
+import {
+  resolveRemotes,
+  getUnknownRemotesWarnings,
+} from "../../../../components/remotes/customDriverSettings";
+import { Problems } from "../../../../components/validation/collectValidationErrors";
+import { describeValidation } from "../../../support/validation/problems";
 
 const driverPaths = [
   "hooks/ft/fence_host.sh",

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/lib/util/json";
+import type { JsonObject } from "../../../../cli/lib/util/sortAndSearchJson";
 import {
   describeCriticalDomains,
   describeOutage,
@@ -14,7 +14,7 @@ import {
   buildReplicas,
   createReader,
   type PodState,
-} from "../../../support/liveReplicas";
+} from "../../../support/kubernetes/liveReplicas";
 
 const down = buildNode("n0", { ready: false });
 const cordoned = buildNode("n0", { cordoned: true });

@@ -1,15 +1,15 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/lib/util/json";
-import type { RolloutState } from "../../../../components/replicas/liveStatefulSet";
-import { guardRestart } from "../../../../components/replicas/rolloutGuard";
-import { RolloutSupervisor } from "../../../../components/replicas/rolloutSupervisor";
+import type { JsonObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import type { RolloutState } from "../../../../components/replicas/controlStatefulSetRollout";
+import { guardRestart } from "../../../../components/replicas/quorumRolloutGuard";
+import { RolloutSupervisor } from "../../../../components/replicas/replaceUnavailableReplicas";
 import { GuardError } from "../../../../components/util";
 import {
   buildLocalVolume,
   buildNode,
   buildReplicas,
   type PodState,
-} from "../../../support/liveReplicas";
+} from "../../../support/kubernetes/liveReplicas";
 
 const down = buildNode("n0", { ready: false });
 const leader = { leads: true };

@@ -1,4 +1,4 @@
-import { describeValidation } from "../../../support/validation";
+import { describeValidation } from "../../../support/validation/problems";
 
 const storage = { datastores: { accessMode: "ReadWriteMany" } };
 const server = { host: "db.example.net", existingSecret: "login" };

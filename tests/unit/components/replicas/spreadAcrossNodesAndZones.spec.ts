@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { getSpreadRules } from "../../../../components/replicas/spread";
+import { getSpreadRules } from "../../../../components/replicas/spreadAcrossNodesAndZones";
 
 describe("The rules that spread replicas", () => {
   it("keep the user's affinity, and require only what the replicas have reserved", async () => {

@@ -1,10 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { retainVolumes } from "../../../../components/storage";
-import { checkExpansion, checkNewClaim } from "../../../../components/storage/claimChecks";
-import { useFakeApiServer } from "../../../support/apiStub";
-import { buildFrontEndStatefulSet, buildKubeObject } from "../../../support/declaredStack";
-import { buildLiveFrontEnd, runGuard } from "../../../support/liveFrontEnd";
+import {
+  checkExpansion,
+  checkNewClaim,
+} from "../../../../components/storage/checkPvcCreationAndExpansion";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../support/kubernetes/fakeApiServer";
+import { buildLiveFrontEnd, runGuard } from "../../../support/kubernetes/guardHarness";
 
 const buildClaim = (storage = "20Gi", spec = {}) => ({
   ...buildKubeObject("PersistentVolumeClaim", "data-one-0"),

@@ -3,7 +3,7 @@ import {
   buildIngressAnnotations,
   buildIngressSpec,
   buildHttpRouteSpec,
-} from "../../../../components/sunstone/routing";
+} from "../../../../components/sunstone/ingressAndHttpRoute";
 
 const host = "cloud.example.net";
 const issuer = { name: "letsencrypt", kind: "ClusterIssuer", group: "cert-manager.io" };

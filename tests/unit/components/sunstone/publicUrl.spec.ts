@@ -1,6 +1,6 @@
 import { createPublicUrlRule } from "../../../../components/sunstone/publicUrl";
-import { describeRule } from "../../../support/ruleTable";
-import { describeValidation } from "../../../support/validation";
+import { describeValidation } from "../../../support/validation/problems";
+import { describeRule } from "../../../support/validation/ruleCases";
 
 const publicUrl = "https://cloud.example.net";
 

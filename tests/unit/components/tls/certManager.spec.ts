@@ -5,11 +5,11 @@ import {
   describeIssuerTimeout,
 } from "../../../../components/tls/certManager";
 import { certificateNameRule, resolveTls } from "../../../../components/tls/settings";
-import { Problems } from "../../../../components/validation/problems";
+import { Problems } from "../../../../components/validation/collectValidationErrors";
 import type { Issuer } from "../../../../index";
-import { describeRule } from "../../../support/ruleTable";
-import { resolveOutput } from "../../../support/settle";
-import { describeValidation } from "../../../support/validation";
+import { resolveOutput } from "../../../support/pulumi/sdkInternals";
+import { describeValidation } from "../../../support/validation/problems";
+import { describeRule } from "../../../support/validation/ruleCases";
 
 describeValidation("tls", (tls) => ({ tls }), {
   valid: [

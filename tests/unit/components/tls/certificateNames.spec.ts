@@ -3,11 +3,11 @@ import { expect } from "chai";
 import {
   getClientHost,
   listCertificateNameWarnings,
-} from "../../../../components/network/clientHost";
+} from "../../../../components/network/clientFacingHostname";
 import { getCertificateNames } from "../../../../components/tls/certificateNames";
 import type { OpenNebulaArgs } from "../../../../index";
-import { resolveTestSettings } from "../../../support/podParts";
-import { resolveOutput } from "../../../support/settle";
+import { resolveTestSettings } from "../../../support/pulumi/frontEndPod";
+import { resolveOutput } from "../../../support/pulumi/sdkInternals";
 
 async function getNames(args: Partial<OpenNebulaArgs>, hostname: string, clientAddress: string) {
   const settings = resolveTestSettings({ tls: { selfSigned: {} }, ...args });

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import type { HookInputs } from "../../../../components/validation";
-import { expectError } from "../../../support/errors";
+import { expectError } from "../../../support/mocha/errors";
 
 /** The old and new inputs, and the old outputs. By default, the last update finished. Pass `{}` if it failed. */
 type Update = readonly [before: object | undefined, after: object | undefined, outputs?: object];

@@ -1,21 +1,21 @@
 import { expect } from "chai";
 import {
-  rejectRecreation,
-  rejectSecondOwner,
-} from "../../../../components/updateGuards/existingFrontEnd";
-import {
-  rejectUnmigratedDatabase,
-  rejectOutdatedState,
-} from "../../../../components/updateGuards/liveStatefulSet";
-import {
   type Observation,
   rejectLostVolume,
   rejectTerminatingClaims,
-} from "../../../../components/updateGuards/volumeLoss";
+} from "../../../../components/updateGuards/rejectLostVolumes";
+import {
+  rejectRecreation,
+  rejectSecondOwner,
+} from "../../../../components/updateGuards/rejectRecreatingRunningFrontEnd";
+import {
+  rejectUnmigratedDatabase,
+  rejectOutdatedState,
+} from "../../../../components/updateGuards/staleStateAndMigrationGuards";
 import { GuardError, packageName } from "../../../../components/util";
-import { useFakeApiServer } from "../../../support/apiStub";
-import { buildFrontEndStatefulSet, buildKubeObject } from "../../../support/declaredStack";
-import { buildLiveFrontEnd, runGuard } from "../../../support/liveFrontEnd";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../support/kubernetes/fakeApiServer";
+import { buildLiveFrontEnd, runGuard } from "../../../support/kubernetes/guardHarness";
 
 /** Runs a guard. Returns "Code: message" if it throws a `GuardError`, or "" if it passes. */
 async function getError(guard: () => unknown): Promise<string> {

@@ -1,4 +1,4 @@
-import { runUpdateChecks } from "../../../../components/updateGuards/updateChecks";
+import { runUpdateChecks } from "../../../../components/updateGuards/runInputChangeChecks";
 import { describeGuard } from "./describeGuard";
 
 const [before, after] = [[2], [1, 2]];

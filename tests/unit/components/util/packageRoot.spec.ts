@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { packageName, packageRoot } from "../../../../components/util";
 import { projectRoot } from "../../../support/projectFiles";
-import { useTempDir } from "../../../support/scratch";
+import { useTempDir } from "../../../support/util/tempDir";
 
 describe("packageRoot", () => {
   const directory = useTempDir();

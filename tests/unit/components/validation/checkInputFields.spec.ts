@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { isDeferred } from "../../../../components/validation/deferred";
-import { checkInput } from "../../../../components/validation/inputs";
-import { Problems, type Rule } from "../../../../components/validation/problems";
-import { isKnown, createUnknownOutput, resolveOutput } from "../../../support/settle";
+import { checkInput } from "../../../../components/validation/checkInputFields";
+import { Problems, type Rule } from "../../../../components/validation/collectValidationErrors";
+import { isDeferred } from "../../../../components/validation/deferredInputHelpers";
+import { isKnown, createUnknownOutput, resolveOutput } from "../../../support/pulumi/sdkInternals";
 
 const maxLengthRule: Rule<string> = (value) =>
   value.length > 3 ? "is too long; shorten it." : undefined;

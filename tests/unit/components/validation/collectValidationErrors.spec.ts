@@ -1,6 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { Problems, formatViolation } from "../../../../components/validation/problems";
+import {
+  Problems,
+  formatViolation,
+} from "../../../../components/validation/collectValidationErrors";
 
 describe("validation problems", () => {
   const tooLong = (value: string): string | undefined =>

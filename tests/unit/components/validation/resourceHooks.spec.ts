@@ -11,9 +11,9 @@ import {
   ResourceHookRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
 import { expect } from "chai";
-import { promisifyRpc } from "../../../../cli/lib/evaluate/monitor/promisify";
+import { promisifyRpc } from "../../../../cli/lib/evaluate/monitor/promisifyRpc";
 import { toStruct } from "../../../../cli/lib/evaluate/monitor/protoStruct";
-import { markSecret } from "../../../../cli/lib/evaluate/resources/secrets";
+import { markSecret } from "../../../../cli/lib/evaluate/resources/markAndRedactSecrets";
 import {
   beforeUpdate,
   type HookInputs,
@@ -22,8 +22,8 @@ import {
   unwrapProperties,
   valueAt,
 } from "../../../../components/validation/resourceHooks";
-import { withIsolatedSdkState } from "../../../support/settle";
-import type { JsonObject } from "../../../support/wire";
+import { withIsolatedSdkState } from "../../../support/pulumi/sdkInternals";
+import type { JsonObject } from "../../../support/util/jsonPath";
 
 /** Declares a hook with the SDK set up as in a plugin, and returns the callback that the engine would invoke. */
 async function registerHook(declare: () => unknown): Promise<Callback> {

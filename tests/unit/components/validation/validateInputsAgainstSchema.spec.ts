@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { Problems } from "../../../../components/validation/problems";
-import { validateSchema } from "../../../../components/validation/validateSchema";
+import { Problems } from "../../../../components/validation/collectValidationErrors";
+import { validateSchema } from "../../../../components/validation/validateInputsAgainstSchema";
+import { createUnknownOutput } from "../../../support/pulumi/sdkInternals";
 import { minimal } from "../../../support/scenarios";
-import { createUnknownOutput } from "../../../support/settle";
-import { describeValidation, expectProblems, validate } from "../../../support/validation";
+import { describeValidation, expectProblems, validate } from "../../../support/validation/problems";
 
 const output = pulumi.output("x");
 const unknown = createUnknownOutput();

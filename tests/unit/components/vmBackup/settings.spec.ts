@@ -1,5 +1,5 @@
-import { replicaTestArgs } from "../../../support/members";
-import { describeValidation } from "../../../support/validation";
+import { replicaTestArgs } from "../../../support/cluster/replicaSettings";
+import { describeValidation } from "../../../support/validation/problems";
 
 const s3 = { bucket: "machines", accessKeyId: "id", secretAccessKey: "key" };
 

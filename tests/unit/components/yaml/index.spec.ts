@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { readYaml } from "../../../cli/lib/yaml/projectFile";
-import { expectError } from "../../support/errors";
-import { useTempDir } from "../../support/scratch";
+import { readYaml } from "../../../../cli/lib/yaml/readPulumiProjectFile";
+import { expectError } from "../../../support/mocha/errors";
+import { useTempDir } from "../../../support/util/tempDir";
 
 describe("parsing of a stack configuration file", () => {
   const folder = useTempDir();

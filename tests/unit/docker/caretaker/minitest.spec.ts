@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { runCommand } from "../support/command";
-import { projectRoot } from "../support/projectFiles";
-import { getRubyForkServer } from "../support/rubyForks";
-import { TempDir, createTempDir } from "../support/scratch";
-import { skipBecause, skipWithout } from "../support/skip";
+import { skipBecause, skipWithout } from "../../../support/mocha/skip";
+import { projectRoot } from "../../../support/projectFiles";
+import { getRubyForkServer } from "../../../support/scripts/rubyForkServer";
+import { runCommand } from "../../../support/util/runCommand";
+import { TempDir, createTempDir } from "../../../support/util/tempDir";
 
 /** The result of a Ruby test, as tests/caretaker/support.rb writes it. */
 interface Outcome {

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { TenantIsolationCheck } from "../../support/tenantRounds";
+import { TenantIsolationCheck } from "../../../support/backups/tenantIsolation";
 
 describe("Tenants who put the project's reserved names and attributes on their objects", () => {
   const rounds = new TenantIsolationCheck();

@@ -1,5 +1,9 @@
 import { expect } from "chai";
-import { addReleaseDate, extractReleaseNotes, markReleased } from "../../scripts/release/changelog";
+import {
+  addReleaseDate,
+  extractReleaseNotes,
+  markReleased,
+} from "../../../../scripts/release/changelog";
 
 const head = "# Changelog\n\nThe form.\n\n";
 const older = "## [0.1.0] - 2026-01-01\n\n### Added\n\n- A thing.\n";

@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { packageRoot } from "../../components/util";
-import { readSchemaFromSources } from "../../scripts/schema/generate";
-import { runForOutput } from "../support/command";
-import { fetchPluginSchema } from "../support/pluginSchema";
+import { packageRoot } from "../../../../components/util";
+import { readSchemaFromSources } from "../../../../scripts/schema/generate";
+import { fetchPluginSchema } from "../../../support/pulumi/pluginSchema";
+import { runForOutput } from "../../../support/util/runCommand";
 
 describe("schema.json", () => {
   const before = process.cwd();

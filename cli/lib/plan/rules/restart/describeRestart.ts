@@ -1,19 +1,24 @@
-import { restoreContainerName } from "../../../../components/backup";
-import { compareVersions } from "../../../../components/validation";
-import { getValue } from "../../util/json";
-import { formatList } from "../../util/text";
-import type { PlanStep } from "../compare/step";
-import { getFieldChanges, type FrontEndChange, findStep, getInputStrings } from "../frontEndChange";
-import { createRestartItem, type RestartForecast, type PlanRule, createItem } from "../planItem";
-import { findPlaceholderSteps, findPreflightSteps } from "./auxiliaryResources";
-import { passwordField } from "./credentials";
-import { restartsFrontEnd, podTemplatePath } from "./podRestart";
+import { restoreContainerName } from "../../../../../components/backup";
+import { compareVersions } from "../../../../../components/validation";
+import { formatList } from "../../../util/messageFormatting";
+import { getValue } from "../../../util/sortAndSearchJson";
+import type { PlanStep } from "../../compare/stepTypes";
+import {
+  getFieldChanges,
+  type FrontEndChange,
+  findStep,
+  getInputStrings,
+} from "../../groupStepsByFrontEnd";
+import { createRestartItem, type RestartForecast, type PlanRule, createItem } from "../../planItem";
+import { findPlaceholderSteps, findPreflightSteps } from "../describeAuxiliaryResources";
+import { passwordField } from "../describeCredentialChanges";
+import { restartsFrontEnd, podTemplatePath } from "./detectPodRestart";
 import {
   getComponentInputs,
   getRestartReason,
   findChangedInputs,
   formatReason,
-} from "./restartReasons";
+} from "./findInputsCausingRestart";
 
 // Typical time from deleting a pod until its replacement is ready. The preflight pod has already pulled the image.
 const defaultRestartSeconds = 20;

@@ -1,6 +1,6 @@
-import { getFieldChanges, type FrontEndChange, findStep } from "../frontEndChange";
-import { type Explanation, formatSentences } from "../planItem";
-import { formatReason, findChangedInputs } from "./restartReasons";
+import { getFieldChanges, type FrontEndChange, findStep } from "../../groupStepsByFrontEnd";
+import { type Explanation, formatSentences } from "../../planItem";
+import { formatReason, findChangedInputs } from "./findInputsCausingRestart";
 
 /** The StatefulSet field whose changes restart the pods. */
 export const podTemplatePath = "spec.template";

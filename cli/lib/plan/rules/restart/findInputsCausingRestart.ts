@@ -1,11 +1,11 @@
-import { componentType } from "../../../../components/util";
-import { isDefault } from "../../../../components/validation";
-import { isObject, type Json, type JsonObject } from "../../util/json";
-import { formatShortList } from "../../util/text";
-import type { FieldChange } from "../compare/fields";
-import { isFingerprint } from "../compare/snapshot";
-import type { PlanStep } from "../compare/step";
-import { getFieldChanges, type FrontEndChange, findStep } from "../frontEndChange";
+import { componentType } from "../../../../../components/util";
+import { isDefault } from "../../../../../components/validation";
+import { formatShortList } from "../../../util/messageFormatting";
+import { isObject, type Json, type JsonObject } from "../../../util/sortAndSearchJson";
+import { isFingerprint } from "../../compare/createRedactedSnapshot";
+import type { FieldChange } from "../../compare/diffFields";
+import type { PlanStep } from "../../compare/stepTypes";
+import { getFieldChanges, type FrontEndChange, findStep } from "../../groupStepsByFrontEnd";
 
 /** Returns why the pods restart, as a clause such as "`timeZone` changes", and the inputs that the clause names. */
 export function getRestartReason(change: FrontEndChange, changes: readonly FieldChange[]) {

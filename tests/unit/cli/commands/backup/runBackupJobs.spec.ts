@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { backUpFrontEnds, type BackupRun } from "../../../../../cli/commands/backup/backupJob";
-import { buildJobFromCronJob } from "../../../../../cli/lib/frontend/jobs";
-import { getName } from "../../../../../cli/lib/kubernetes/objectMeta";
-import { type JsonObject, getObject } from "../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../support/apiStub";
-import { buildKubeObject, createDesiredState } from "../../../../support/declaredStack";
-import { expectRejection } from "../../../../support/errors";
+import { backUpFrontEnds, type BackupRun } from "../../../../../cli/commands/backup/runBackupJobs";
+import { buildJobFromCronJob } from "../../../../../cli/lib/frontend/createAndPollJobs";
+import { getName } from "../../../../../cli/lib/kubernetes/objectMetadataHelpers";
+import { type JsonObject, getObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { buildKubeObject, createDesiredState } from "../../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
+import { expectRejection } from "../../../../support/mocha/errors";
 
 const labels = { "app.kubernetes.io/instance": "one" };
 const spec = { template: { spec: { containers: [{ name: "backup" }] } } };

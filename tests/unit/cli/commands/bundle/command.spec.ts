@@ -1,18 +1,18 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import { runBundle } from "../../../../../cli/commands/bundle/command";
-import { listUsedImages } from "../../../../../cli/commands/bundle/images";
+import { listUsedImages } from "../../../../../cli/commands/bundle/listUsedImages";
 import { type CommandResult, toErrorResult } from "../../../../../cli/lib/pulumi/commandContext";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { runCommand } from "../../../../support/command";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
 import {
   buildImageBuild,
   buildFrontEndStatefulSet,
   buildKubeObject,
   createDesiredState,
-} from "../../../../support/declaredStack";
-import { FakePulumiCli } from "../../../../support/pulumiStub";
-import { useTempDir } from "../../../../support/scratch";
+} from "../../../../support/cli/desiredState";
+import { FakePulumiCli } from "../../../../support/cli/fakePulumiCli";
+import { runCommand } from "../../../../support/util/runCommand";
+import { useTempDir } from "../../../../support/util/tempDir";
 
 const digest = `sha256:${"0123456789abcdef".repeat(4)}`;
 const reference = `registry.example.net:5000/cloud/opennebula@${digest}`;

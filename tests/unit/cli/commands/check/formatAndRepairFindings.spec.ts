@@ -1,19 +1,19 @@
 import { expect } from "chai";
-import { repairFindings } from "../../../../../cli/commands/check/repair";
 import {
   getCheckExitCode,
   addStackToHints,
   formatCheckResult,
-} from "../../../../../cli/commands/check/report";
+} from "../../../../../cli/commands/check/formatFindings";
+import { repairFindings } from "../../../../../cli/commands/check/repairFindings";
+import { createEntrypointRunner } from "../../../../../cli/lib/frontend/execEntrypointCommand";
 import {
   formatFindingCounts,
   parseCheckResult,
   type Severity,
-} from "../../../../../cli/lib/frontend/checkFindings";
-import { createEntrypointRunner } from "../../../../../cli/lib/frontend/entrypoint";
-import type { KubeApi } from "../../../../../cli/lib/kubernetes/client";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { expectRejection } from "../../../../support/errors";
+} from "../../../../../cli/lib/frontend/parseConsistencyFindings";
+import type { KubeApi } from "../../../../../cli/lib/kubernetes/apiClient";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { expectRejection } from "../../../../support/mocha/errors";
 
 const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "one" };
 

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { runSmokeTest } from "../../../../../cli/commands/check/smokeTest";
-import { parseCheckResult } from "../../../../../cli/lib/frontend/checkFindings";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { createTempDir } from "../../../../support/scratch";
+import { runSmokeTest } from "../../../../../cli/commands/check/runSmokeTest";
+import { parseCheckResult } from "../../../../../cli/lib/frontend/parseConsistencyFindings";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { createTempDir } from "../../../../support/util/tempDir";
 
 const consistent = { machines: 12, hypervisors: 2, findings: [], notCompared: [] };
 const buildResponse = (...results: JsonObject[]): JsonObject => ({

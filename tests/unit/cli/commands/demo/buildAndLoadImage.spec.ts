@@ -7,10 +7,10 @@ import {
 } from "../../../../../cli/lib/images/loadIntoCluster";
 import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodeAddresses";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
-import { provideFrontEndImage } from "../../../../../cli/lib/simulation/frontEndImage";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { createInProcessRunner } from "../../../../support/inProcess";
-import { createFakeContainerTools } from "../../../../support/recordedCommands";
+import { provideFrontEndImage } from "../../../../../cli/lib/simulation/provideFrontEndImage";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { createFakeContainerTools } from "../../../../support/cli/fakeContainerTools";
+import { createInProcessRunner } from "../../../../support/pulumi/evaluateInProcess";
 
 function buildNode(architecture: string, runtime = "containerd://2.1.4"): JsonObject {
   return { status: { nodeInfo: { architecture, containerRuntimeVersion: runtime } } };

@@ -2,22 +2,22 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect } from "chai";
 import { runDemo } from "../../../../../cli/commands/demo/command";
-import { DemoFrontEnd } from "../../../../../cli/commands/demo/frontEnd";
-import { DemoClusterStore } from "../../../../../cli/commands/demo/localCluster";
+import { DemoClusterStore } from "../../../../../cli/commands/demo/createAndDeleteCluster";
+import { DemoFrontEnd } from "../../../../../cli/commands/demo/deployDemoFrontEnd";
 import {
   generateSshKeys,
   renderEphemeralSimulation,
-} from "../../../../../cli/lib/simulation/manifests";
+} from "../../../../../cli/lib/simulation/renderSimulationManifests";
 import {
   type JsonObject,
   getObject,
   getObjects,
   getString,
-} from "../../../../../cli/lib/util/json";
-import { useCliWithFakeCluster } from "../../../../support/apiStub";
-import { createInProcessRunner } from "../../../../support/inProcess";
-import { buildKubeconfig } from "../../../../support/operation";
-import { createTempDir } from "../../../../support/scratch";
+} from "../../../../../cli/lib/util/sortAndSearchJson";
+import { buildKubeconfig } from "../../../../support/cli/cliHarness";
+import { useCliWithFakeCluster } from "../../../../support/kubernetes/fakeApiServer";
+import { createInProcessRunner } from "../../../../support/pulumi/evaluateInProcess";
+import { createTempDir } from "../../../../support/util/tempDir";
 
 const buildNamespace = (labels: JsonObject): JsonObject => ({
   apiVersion: "v1",

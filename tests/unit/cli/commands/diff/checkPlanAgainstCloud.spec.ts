@@ -4,13 +4,13 @@ import {
   readCriticalFindings,
   forecastFailover,
   testUpgradeOnClone,
-} from "../../../../../cli/commands/diff/liveChecks";
+} from "../../../../../cli/commands/diff/checkPlanAgainstCloud";
 import { renderPlanJson } from "../../../../../cli/commands/diff/renderJson";
 import { renderPlanText } from "../../../../../cli/commands/diff/renderText";
-import { type StackPlan, computePlan } from "../../../../../cli/lib/plan/plan";
+import { type StackPlan, computePlan } from "../../../../../cli/lib/plan/computePlan";
 import { renderPlanMarkdown } from "../../../../../cli/lib/plan/render/markdown";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { frontEndResource, buildStackSnapshot } from "../../../../support/sides";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { frontEndResource, buildStackSnapshot } from "../../../../support/plan/snapshotBuilders";
 
 /** Returns the plan for a change to a front-end's inputs. */
 function planFrom(before: JsonObject, after: JsonObject): StackPlan {

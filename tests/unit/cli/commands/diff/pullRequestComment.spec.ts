@@ -6,9 +6,9 @@ import {
 } from "../../../../../cli/commands/diff/pullRequestComment";
 import { getCommentMarker } from "../../../../../cli/lib/plan/render/markdown";
 import { getRequestErrorMessage } from "../../../../../cli/lib/util/errors";
-import { expectError, expectRejection } from "../../../../support/errors";
-import { buildAuthor, FakePullRequestApi } from "../../../../support/fakePullRequestApi";
-import { useTempDir } from "../../../../support/scratch";
+import { expectError, expectRejection } from "../../../../support/mocha/errors";
+import { buildAuthor, FakePullRequestApi } from "../../../../support/servers/fakePullRequestApi";
+import { useTempDir } from "../../../../support/util/tempDir";
 
 const issue = "/repos/cloud/infrastructure/issues";
 const [first, second] = [`${getCommentMarker()}\none`, `${getCommentMarker()}\ntwo`];

@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { hypervisorsSpec } from "../../../../../cli/commands/hypervisors/actions";
 import {
   type HypervisorsRequest,
   parseHypervisorsRequest,
 } from "../../../../../cli/commands/hypervisors/options";
-import { parseStackArguments } from "../../../../../cli/lib/pulumi/stackOptions";
-import { expectError } from "../../../../support/errors";
+import { hypervisorsSpec } from "../../../../../cli/commands/hypervisors/subcommandSpecs";
+import { parseStackArguments } from "../../../../../cli/lib/pulumi/parseStackOptions";
+import { expectError } from "../../../../support/mocha/errors";
 
 const program = ["--program", "bin/stack/index.js"];
 const parse = (args: readonly string[], env: NodeJS.ProcessEnv = {}): HypervisorsRequest =>

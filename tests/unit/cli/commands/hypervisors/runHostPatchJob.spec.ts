@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { patchHosts } from "../../../../../cli/commands/hypervisors/patch";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../support/apiStub";
-import { expectRejection } from "../../../../support/errors";
-import { getAt } from "../../../../support/wire";
+import { patchHosts } from "../../../../../cli/commands/hypervisors/runHostPatchJob";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
+import { expectRejection } from "../../../../support/mocha/errors";
+import { getAt } from "../../../../support/util/jsonPath";
 
 const cronJob: JsonObject = {
   apiVersion: "batch/v1",

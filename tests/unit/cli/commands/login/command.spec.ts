@@ -1,15 +1,15 @@
 import { expect } from "chai";
 import { runLogin } from "../../../../../cli/commands/login/command";
 import { verifyLogins } from "../../../../../cli/commands/login/verifyPassword";
-import { ApiError } from "../../../../../cli/lib/kubernetes/client";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { ApiError } from "../../../../../cli/lib/kubernetes/apiClient";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
 import { componentType } from "../../../../../components/util";
-import { useCliWithFakeCluster } from "../../../../support/apiStub";
 import {
   buildFrontEndStatefulSet,
   buildKubeObject,
   createDesiredState,
-} from "../../../../support/declaredStack";
+} from "../../../../support/cli/desiredState";
+import { useCliWithFakeCluster } from "../../../../support/kubernetes/fakeApiServer";
 
 const placeholder = "http://one.load-balancer.invalid:2616/fireedge/sunstone";
 

@@ -1,15 +1,15 @@
 import { expect } from "chai";
-import { formatOverview } from "../../../../../cli/commands/manifests/overview";
+import { formatOverview } from "../../../../../cli/commands/manifests/formatOverviewAndNextSteps";
 import {
   formatEvaluation,
   formatEvaluationJson,
-} from "../../../../../cli/commands/manifests/summary";
-import type { Evaluation } from "../../../../../cli/lib/evaluate/evaluate";
-import type { ManifestFile } from "../../../../../cli/lib/evaluate/manifests/files";
-import type { ImageBuild } from "../../../../../cli/lib/evaluate/resources/imageBuilds";
+} from "../../../../../cli/commands/manifests/formatResourceTreeAndJson";
+import type { Evaluation } from "../../../../../cli/lib/evaluate/evaluateProgramOffline";
+import type { ManifestFile } from "../../../../../cli/lib/evaluate/manifests/writeManifestFiles";
+import type { ImageBuild } from "../../../../../cli/lib/evaluate/resources/listImageBuilds";
 import { OpenNebula } from "../../../../../index";
-import { evaluateFunction } from "../../../../support/inProcess";
-import { buildRegistration, buildEvaluation } from "../../../../support/resources";
+import { evaluateFunction } from "../../../../support/pulumi/evaluateInProcess";
+import { buildRegistration, buildEvaluation } from "../../../../support/pulumi/evaluationBuilders";
 import { minimal } from "../../../../support/scenarios";
 
 const image: ImageBuild = {

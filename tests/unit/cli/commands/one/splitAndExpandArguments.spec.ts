@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { splitArguments } from "../../../../../cli/commands/one/args";
+import { splitArguments } from "../../../../../cli/commands/one/splitAndExpandArguments";
 
 describe("splitArguments", () => {
   for (const [own, command, separator] of [

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { PassThrough, Readable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { expect } from "chai";
-import { wrapPipedInput } from "../../../../../cli/commands/one/stdin";
+import { wrapPipedInput } from "../../../../../cli/commands/one/wrapPipedInput";
 
 /** Runs a wrapped command locally. `unread` has an error if input is left unread, which would block an API server. */
 async function run(input: Readable, canCloseStdin: boolean, ...argv: string[]) {

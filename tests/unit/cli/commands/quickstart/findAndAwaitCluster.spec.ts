@@ -1,19 +1,19 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect } from "chai";
-import { findCluster } from "../../../../../cli/commands/quickstart/cluster";
-import { isListening } from "../../../../../cli/commands/quickstart/host/host";
-import { isForeignNode } from "../../../../../cli/commands/quickstart/host/k3s";
-import { planHypervisorUpdate } from "../../../../../cli/commands/quickstart/host/nodeAddress";
+import { findCluster } from "../../../../../cli/commands/quickstart/findAndAwaitCluster";
+import { planHypervisorUpdate } from "../../../../../cli/commands/quickstart/host/handleHostAddressChange";
+import { isListening } from "../../../../../cli/commands/quickstart/host/inspectLocalHost";
+import { isForeignNode } from "../../../../../cli/commands/quickstart/host/installAndRemoveK3s";
 import {
   chooseHypervisorName,
   readVersion,
   StackSettings,
-} from "../../../../../cli/commands/quickstart/settings";
-import { findLocalNode } from "../../../../../cli/lib/kubernetes/hostIdentity";
+} from "../../../../../cli/commands/quickstart/stackConfigValues";
+import { findLocalNode } from "../../../../../cli/lib/kubernetes/findLocalNode";
 import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodeAddresses";
-import { useCliWithFakeCluster } from "../../../../support/apiStub";
-import { expectRejection } from "../../../../support/errors";
+import { useCliWithFakeCluster } from "../../../../support/kubernetes/fakeApiServer";
+import { expectRejection } from "../../../../support/mocha/errors";
 import { projectRoot } from "../../../../support/projectFiles";
 
 const buildNode = (address: string) => ({

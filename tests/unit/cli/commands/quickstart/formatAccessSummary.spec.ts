@@ -1,12 +1,18 @@
 import { readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { expect } from "chai";
-import { Host } from "../../../../../cli/commands/quickstart/host/host";
-import { ensureUserKeys, readUserKeys } from "../../../../../cli/commands/quickstart/host/userKeys";
-import { type AccessDetails, formatAccess } from "../../../../../cli/commands/quickstart/summary";
+import {
+  type AccessDetails,
+  formatAccess,
+} from "../../../../../cli/commands/quickstart/formatAccessSummary";
+import {
+  ensureUserKeys,
+  readUserKeys,
+} from "../../../../../cli/commands/quickstart/host/ensureUserSshKeys";
+import { Host } from "../../../../../cli/commands/quickstart/host/inspectLocalHost";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
-import { useTempDir } from "../../../../support/scratch";
-import { skipWithout } from "../../../../support/skip";
+import { skipWithout } from "../../../../support/mocha/skip";
+import { useTempDir } from "../../../../support/util/tempDir";
 
 describe("the SSH keys of quickstart's first VM", () => {
   skipWithout("ssh-keygen");

@@ -3,13 +3,16 @@ import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
+import { checkFirewall } from "../../../../../cli/commands/quickstart/host/checkPortsFromPod";
 import {
   addAuthorizedKey,
   removeAuthorizedKey,
   hasAuthorizedKey,
-} from "../../../../../cli/commands/quickstart/host/authorizedKeys";
-import { checkFirewall } from "../../../../../cli/commands/quickstart/host/firewallCheck";
-import { Host, getMissingDiskGiB } from "../../../../../cli/commands/quickstart/host/host";
+} from "../../../../../cli/commands/quickstart/host/editRootAuthorizedKeys";
+import {
+  Host,
+  getMissingDiskGiB,
+} from "../../../../../cli/commands/quickstart/host/inspectLocalHost";
 import {
   type NetworkRecord,
   stopNetwork,
@@ -18,14 +21,14 @@ import {
   startNetwork,
 } from "../../../../../cli/commands/quickstart/host/libvirtNetwork";
 import { waitForLock } from "../../../../../cli/commands/quickstart/runSubcommand";
-import { StackSettings } from "../../../../../cli/commands/quickstart/settings";
-import { waitForNamespaceDeletion } from "../../../../../cli/commands/quickstart/teardown/inventory";
-import { removeMonitoringProbes } from "../../../../../cli/commands/quickstart/teardown/teardown";
+import { StackSettings } from "../../../../../cli/commands/quickstart/stackConfigValues";
+import { waitForNamespaceDeletion } from "../../../../../cli/commands/quickstart/teardown/removeCloudResources";
+import { removeMonitoringProbes } from "../../../../../cli/commands/quickstart/teardown/uninstallQuickstart";
 import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodeAddresses";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
-import { useCliWithFakeCluster } from "../../../../support/apiStub";
-import { expectRejection } from "../../../../support/errors";
-import { createTempDir } from "../../../../support/scratch";
+import { useCliWithFakeCluster } from "../../../../support/kubernetes/fakeApiServer";
+import { expectRejection } from "../../../../support/mocha/errors";
+import { createTempDir } from "../../../../support/util/tempDir";
 
 const buildNode = (address: string) => ({
   apiVersion: "v1",

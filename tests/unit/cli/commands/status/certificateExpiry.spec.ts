@@ -2,11 +2,11 @@ import { expect } from "chai";
 import {
   readCertificateExpiry,
   formatCertificateExpiry,
-} from "../../../../../cli/commands/status/certificate";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { TestCa } from "../../../../support/authority";
-import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/declaredStack";
-import { skipWithout } from "../../../../support/skip";
+} from "../../../../../cli/commands/status/certificateExpiry";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/cli/desiredState";
+import { skipWithout } from "../../../../support/mocha/skip";
+import { TestCa } from "../../../../support/util/testCa";
 
 const day = 24 * 3600 * 1000;
 

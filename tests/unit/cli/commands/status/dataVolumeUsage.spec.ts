@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { readVolumeUsage } from "../../../../../cli/commands/status/pod";
+import { readVolumeUsage } from "../../../../../cli/commands/status/podAndVolumeStatus";
 
 const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "one" };
 

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { detectDrift } from "../../../../../cli/commands/status/drift";
-import { readLiveStack } from "../../../../../cli/lib/pulumi/liveObjects";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../support/apiStub";
-import { buildKubeObject, buildDesiredResource } from "../../../../support/declaredStack";
+import { detectDrift } from "../../../../../cli/commands/status/detectDrift";
+import { readLiveStack } from "../../../../../cli/lib/pulumi/readLiveObjects";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { buildKubeObject, buildDesiredResource } from "../../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 
 const buildService = (port: number, metadata: JsonObject = {}): JsonObject =>
   buildKubeObject("Service", "one", { metadata, spec: { ports: [{ name: "oned", port }] } });

@@ -1,13 +1,16 @@
 import { expect } from "chai";
-import { getPodStatus } from "../../../../../cli/commands/status/pod";
-import { getServiceStatus } from "../../../../../cli/commands/status/services";
+import { getPodStatus } from "../../../../../cli/commands/status/podAndVolumeStatus";
+import { getServiceStatus } from "../../../../../cli/commands/status/serviceStatus";
 import { findTerminatingPvcs } from "../../../../../cli/commands/status/terminatingPvcs";
-import { readHypervisorStatus } from "../../../../../cli/lib/frontend/hostStatus";
-import { parseBackupResult, getJobStatus } from "../../../../../cli/lib/frontend/jobResults";
-import { isFrontEnd } from "../../../../../cli/lib/kubernetes/frontEndObjects";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../support/apiStub";
-import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/declaredStack";
+import {
+  parseBackupResult,
+  getJobStatus,
+} from "../../../../../cli/lib/frontend/parseBackupJobResults";
+import { readHypervisorStatus } from "../../../../../cli/lib/frontend/readHypervisorStatus";
+import { isFrontEnd } from "../../../../../cli/lib/kubernetes/identifyFrontEndObjects";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 
 const time = "2026-01-02T03:04:05Z";
 

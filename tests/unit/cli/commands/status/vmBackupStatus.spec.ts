@@ -2,8 +2,8 @@ import { expect } from "chai";
 import {
   formatVmBackupStatus,
   parseVmBackupStatus,
-} from "../../../../../cli/commands/status/vmBackups";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
+} from "../../../../../cli/commands/status/vmBackupStatus";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
 
 const now = 1_700_000_000;
 const web = { id: 1, name: "web", state: "active", backup: now - 7200, failed: false };

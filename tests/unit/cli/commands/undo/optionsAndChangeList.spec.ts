@@ -1,8 +1,11 @@
 import { expect } from "chai";
-import { parseObjectChanges, formatObjectChanges } from "../../../../../cli/commands/undo/changes";
 import { parseUndoRequest } from "../../../../../cli/commands/undo/options";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { expectError } from "../../../../support/errors";
+import {
+  parseObjectChanges,
+  formatObjectChanges,
+} from "../../../../../cli/commands/undo/parseAndFormatChanges";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { expectError } from "../../../../support/mocha/errors";
 
 const now = new Date(2026, 11, 23, 15, 0);
 const toEpochSeconds = (hour: number, day = 23): number =>

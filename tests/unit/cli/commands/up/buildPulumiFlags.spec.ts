@@ -3,7 +3,7 @@ import {
   getDisplayMode,
   getPreviewArgs,
   getUpdateArgs,
-} from "../../../../../cli/commands/up/pulumiFlags";
+} from "../../../../../cli/commands/up/buildPulumiFlags";
 
 const splitArgs = (line: string): string[] => line.split(" ").filter((arg) => arg !== "");
 

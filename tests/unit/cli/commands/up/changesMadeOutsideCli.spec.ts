@@ -2,20 +2,24 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { destroy } from "../../../../../cli/commands/up/command";
-import { findUnintendedLoss } from "../../../../../cli/commands/up/destroy/retentionGuard";
-import { detectConcurrentUpdate } from "../../../../../cli/commands/up/guards/concurrentUpdate";
-import { getKind } from "../../../../../cli/lib/kubernetes/objectMeta";
-import type { DesiredState } from "../../../../../cli/lib/pulumi/desiredState";
-import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
-import { type JsonObject, getObjects, getString } from "../../../../../cli/lib/util/json";
+import { findUnintendedLoss } from "../../../../../cli/commands/up/destroy/dataLossGuard";
+import { detectConcurrentUpdate } from "../../../../../cli/commands/up/guards/detectConcurrentUpdate";
+import { getKind } from "../../../../../cli/lib/kubernetes/objectMetadataHelpers";
+import type { DesiredState } from "../../../../../cli/lib/pulumi/evaluateDesiredState";
+import { Backend } from "../../../../../cli/lib/pulumi/state/findAndUseBackend";
+import {
+  type JsonObject,
+  getObjects,
+  getString,
+} from "../../../../../cli/lib/util/sortAndSearchJson";
 import { componentType } from "../../../../../components/util";
-import { useCliWithFakeCluster } from "../../../../support/apiStub";
 import {
   buildFrontEndStatefulSet,
   buildKubeObject,
   createDesiredState,
-} from "../../../../support/declaredStack";
-import { buildStepUrn } from "../../../../support/engineEvents";
+} from "../../../../support/cli/desiredState";
+import { buildStepUrn } from "../../../../support/cli/engineEvents";
+import { useCliWithFakeCluster } from "../../../../support/kubernetes/fakeApiServer";
 import { projectRoot } from "../../../../support/projectFiles";
 
 const urn = buildStepUrn({ type: componentType, name: "one" });

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { buildKubeconfig, CliHarness } from "../../../../support/operation";
-import type { FakeStack } from "../../../../support/pulumiStub";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { buildKubeconfig, CliHarness } from "../../../../support/cli/cliHarness";
+import type { FakeStack } from "../../../../support/cli/fakePulumiCli";
 
 const server = "https://one.example.net:6443";
 const other = buildKubeconfig("https://b", "b");

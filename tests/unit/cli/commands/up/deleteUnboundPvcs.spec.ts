@@ -1,8 +1,11 @@
 import { expect } from "chai";
-import { listUnboundPvcs, deleteUnboundPvcs } from "../../../../../cli/commands/up/unboundPvcs";
-import type { KubeApi } from "../../../../../cli/lib/kubernetes/client";
-import type { StepOperation, PlanStep } from "../../../../../cli/lib/plan/compare/step";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
+import {
+  listUnboundPvcs,
+  deleteUnboundPvcs,
+} from "../../../../../cli/commands/up/deleteUnboundPvcs";
+import type { KubeApi } from "../../../../../cli/lib/kubernetes/apiClient";
+import type { StepOperation, PlanStep } from "../../../../../cli/lib/plan/compare/stepTypes";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
 import { checkDataRemoval } from "../../../../../components/updateGuards/inputChanges/dataRemoval";
 
 const type = "kubernetes:core/v1:PersistentVolumeClaimPatch";

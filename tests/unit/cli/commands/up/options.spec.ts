@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { parseUpOptions } from "../../../../../cli/commands/up/options";
-import { expectError } from "../../../../support/errors";
+import { expectError } from "../../../../support/mocha/errors";
 
 function splitArgs(line: string): string[] {
   return line.split(" ").filter((arg) => arg !== "");

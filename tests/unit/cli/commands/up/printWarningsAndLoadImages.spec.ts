@@ -1,18 +1,21 @@
 import { expect } from "chai";
 import { parseUpOptions } from "../../../../../cli/commands/up/options";
-import { loadLocalImages, printWarnings } from "../../../../../cli/commands/up/prepare";
-import type { ObjectRef } from "../../../../../cli/lib/kubernetes/client";
+import {
+  loadLocalImages,
+  printWarnings,
+} from "../../../../../cli/commands/up/printWarningsAndLoadImages";
+import type { ObjectRef } from "../../../../../cli/lib/kubernetes/apiClient";
 import type { ExecStreams } from "../../../../../cli/lib/kubernetes/execStreams";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../support/apiStub";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { CliHarness } from "../../../../support/cli/cliHarness";
 import {
   buildImageBuild,
   buildFrontEndStatefulSet,
   buildKubeObject,
   createDesiredState,
-} from "../../../../support/declaredStack";
-import { CliHarness } from "../../../../support/operation";
-import { createFakeContainerTools } from "../../../../support/recordedCommands";
+} from "../../../../support/cli/desiredState";
+import { createFakeContainerTools } from "../../../../support/cli/fakeContainerTools";
+import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 
 const name = "opennebula:7.4.0-1a2b3c";
 

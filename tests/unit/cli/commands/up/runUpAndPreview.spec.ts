@@ -1,16 +1,16 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
 import { componentType } from "../../../../../components/util";
-import { useCliWithFakeCluster } from "../../../../support/apiStub";
-import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/declaredStack";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/cli/desiredState";
 import {
   buildStepStartEvent,
   buildStepDoneEvent,
   buildDiagnosticEvent,
   buildStepUrn,
-} from "../../../../support/engineEvents";
-import { buildConfigMapStepEvent } from "../../../../support/pulumiStub";
+} from "../../../../support/cli/engineEvents";
+import { buildConfigMapStepEvent } from "../../../../support/cli/fakePulumiCli";
+import { useCliWithFakeCluster } from "../../../../support/kubernetes/fakeApiServer";
 
 const component = { type: componentType, name: "one" };
 const statefulSet = { type: "kubernetes:apps/v1:StatefulSet", name: "one", frontEnd: "one" };

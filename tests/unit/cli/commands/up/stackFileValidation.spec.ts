@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { CliHarness } from "../../../../support/operation";
+import { CliHarness } from "../../../../support/cli/cliHarness";
 
 it("up rejects a stack configuration file with a setting outside of config, which Pulumi would ignore", async () => {
   const operation = new CliHarness();

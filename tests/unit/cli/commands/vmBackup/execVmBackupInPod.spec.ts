@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { VmBackupClient } from "../../../../../cli/commands/vmBackup/client";
-import type { ObjectRef } from "../../../../../cli/lib/kubernetes/client";
+import { VmBackupClient } from "../../../../../cli/commands/vmBackup/execVmBackupInPod";
+import type { ObjectRef } from "../../../../../cli/lib/kubernetes/apiClient";
 import { TextSink } from "../../../../../cli/lib/kubernetes/execStreams";
 import { toErrorResult } from "../../../../../cli/lib/pulumi/commandContext";
-import { useFakeApiServer } from "../../../../support/apiStub";
-import { expectRejection } from "../../../../support/errors";
+import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
+import { expectRejection } from "../../../../support/mocha/errors";
 
 const pod: ObjectRef = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "cloud" };
 

@@ -2,11 +2,11 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { VmBackupClient } from "../../../../../cli/commands/vmBackup/client";
-import { exportVm } from "../../../../../cli/commands/vmBackup/export";
+import type { VmBackupClient } from "../../../../../cli/commands/vmBackup/execVmBackupInPod";
+import { exportVm } from "../../../../../cli/commands/vmBackup/exportVmToDirectory";
 import { CodedError } from "../../../../../components/util";
-import { expectRejection } from "../../../../support/errors";
-import { createTempDir } from "../../../../support/scratch";
+import { expectRejection } from "../../../../support/mocha/errors";
+import { createTempDir } from "../../../../support/util/tempDir";
 
 type RunOrThrow = VmBackupClient["runOrThrow"];
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { vmBackupSpec } from "../../../../../cli/commands/vmBackup/actions";
 import { parseVmBackupRequest } from "../../../../../cli/commands/vmBackup/options";
-import { parseStackArguments } from "../../../../../cli/lib/pulumi/stackOptions";
+import { vmBackupSpec } from "../../../../../cli/commands/vmBackup/subcommandSpecs";
+import { parseStackArguments } from "../../../../../cli/lib/pulumi/parseStackOptions";
 
 const parse = (line: string) =>
   parseVmBackupRequest(parseStackArguments(vmBackupSpec, line.split(" "), {}));

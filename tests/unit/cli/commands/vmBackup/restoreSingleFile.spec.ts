@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { expect } from "chai";
-import type { VmBackupClient } from "../../../../../cli/commands/vmBackup/client";
-import { restoreFile } from "../../../../../cli/commands/vmBackup/restoreFile";
+import type { VmBackupClient } from "../../../../../cli/commands/vmBackup/execVmBackupInPod";
+import { restoreFile } from "../../../../../cli/commands/vmBackup/restoreSingleFile";
 import { TextSink } from "../../../../../cli/lib/kubernetes/execStreams";
 
 const content = "user nginx;\n".repeat(1000);

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { findPulumiEntry } from "../../../../../cli/lib/adopt/fieldManagers";
-import { buildObjectState } from "../../../../../cli/lib/adopt/providerState/kubernetesObjects";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { providerRecords } from "../../../../support/providerRecords";
+import { findPulumiEntry } from "../../../../../cli/lib/adopt/findFieldManagers";
+import { buildObjectState } from "../../../../../cli/lib/adopt/providerState/kubernetesObjectToState";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { providerRecords } from "../../../../support/pulumi/providerRecords";
 
 describe("adoption of objects recorded from the real Kubernetes provider", () => {
   for (const [title, { live, state }] of Object.entries(providerRecords)) {

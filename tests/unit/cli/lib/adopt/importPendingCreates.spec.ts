@@ -1,10 +1,14 @@
 import { expect } from "chai";
-import { importPendingCreates } from "../../../../../cli/lib/adopt/pendingCreates";
-import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
-import { type JsonObject, getObject, getObjects } from "../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../support/apiStub";
-import { buildKubeObject } from "../../../../support/declaredStack";
-import { FakePulumiCli, type FakeStack } from "../../../../support/pulumiStub";
+import { importPendingCreates } from "../../../../../cli/lib/adopt/importPendingCreates";
+import { Backend } from "../../../../../cli/lib/pulumi/state/findAndUseBackend";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+} from "../../../../../cli/lib/util/sortAndSearchJson";
+import { buildKubeObject } from "../../../../support/cli/desiredState";
+import { FakePulumiCli, type FakeStack } from "../../../../support/cli/fakePulumiCli";
+import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 
 describe("importPendingCreates", () => {
   const cluster = useFakeApiServer();

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { checkDatabaseExists } from "../../../../../cli/lib/adopt/missingDatabaseGuard";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../support/apiStub";
-import { expectRejection } from "../../../../support/errors";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
+import { expectRejection } from "../../../../support/mocha/errors";
 
 const program = {
   restores: () => Promise.resolve(false),

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { monitorDowntime } from "../../../../../cli/lib/frontend/downtimeMonitor";
-import { useFakeApiServer } from "../../../../support/apiStub";
-import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/declaredStack";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 
 describe("downtime monitor", () => {
   const stub = useFakeApiServer();

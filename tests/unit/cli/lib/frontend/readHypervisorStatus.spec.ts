@@ -1,7 +1,10 @@
 import { expect } from "chai";
-import { parseHosts, buildListHostsCommand } from "../../../../../cli/lib/frontend/hostStatus";
+import {
+  parseHosts,
+  buildListHostsCommand,
+} from "../../../../../cli/lib/frontend/readHypervisorStatus";
 import { shell } from "../../../../../components/util";
-import { FakeCloudScripts } from "../../../../support/playedScripts";
+import { FakeCloudScripts } from "../../../../support/scripts/fakeCloudScripts";
 
 const long = "x".repeat(9000);
 const ids = [...Array(40).keys()];

@@ -1,7 +1,7 @@
 import { delimiter } from "node:path";
 import { expect } from "chai";
 import { readRegistryCredentials } from "../../../../../cli/lib/images/dockerCredentials";
-import { useTempDir } from "../../../../support/scratch";
+import { useTempDir } from "../../../../support/util/tempDir";
 
 describe("readRegistryCredentials", () => {
   const host = "registry.example.net";

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { useFakeApiServer } from "../../../../support/apiStub";
+import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 
 describe("KubeApi.log", () => {
   const cluster = useFakeApiServer();

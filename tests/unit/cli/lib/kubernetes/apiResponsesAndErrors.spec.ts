@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { describeConnectionError } from "../../../../../cli/lib/kubernetes/responses";
+import { describeConnectionError } from "../../../../../cli/lib/kubernetes/apiResponsesAndErrors";
 
 describe("describeConnectionError", () => {
   for (const [code, expected] of [

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { getStartBlocker, diagnosePod } from "../../../../../cli/lib/kubernetes/podStatus";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { unreadyPods } from "../../../../support/unreadyPods";
+import { getStartBlocker, diagnosePod } from "../../../../../cli/lib/kubernetes/diagnosePodStatus";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { unreadyPods } from "../../../../support/kubernetes/unreadyPods";
 
 const buildPod = (status: object): JsonObject =>
   JSON.parse(JSON.stringify({ status })) as JsonObject;

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { dump } from "js-yaml";
-import { findProviderCluster } from "../../../../../cli/lib/kubernetes/providerCluster";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { useTempDir } from "../../../../support/scratch";
+import { findProviderCluster } from "../../../../../cli/lib/kubernetes/findProviderCluster";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { useTempDir } from "../../../../support/util/tempDir";
 
 const config: JsonObject = {
   "current-context": "one",

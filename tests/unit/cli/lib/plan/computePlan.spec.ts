@@ -1,17 +1,17 @@
 import { expect } from "chai";
-import { computePlan, getVerdict } from "../../../../../cli/lib/plan/plan";
+import { computePlan, getVerdict } from "../../../../../cli/lib/plan/computePlan";
 import {
   buildSingleItemPlan,
   emptyPlan,
   buildRoleStep,
   listItemTexts,
-} from "../../../../support/plans";
+} from "../../../../support/plan/planBuilders";
 import {
   buildSnapshotResource,
   frontEndResource,
   buildFrontEndResource,
   buildStackSnapshot,
-} from "../../../../support/sides";
+} from "../../../../support/plan/snapshotBuilders";
 
 describe("computePlan", () => {
   it("is empty if nothing changes", () => {

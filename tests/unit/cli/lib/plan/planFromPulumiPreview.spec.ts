@@ -4,20 +4,23 @@ import {
   type StepEventStateMetadata,
 } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import { findMismatches } from "../../../../../cli/commands/diff/engineMismatch";
+import { findMismatches } from "../../../../../cli/commands/diff/findPreviewMismatches";
 import {
   getPreviewFailure,
   buildEnginePreview,
-} from "../../../../../cli/commands/diff/enginePreview";
-import { signatureKey, signatures } from "../../../../../cli/lib/evaluate/resources/signatures";
-import { createSecretMark } from "../../../../../cli/lib/plan/compare/snapshot";
-import { toSnapshotResource } from "../../../../../cli/lib/plan/engine/state";
-import { convertEngineSteps } from "../../../../../cli/lib/plan/engine/steps";
-import type { StackPlan } from "../../../../../cli/lib/plan/plan";
+} from "../../../../../cli/commands/diff/runPulumiPreview";
+import {
+  signatureKey,
+  signatures,
+} from "../../../../../cli/lib/evaluate/resources/wireFormatSignatures";
+import { createSecretMark } from "../../../../../cli/lib/plan/compare/createRedactedSnapshot";
+import type { StackPlan } from "../../../../../cli/lib/plan/computePlan";
+import { convertEngineSteps } from "../../../../../cli/lib/plan/engine/eventsToPlanSteps";
+import { toSnapshotResource } from "../../../../../cli/lib/plan/engine/eventToSnapshotResource";
+import { formatFieldChanges } from "../../../../../cli/lib/plan/render/formatStepsAndDiffs";
 import { renderPlanMarkdown } from "../../../../../cli/lib/plan/render/markdown";
-import { formatFieldChanges } from "../../../../../cli/lib/plan/render/text";
 import { componentType } from "../../../../../components/util";
-import { listStepNames } from "../../../../support/plans";
+import { listStepNames } from "../../../../support/plan/planBuilders";
 
 const frontEndUrn = `urn:pulumi:dev::cloud::${componentType}::one`;
 

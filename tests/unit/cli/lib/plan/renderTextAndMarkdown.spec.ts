@@ -1,18 +1,22 @@
 import { expect } from "chai";
 import { renderPlanJson } from "../../../../../cli/commands/diff/renderJson";
 import { renderPlanText } from "../../../../../cli/commands/diff/renderText";
-import { createSecretMark } from "../../../../../cli/lib/plan/compare/snapshot";
-import { type StackPlan, computePlan } from "../../../../../cli/lib/plan/plan";
-import { getCommentMarker, renderPlanMarkdown } from "../../../../../cli/lib/plan/render/markdown";
+import { createSecretMark } from "../../../../../cli/lib/plan/compare/createRedactedSnapshot";
+import { type StackPlan, computePlan } from "../../../../../cli/lib/plan/computePlan";
 import {
   formatFieldChange,
   formatFieldChanges,
   sortSteps,
   formatStepTitle,
-} from "../../../../../cli/lib/plan/render/text";
-import type { Json } from "../../../../../cli/lib/util/json";
-import { buildSingleItemPlan, emptyPlan, buildRoleStep } from "../../../../support/plans";
-import { frontEndResource, buildStackSnapshot } from "../../../../support/sides";
+} from "../../../../../cli/lib/plan/render/formatStepsAndDiffs";
+import { getCommentMarker, renderPlanMarkdown } from "../../../../../cli/lib/plan/render/markdown";
+import type { Json } from "../../../../../cli/lib/util/sortAndSearchJson";
+import {
+  buildSingleItemPlan,
+  emptyPlan,
+  buildRoleStep,
+} from "../../../../support/plan/planBuilders";
+import { frontEndResource, buildStackSnapshot } from "../../../../support/plan/snapshotBuilders";
 
 const step = buildRoleStep("a", "b");
 const destructive = buildSingleItemPlan("!Something goes.", [step]);

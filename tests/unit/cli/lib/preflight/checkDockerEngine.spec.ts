@@ -1,8 +1,11 @@
 import { expect } from "chai";
-import { checkDocker } from "../../../../../cli/lib/preflight/dockerEngine";
-import { addSubject, formatPreflightFindings } from "../../../../../cli/lib/preflight/result";
-import { buildImageBuild } from "../../../../support/declaredStack";
-import { useTempDir } from "../../../../support/scratch";
+import { checkDocker } from "../../../../../cli/lib/preflight/checkDockerEngine";
+import {
+  addSubject,
+  formatPreflightFindings,
+} from "../../../../../cli/lib/preflight/createAndFormatFindings";
+import { buildImageBuild } from "../../../../support/cli/desiredState";
+import { useTempDir } from "../../../../support/util/tempDir";
 
 const build = buildImageBuild("localhost:5000/opennebula:7.4.0");
 

@@ -1,11 +1,17 @@
 import type { ServerResponse } from "node:http";
 import { expect } from "chai";
 import { parseImageReference, getTokenUrl } from "../../../../../cli/lib/images/registryClient";
-import { checkImageExists, checkPushAccess } from "../../../../../cli/lib/preflight/registry";
-import { addSubject, formatPreflightFindings } from "../../../../../cli/lib/preflight/result";
-import { buildImageBuild } from "../../../../support/declaredStack";
-import { FakeRegistry } from "../../../../support/registryStub";
-import { useTempDir } from "../../../../support/scratch";
+import {
+  checkImageExists,
+  checkPushAccess,
+} from "../../../../../cli/lib/preflight/checkImageRegistry";
+import {
+  addSubject,
+  formatPreflightFindings,
+} from "../../../../../cli/lib/preflight/createAndFormatFindings";
+import { buildImageBuild } from "../../../../support/cli/desiredState";
+import { FakeRegistry } from "../../../../support/servers/fakeRegistry";
+import { useTempDir } from "../../../../support/util/tempDir";
 
 describe("parseImageReference", () => {
   const digest = `sha256:${"a".repeat(64)}`;

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { checkImageDelivery } from "../../../../../cli/lib/preflight/imageDelivery";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../support/apiStub";
-import { buildImageBuild, buildKubeObject } from "../../../../support/declaredStack";
+import { checkImageDelivery } from "../../../../../cli/lib/preflight/checkLocalImageDelivery";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { buildImageBuild, buildKubeObject } from "../../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 
 describe("checkImageDelivery", () => {
   const cluster = useFakeApiServer();

@@ -1,9 +1,15 @@
 import { expect } from "chai";
-import { checkPulumiCli, checkStateBackend } from "../../../../../cli/lib/preflight/pulumi";
-import { addSubject, formatPreflightFindings } from "../../../../../cli/lib/preflight/result";
+import {
+  checkPulumiCli,
+  checkStateBackend,
+} from "../../../../../cli/lib/preflight/checkPulumiCliAndBackend";
+import {
+  addSubject,
+  formatPreflightFindings,
+} from "../../../../../cli/lib/preflight/createAndFormatFindings";
 import { PulumiUnavailableError } from "../../../../../cli/lib/pulumi/cli/runner";
-import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
-import { FakePulumiCli } from "../../../../support/pulumiStub";
+import { Backend } from "../../../../../cli/lib/pulumi/state/findAndUseBackend";
+import { FakePulumiCli } from "../../../../support/cli/fakePulumiCli";
 
 const execOptions = { cwd: "/", env: {} };
 const missing = new PulumiUnavailableError("there is no pulumi command on PATH");

@@ -1,11 +1,9 @@
 import { expect } from "chai";
 import { checkKubernetesVersion } from "../../../../../cli/commands/doctor/runChecks";
-import { getLoadBalancerAddresses } from "../../../../../cli/lib/kubernetes/frontEndObjects";
-import { checkNamespaces } from "../../../../../cli/lib/preflight/cluster/namespace";
+import { getLoadBalancerAddresses } from "../../../../../cli/lib/kubernetes/identifyFrontEndObjects";
+import { checkNamespaces } from "../../../../../cli/lib/preflight/cluster/checkNamespaces";
+import { checkStorage } from "../../../../../cli/lib/preflight/cluster/checkStorageClassesAndPvcs";
 import { checkPermissions } from "../../../../../cli/lib/preflight/cluster/rbac";
-import { checkStorage } from "../../../../../cli/lib/preflight/cluster/storage";
-import { checkLoadBalancer } from "../../../../../cli/lib/preflight/network/loadBalancer";
-import { checkSshPort, checkSysctl } from "../../../../../cli/lib/preflight/network/sshPort";
 import {
   addSubject,
   getPreflightExitCode,
@@ -13,10 +11,18 @@ import {
   formatPreflightFindings,
   pass,
   warn,
-} from "../../../../../cli/lib/preflight/result";
-import { type JsonObject, getString } from "../../../../../cli/lib/util/json";
-import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/declaredStack";
-import { describePreflightCheck, type ApiServerOverrides } from "../../../../support/looks";
+} from "../../../../../cli/lib/preflight/createAndFormatFindings";
+import {
+  checkSshPort,
+  checkSysctl,
+} from "../../../../../cli/lib/preflight/network/checkSshPortConflicts";
+import { checkLoadBalancer } from "../../../../../cli/lib/preflight/network/loadBalancer";
+import { type JsonObject, getString } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/cli/desiredState";
+import {
+  describePreflightCheck,
+  type ApiServerOverrides,
+} from "../../../../support/cli/preflightCases";
 
 describe("preflight findings", () => {
   it("are printed one per line, and exit with 1 only if a check fails", () => {

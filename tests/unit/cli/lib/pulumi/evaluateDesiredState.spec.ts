@@ -2,8 +2,8 @@ import { expect } from "chai";
 import {
   markSecret,
   createSettingPlaceholder,
-} from "../../../../../cli/lib/evaluate/resources/secrets";
-import { getDefaultProviderSettings } from "../../../../../cli/lib/pulumi/desiredState";
+} from "../../../../../cli/lib/evaluate/resources/markAndRedactSecrets";
+import { getDefaultProviderSettings } from "../../../../../cli/lib/pulumi/evaluateDesiredState";
 
 describe("getDefaultProviderSettings", () => {
   for (const [title, defaultProvider, hasEnvironment, expected] of [

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { flag } from "../../../../../cli/lib/args/commandSpec";
-import { jsonOption, parseStackOptions } from "../../../../../cli/lib/pulumi/stackOptions";
-import { FakePulumiCli } from "../../../../support/pulumiStub";
-import { useTempDir } from "../../../../support/scratch";
+import { jsonOption, parseStackOptions } from "../../../../../cli/lib/pulumi/parseStackOptions";
+import { FakePulumiCli } from "../../../../support/cli/fakePulumiCli";
+import { useTempDir } from "../../../../support/util/tempDir";
 
 describe("parseStackOptions", () => {
   const scratch = useTempDir();

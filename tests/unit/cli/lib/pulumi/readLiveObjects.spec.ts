@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { getInstanceName } from "../../../../../cli/lib/kubernetes/frontEndObjects";
-import { getName } from "../../../../../cli/lib/kubernetes/objectMeta";
-import type { DesiredResource } from "../../../../../cli/lib/pulumi/desiredState";
-import { readLiveStack, type LiveStack } from "../../../../../cli/lib/pulumi/liveObjects";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../support/apiStub";
-import { buildKubeObject, buildDesiredResource } from "../../../../support/declaredStack";
+import { getInstanceName } from "../../../../../cli/lib/kubernetes/identifyFrontEndObjects";
+import { getName } from "../../../../../cli/lib/kubernetes/objectMetadataHelpers";
+import type { DesiredResource } from "../../../../../cli/lib/pulumi/evaluateDesiredState";
+import { readLiveStack, type LiveStack } from "../../../../../cli/lib/pulumi/readLiveObjects";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { buildKubeObject, buildDesiredResource } from "../../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 
 const labels = {
   "app.kubernetes.io/managed-by": "opennebula-kubernetes",

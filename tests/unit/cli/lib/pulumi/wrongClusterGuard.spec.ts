@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { openStack } from "../../../../../cli/lib/pulumi/openStack";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { useCliWithFakeCluster } from "../../../../support/apiStub";
+import { openStack } from "../../../../../cli/lib/pulumi/connectStackAndCluster";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
 import {
   buildFrontEndStatefulSet,
   buildKubeObject,
   createDesiredState,
-} from "../../../../support/declaredStack";
+} from "../../../../support/cli/desiredState";
+import { useCliWithFakeCluster } from "../../../../support/kubernetes/fakeApiServer";
 
 const tag = "opennebula-kubernetes:cluster";
 const buildStatefulSet = (uid: string): JsonObject => {

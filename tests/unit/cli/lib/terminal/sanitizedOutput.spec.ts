@@ -7,7 +7,7 @@ import {
   toSingleLine,
   truncate,
   escapeControlCharacters,
-} from "../../../../../cli/lib/terminal/output";
+} from "../../../../../cli/lib/terminal/sanitizedOutput";
 import { projectRoot } from "../../../../support/projectFiles";
 
 describe("sanitizing untrusted text", () => {

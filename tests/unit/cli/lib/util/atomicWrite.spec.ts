@@ -1,8 +1,8 @@
 import { chmodSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
 import { expect } from "chai";
-import { EventLogReader } from "../../../../../cli/lib/pulumi/cli/eventLog";
+import { EventLogReader } from "../../../../../cli/lib/pulumi/cli/tailEventLog";
 import { writeFileAtomically } from "../../../../../cli/lib/util/atomicWrite";
-import { useTempDir } from "../../../../support/scratch";
+import { useTempDir } from "../../../../support/util/tempDir";
 
 describe("file writes that fail part-way", () => {
   const folder = useTempDir();

@@ -1,9 +1,9 @@
 import { symlinkSync } from "node:fs";
 import { userInfo } from "node:os";
 import { expect } from "chai";
-import { findExecutable, findPlugin } from "../../../../../cli/lib/util/pulumiBinaries";
+import { findExecutable, findPlugin } from "../../../../../cli/lib/util/findExecutablesAndPlugins";
 import { getUserHomeDir } from "../../../../../components/util/homeDir";
-import { useTempDir } from "../../../../support/scratch";
+import { useTempDir } from "../../../../support/util/tempDir";
 
 describe("lookup of Pulumi executables", () => {
   const folder = useTempDir();

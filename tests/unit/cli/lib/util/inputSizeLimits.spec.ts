@@ -1,14 +1,14 @@
 import { createServer } from "node:http";
 import { expect } from "chai";
-import { collectPages } from "../../../../../cli/lib/kubernetes/responses";
-import { readJsonResponse, limits } from "../../../../../cli/lib/util/inputLimits";
-import { readYaml } from "../../../../../cli/lib/yaml/projectFile";
+import { collectPages } from "../../../../../cli/lib/kubernetes/apiResponsesAndErrors";
+import { readJsonResponse, limits } from "../../../../../cli/lib/util/inputSizeLimits";
+import { readYaml } from "../../../../../cli/lib/yaml/readPulumiProjectFile";
 import { resolveSettings } from "../../../../../components/resolve";
 import { parseQuantity } from "../../../../../components/validation";
-import { expectRejection } from "../../../../support/errors";
-import { listen, closeServer } from "../../../../support/listen";
+import { expectRejection } from "../../../../support/mocha/errors";
 import { minimal } from "../../../../support/scenarios";
-import { useTempDir } from "../../../../support/scratch";
+import { listen, closeServer } from "../../../../support/servers/fakeHttpServer";
+import { useTempDir } from "../../../../support/util/tempDir";
 
 describe("input limits", () => {
   const folder = useTempDir();

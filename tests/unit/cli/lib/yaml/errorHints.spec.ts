@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { readYaml } from "../../../../../cli/lib/yaml/projectFile";
-import { useTempDir } from "../../../../support/scratch";
+import { readYaml } from "../../../../../cli/lib/yaml/readPulumiProjectFile";
+import { useTempDir } from "../../../../support/util/tempDir";
 
 describe("hints for YAML mistakes in a stack configuration file", () => {
   const folder = useTempDir();

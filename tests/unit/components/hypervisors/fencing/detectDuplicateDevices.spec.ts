@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import type { PowerControl } from "../../../../../components/hypervisors";
-import { isSameServer } from "../../../../../components/hypervisors/fencing/deviceIdentity";
-import { ScriptSandbox } from "../../../../support/library";
-import { runRuby } from "../../../../support/ruby";
+import { isSameServer } from "../../../../../components/hypervisors/fencing/detectDuplicateDevices";
+import { runRuby } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const redfish = "https://bmc.invalid";
 const plug = (outlet: string, overrides = {}): PowerControl => ({

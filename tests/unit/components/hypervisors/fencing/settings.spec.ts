@@ -4,8 +4,8 @@ import {
   buildRecoveryPlan,
   getRecoveryWarnings,
 } from "../../../../../components/hypervisors/fencing/settings";
-import { resolveOutput } from "../../../../support/settle";
-import { describeValidation } from "../../../../support/validation";
+import { resolveOutput } from "../../../../support/pulumi/sdkInternals";
+import { describeValidation } from "../../../../support/validation/problems";
 
 const redfish = "https://kvm1-bmc.example.net";
 

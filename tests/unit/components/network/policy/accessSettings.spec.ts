@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { buildNetworkPolicySpec } from "../../../../../components/network/policy/networkPolicy";
 import type { OpenNebulaArgs } from "../../../../../index";
-import { resolveTestSettings } from "../../../../support/podParts";
-import { describeValidation } from "../../../../support/validation";
+import { resolveTestSettings } from "../../../../support/pulumi/frontEndPod";
+import { describeValidation } from "../../../../support/validation/problems";
 
 const balanced = { type: "LoadBalancer" } as const;
 const local = { ...balanced, externalTrafficPolicy: "Local" } as const;

@@ -2,9 +2,9 @@ import { expect } from "chai";
 import { listExternalServers } from "../../../../../components/externalServers";
 import { buildNetworkPolicySpec } from "../../../../../components/network/policy/networkPolicy";
 import type { Access, OpenNebulaArgs, PowerControl } from "../../../../../index";
-import { resolveTestSettings } from "../../../../support/podParts";
-import { sampleKeys } from "../../../../support/sampleKeys";
-import { resolveOutput } from "../../../../support/settle";
+import { resolveTestSettings } from "../../../../support/pulumi/frontEndPod";
+import { resolveOutput } from "../../../../support/pulumi/sdkInternals";
+import { sampleKeys } from "../../../../support/util/sampleKeys";
 
 const hypervisorRanges = ["198.51.100.0/24"];
 

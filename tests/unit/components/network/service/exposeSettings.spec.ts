@@ -3,13 +3,13 @@ import {
   type Expose,
   resolveExpose,
   resolveMonitorPort,
-} from "../../../../../components/network/service/expose";
-import { Problems } from "../../../../../components/validation/problems";
+} from "../../../../../components/network/service/exposeSettings";
+import { Problems } from "../../../../../components/validation/collectValidationErrors";
 import {
   collectProblems,
   describeValidation,
   expectProblems,
-} from "../../../../support/validation";
+} from "../../../../support/validation/problems";
 
 const validateExpose = (expose: object) =>
   collectProblems((problems) => resolveExpose(problems, expose));

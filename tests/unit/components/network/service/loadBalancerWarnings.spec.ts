@@ -3,9 +3,9 @@ import {
   findAwsUdpWarning,
   listNodeSshWarnings,
   claimsNewAddresses,
-} from "../../../../../components/network/service/warnings";
+} from "../../../../../components/network/service/loadBalancerWarnings";
 import type { Expose } from "../../../../../index";
-import { resolveTestSettings } from "../../../../support/podParts";
+import { resolveTestSettings } from "../../../../support/pulumi/frontEndPod";
 
 describe("the warning about SSH access to nodes", () => {
   const balanced = { type: "LoadBalancer" } as const;

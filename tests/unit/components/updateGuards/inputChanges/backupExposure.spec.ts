@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { getExposedBackupsWarning } from "../../../../../components/backupReplication";
 import { checkBackupExposure } from "../../../../../components/updateGuards/inputChanges/backupExposure";
-import { createUnknownOutput } from "../../../../support/settle";
+import { createUnknownOutput } from "../../../../support/pulumi/sdkInternals";
 import { describeGuard } from "../describeGuard";
 
 const endpoint = "https://s3.example.net";

@@ -1,5 +1,5 @@
 import { checkDatabaseChange } from "../../../../../components/updateGuards/inputChanges/databaseChange";
-import { createUnknownOutput } from "../../../../support/settle";
+import { createUnknownOutput } from "../../../../support/pulumi/sdkInternals";
 import { describeGuard } from "../describeGuard";
 
 const sqlite = {};

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { checkImmutableClaimFields } from "../../../../../components/updateGuards/inputChanges/immutableClaimFields";
-import { createUnknownOutput } from "../../../../support/settle";
+import { createUnknownOutput } from "../../../../support/pulumi/sdkInternals";
 import { describeGuard } from "../describeGuard";
 
 const deletable = { storage: { retain: false } };

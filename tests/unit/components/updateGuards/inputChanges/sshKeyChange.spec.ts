@@ -1,5 +1,5 @@
 import { checkSshKeyChange } from "../../../../../components/updateGuards/inputChanges/sshKeyChange";
-import { sampleKeys } from "../../../../support/sampleKeys";
+import { sampleKeys } from "../../../../support/util/sampleKeys";
 import { describeGuard } from "../describeGuard";
 
 const { pkcs1, pkcs8, sec1, openssh } = sampleKeys;

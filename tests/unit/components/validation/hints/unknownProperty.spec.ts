@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { getInputType } from "../../../../../components/validation";
 import { helmAndAnsibleKeys } from "../../../../../components/validation/hints/helmAndAnsibleKeys";
-import type { LooseArgs } from "../../../../support/refusals";
-import { expectProblems, validate } from "../../../../support/validation";
+import type { LooseArgs } from "../../../../support/validation/looseArgs";
+import { expectProblems, validate } from "../../../../support/validation/problems";
 
 /** Builds inputs with a secret value at a property path. */
 function buildArgs(path: string): LooseArgs {

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import * as rules from "../../../../../components/validation/rules/addresses";
-import { kubernetesValues } from "../../../../support/kubernetesValues";
-import { describeRule } from "../../../../support/ruleTable";
+import { kubernetesValues } from "../../../../support/validation/kubernetesValues";
+import { describeRule } from "../../../../support/validation/ruleCases";
 
 const longName = `${"a".repeat(63)}.${"b".repeat(63)}.${"c".repeat(63)}.${"d".repeat(61)}`;
 

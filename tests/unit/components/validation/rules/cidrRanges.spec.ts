@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { toNetworkCidr, unmapIPv4 } from "../../../../../components/validation/rules/cidrRanges";
-import { resolveTestSettings } from "../../../../support/podParts";
+import { resolveTestSettings } from "../../../../support/pulumi/frontEndPod";
 
 describe("normalization of CIDR ranges", () => {
   const cases = {

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import fc from "fast-check";
 import * as rules from "../../../../../components/validation/rules/names";
-import { kubernetesValues } from "../../../../support/kubernetesValues";
-import { describeRule } from "../../../../support/ruleTable";
+import { kubernetesValues } from "../../../../support/validation/kubernetesValues";
+import { describeRule } from "../../../../support/validation/ruleCases";
 
 const forbidden = Array.from("&|:\\\";/'#{}$<>\t\n").map((character) => `a${character}b`);
 

@@ -5,8 +5,8 @@ import {
   sizeRule,
   wholeNumberRule,
 } from "../../../../../components/validation/rules/quantity";
-import { kubernetesValues } from "../../../../support/kubernetesValues";
-import { describeRule } from "../../../../support/ruleTable";
+import { kubernetesValues } from "../../../../support/validation/kubernetesValues";
+import { describeRule } from "../../../../support/validation/ruleCases";
 
 describe("Kubernetes quantity", () => {
   it("is parsed as Kubernetes parses it", () => {

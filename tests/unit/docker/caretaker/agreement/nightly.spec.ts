@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import type { JsonObject } from "../../../cli/lib/util/json";
-import { ScriptSandbox } from "../../support/library";
+import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const [noFindings, criticalFinding] = [
   `echo '{"version":1,"findings":[]}'`,

@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { BackupScripts, expectSuccess } from "../../support/backupScripts";
-import { readFixture } from "../../support/projectFiles";
+import { BackupScripts, expectSuccess } from "../../../../support/backups/backupScripts";
+import { readFixture } from "../../../../support/projectFiles";
 
 const scripts = new BackupScripts();
 
-// tests/long/component/copies.spec.ts tests against real buckets.
+// tests/long/component/backup/replication.spec.ts tests against real buckets.
 describe("Backup replication", function () {
   this.timeout(100_000);
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { requireGem, runRuby } from "../../support/ruby";
+import { requireGem, runRuby } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /**
  * Calls `ensure_bucket` against a stub S3 client. ANSWERS has the responses by operation: an error name, or null for

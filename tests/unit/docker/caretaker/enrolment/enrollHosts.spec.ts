@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { imageLibraryDir, FakeCloudScripts } from "../../support/playedScripts";
+import { imageLibraryDir, FakeCloudScripts } from "../../../../support/scripts/fakeCloudScripts";
 
 /** A host as tests/fixtures/enrolled.rb simulates it. */
 interface TestHost {

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { imageLibraryDir, FakeCloudScripts } from "../../support/playedScripts";
+import { imageLibraryDir, FakeCloudScripts } from "../../../../support/scripts/fakeCloudScripts";
 
 const errorState = 3;
 const loginError = "oneadmin@kvm0: Permission denied (publickey).";

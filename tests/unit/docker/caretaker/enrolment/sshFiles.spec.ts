@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /** Defines `declare`, which writes the SSH files for a plan with the single host kvm1. */
 const prelude = `

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { HostMaintenanceHarness } from "../../support/maintainedHosts";
+import { HostMaintenanceHarness } from "../../../../support/hosts/hostMaintenance";
 
 describe("Host maintenance", () => {
   const cloud = new HostMaintenanceHarness();

@@ -1,7 +1,10 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { HostMaintenanceHarness, type MaintenanceVm } from "../../support/maintainedHosts";
-import { runRuby } from "../../support/ruby";
+import {
+  HostMaintenanceHarness,
+  type MaintenanceVm,
+} from "../../../../support/hosts/hostMaintenance";
+import { runRuby } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const ids = (...numbers: number[]): string => numbers.map((id) => `<ID>${id}</ID>`).join("");
 const cluster = (id: number, networks: string, datastores: string): string =>

@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { requireGem, runRuby } from "../../support/ruby";
-import { skipWithout } from "../../support/skip";
+import { skipWithout } from "../../../../support/mocha/skip";
+import { requireGem, runRuby } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const proxy = `:tproxy:
 - :service_port: 5030

@@ -1,7 +1,10 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { FakeRedfishBmc, redirectToTrailingSlash } from "../../support/redfishController";
-import { runRuby } from "../../support/ruby";
+import { runRuby } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
+import {
+  FakeRedfishBmc,
+  redirectToTrailingSlash,
+} from "../../../../support/servers/fakeRedfishBmc";
 
 const library = "/usr/local/lib/opennebula-kubernetes";
 

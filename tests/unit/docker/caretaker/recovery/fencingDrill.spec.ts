@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { fakeOnedPrelude, runRuby } from "../../support/ruby";
+import { fakeOnedPrelude, runRuby } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("The fencing device drill", () => {
   const scripts = ScriptSandbox.forSuite("ruby");

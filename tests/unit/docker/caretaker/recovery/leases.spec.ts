@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { projectRoot } from "../../support/projectFiles";
-import { runRuby } from "../../support/ruby";
+import { projectRoot } from "../../../../support/projectFiles";
+import { runRuby } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const library = "/usr/local/lib/opennebula-kubernetes";
 const fixture = join(projectRoot, "tests/fixtures/leased-hosts.rb");

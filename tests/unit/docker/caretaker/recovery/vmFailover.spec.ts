@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { HostMaintenanceHarness } from "../../support/maintainedHosts";
-import { projectRoot } from "../../support/projectFiles";
-import { fakeOnedPrelude, runRuby } from "../../support/ruby";
+import { HostMaintenanceHarness } from "../../../../support/hosts/hostMaintenance";
+import { projectRoot } from "../../../../support/projectFiles";
+import { fakeOnedPrelude, runRuby } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const library = "/usr/local/lib/opennebula-kubernetes";
 const fixture = join(projectRoot, "tests/fixtures/dying-hosts.rb");

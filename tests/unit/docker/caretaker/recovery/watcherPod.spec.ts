@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /** An invalid hostname, which fails to resolve without a DNS query. */
 const invalidHostname = "kvm..";

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { runRuby } from "../../support/ruby";
+import { runRuby } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /** Ruby for a cloud in which kvm2 was just powered off and kvm1 is unresponsive. */
 const prelude = `

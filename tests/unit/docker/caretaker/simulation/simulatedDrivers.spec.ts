@@ -1,8 +1,8 @@
 import { inflateSync } from "node:zlib";
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { FakeOned } from "../../support/oned";
-import { requireNokogiri } from "../../support/ruby";
+import { requireNokogiri } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
+import { FakeOned } from "../../../../support/servers/fakeOned";
 
 const host = (id: number, state: number, more = ""): string =>
   `<HOST><ID>${id}</ID><NAME>kvm${id}</NAME><STATE>${state}</STATE><IM_MAD>kvm</IM_MAD>` +

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { s3BackupSettings, VmBackupHarness } from "../../support/vmBackupRole";
+import { s3BackupSettings, VmBackupHarness } from "../../../../support/backups/vmBackupHarness";
 
 describe("Leftovers of earlier VM backups", () => {
   const role = new VmBackupHarness();

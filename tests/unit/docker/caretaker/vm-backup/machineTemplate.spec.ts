@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { requireNokogiri } from "../../support/ruby";
+import { requireNokogiri } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const nics = `
 <NIC><NIC_ID>1</NIC_ID><NAME>NIC1</NAME><NETWORK_ID>3</NETWORK_ID><NETWORK>lan</NETWORK><IP>10.0.0.5</IP><MAC>02:00:0a:00:00:05</MAC><BRIDGE>br0</BRIDGE></NIC>

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { requireNokogiri } from "../../support/ruby";
-import { skipWithout } from "../../support/skip";
+import { skipWithout } from "../../../../support/mocha/skip";
+import { requireNokogiri } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const library = "/usr/local/lib/opennebula-kubernetes/vm-backup";
 const directory = "/var/lib/one/datastores/0/42";

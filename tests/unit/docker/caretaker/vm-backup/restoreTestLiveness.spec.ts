@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { s3BackupSettings, VmBackupHarness } from "../../support/vmBackupRole";
+import { s3BackupSettings, VmBackupHarness } from "../../../../support/backups/vmBackupHarness";
 
 /** An ssh stub that runs the restore test's host commands locally. */
 const ssh = 'while [[ $1 != bash ]]; do shift; done; exec "$@"';

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { readFixture } from "../../support/projectFiles";
-import { requireNokogiri } from "../../support/ruby";
+import { readFixture } from "../../../../support/projectFiles";
+import { requireNokogiri } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("VM backup processing", function () {
   this.timeout(100_000);

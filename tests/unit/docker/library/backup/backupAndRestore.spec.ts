@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { BackupScripts, expectSuccess } from "../../support/backupScripts";
-import { readManualCommands } from "../../support/manual";
+import { BackupScripts, expectSuccess } from "../../../../support/backups/backupScripts";
+import { readManualCommands } from "../../../../support/util/manualCommands";
 
 describe("The front-end backup", function () {
   this.timeout(100_000);

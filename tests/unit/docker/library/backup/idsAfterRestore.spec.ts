@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("After a restore, new objects", () => {
   const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");

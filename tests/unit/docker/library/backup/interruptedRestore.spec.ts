@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { createRandom } from "../../support/chances";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
+import { createRandom } from "../../../../support/util/random";
 
 const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? Date.now() % 1_000_000);
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 3);

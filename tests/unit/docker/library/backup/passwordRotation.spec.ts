@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { BackupScripts } from "../../support/backupScripts";
+import { BackupScripts } from "../../../../support/backups/backupScripts";
 
 const previous = "a-former-password";
 const next = "the-next-password";

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { BackupScripts, expectSuccess } from "../../support/backupScripts";
+import { BackupScripts, expectSuccess } from "../../../../support/backups/backupScripts";
 
 describe("A restore of an old snapshot", function () {
   this.timeout(100_000);

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { BackupScripts } from "../../support/backupScripts";
+import { BackupScripts } from "../../../../support/backups/backupScripts";
 
 describe("A backup while another front-end locks the repository", function () {
   this.timeout(100_000);

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("Host name resolution for VM consoles", () => {
   const scripts = ScriptSandbox.forSuite();

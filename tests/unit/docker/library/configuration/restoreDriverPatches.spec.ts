@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { projectRoot } from "../../support/projectFiles";
+import { projectRoot } from "../../../../support/projectFiles";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("OpenNebula's patched restore drivers", () => {
   const scripts = ScriptSandbox.forSuite("ruby");

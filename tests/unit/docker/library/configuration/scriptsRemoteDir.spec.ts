@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("The driver directory on hosts (SCRIPTS_REMOTE_DIR)", () => {
   const scripts = ScriptSandbox.forSuite();

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { readFixture } from "../../support/projectFiles";
+import { readFixture } from "../../../../support/projectFiles";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /** Stubs a database server that supports only the collations in `$known`. */
 const prelude = `

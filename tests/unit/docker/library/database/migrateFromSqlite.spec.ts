@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { MariaDbServer } from "../../support/localServer";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
+import { MariaDbServer } from "../../../../support/servers/mariaDbServer";
 
 /** A SQLite file with two users, and a database server that already has one user. */
 const prelude = `

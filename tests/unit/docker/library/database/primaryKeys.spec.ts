@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import { listImageScripts } from "../../support/imageScripts";
+import { listImageScripts } from "../../../../support/scripts/imageScripts";
 
 it("Every table that the image creates has a primary key, which some database servers require", () => {
   const sources = [...listImageScripts().values()].map((file) => readFileSync(file, "utf8"));

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { MariaDbServer } from "../../support/localServer";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
+import { MariaDbServer } from "../../../../support/servers/mariaDbServer";
 
 /** A front-end's database with two VMs, and a dump in which one VM has another name. */
 const prelude = `

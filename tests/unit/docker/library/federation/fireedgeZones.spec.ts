@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect } from "chai";
-import { projectRoot } from "../../support/projectFiles";
+import { projectRoot } from "../../../../support/projectFiles";
 
 describe("FireEdge in a federation", () => {
   it("calls its own zone on localhost, and other zones at their endpoints", () => {

@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { FakeOned } from "../../support/oned";
-import { createTempDir } from "../../support/scratch";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
+import { FakeOned } from "../../../../support/servers/fakeOned";
+import { createTempDir } from "../../../../support/util/tempDir";
 
 const sharedPools = ["user", "group", "zone", "vdc", "marketplace", "marketplaceapp"];
 const localPools = ["vm", "image", "network", "template", "document"];

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { readFixture } from "../../support/projectFiles";
+import { readFixture } from "../../../../support/projectFiles";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const createUserTable = (names: readonly string[]): string => `
   sqlite3 ~/one.db "CREATE TABLE user_pool (oid INTEGER PRIMARY KEY, name VARCHAR(128), body MEDIUMTEXT, uid INTEGER,

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { FakeCloudScripts } from "../../support/playedScripts";
+import { FakeCloudScripts } from "../../../../support/scripts/fakeCloudScripts";
 
 const hosts = `<HOST_POOL>
 <HOST><ID>0</ID><NAME>kvm "1"</NAME><STATE>2</STATE><HOST_SHARE><TOTAL_MEM>1000</TOTAL_MEM><MAX_MEM>900</MAX_MEM>

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { raftLogColumns, encodeRaftSql } from "../../support/raftLog";
+import { raftLogColumns, encodeRaftSql } from "../../../../support/scripts/raftLog";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const noFederationIndex = "18446744073709551615";
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { raftLogColumns } from "../../support/raftLog";
-import { itRunsRuby } from "../../support/rubyTable";
+import { raftLogColumns } from "../../../../support/scripts/raftLog";
+import { itRunsRuby } from "../../../../support/scripts/rubyCases";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");
 

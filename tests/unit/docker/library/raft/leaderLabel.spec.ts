@@ -1,5 +1,5 @@
-import { ScriptSandbox } from "../../support/library";
-import { itRunsRuby } from "../../support/rubyTable";
+import { itRunsRuby } from "../../../../support/scripts/rubyCases";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /**
  * Prints the label changes that one-1 makes for each status of its oned. STATES holds the statuses of the other

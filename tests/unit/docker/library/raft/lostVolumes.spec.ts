@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /** Three pods with new volumes, while the ConfigMap has epoch 12ab. `joins N` runs one join attempt of pod N. */
 const prelude = `

@@ -1,5 +1,5 @@
-import { ScriptSandbox } from "../../support/library";
-import { itRunsRuby } from "../../support/rubyTable";
+import { itRunsRuby } from "../../../../support/scripts/rubyCases";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /**
  * `call` takes oned's arguments: leader, commit index and term, then index and term of the record and of the previous

@@ -1,5 +1,5 @@
-import { ScriptSandbox } from "../../support/library";
-import { itRunsRuby } from "../../support/rubyTable";
+import { itRunsRuby } from "../../../../support/scripts/rubyCases";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const scripts = ScriptSandbox.forSuite("ruby");
 

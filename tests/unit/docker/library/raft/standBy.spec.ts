@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /** `$first` sets whether the first pod responds over SSH, and `$solo` whether its oned runs in solo mode. */
 const prelude = `

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /**
  * Three pods, each with its own home directory. The ConfigMap and the volumes of the last two pods are in epoch 12ab.

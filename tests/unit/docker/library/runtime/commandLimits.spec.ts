@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { runRuby } from "../../support/ruby";
+import { runRuby } from "../../../../support/scripts/ruby";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("Command.run", () => {
   const scripts = ScriptSandbox.forSuite("ruby");

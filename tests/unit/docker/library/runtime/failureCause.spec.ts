@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /**
  * The Bash and Ruby implementations that summarize a failure in one line. Both read a JSON array of outputs from stdin.

@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { projectRoot } from "../../support/projectFiles";
-import { createTempDir } from "../../support/scratch";
+import { projectRoot } from "../../../../support/projectFiles";
+import { createTempDir } from "../../../../support/util/tempDir";
 
 const stubModules = "tests/standin/packages/opennebula-fireedge/root/usr/lib/one/fireedge/modules";
 

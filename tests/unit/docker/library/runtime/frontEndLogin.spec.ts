@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("A Job's SSH login to the front-end", () => {
   const scripts = ScriptSandbox.forSuite();

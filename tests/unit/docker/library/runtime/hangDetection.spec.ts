@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("An oned that doesn't accept calls yet", () => {
   const scripts = ScriptSandbox.forSuite();

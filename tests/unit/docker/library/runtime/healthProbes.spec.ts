@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer, type AddressInfo } from "node:net";
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /**
  * Returns the data that a loopback TCP server receives while `probe` runs. `respond` gets the data so far and may

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
-import { projectRoot } from "../../support/projectFiles";
+import { projectRoot } from "../../../../support/projectFiles";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const localEndpoint = "http://127.0.0.1:2633/RPC2";
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("The log of OpenNebula's drivers", () => {
   const scripts = ScriptSandbox.forSuite("ruby");

@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import type { CommandResult } from "../../support/command";
-import { ScriptSandbox } from "../../support/library";
 import {
   crashLooping,
   type ContainerStatusFixture,
   buildExitedContainer,
   healthyContainer,
   unreadyPods,
-} from "../../support/unreadyPods";
+} from "../../../../support/kubernetes/unreadyPods";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
+import type { CommandResult } from "../../../../support/util/runCommand";
 
 /** Cluster state other than the pod's container statuses. */
 interface ClusterOptions {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { BackupScripts, expectSuccess } from "../../support/backupScripts";
-import { ScriptSandbox } from "../../support/library";
+import { BackupScripts, expectSuccess } from "../../../../support/backups/backupScripts";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("A pod with an empty database", () => {
   const library = ScriptSandbox.forSuite();

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /**
  * Defines `pod ORDINAL`, which starts a pod as the `prepare` command does. The pod's data volume is /tmp/home-ORDINAL.

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /** Simulates a volume that is full while its probe file links to /dev/full. Only deleting the reserve frees space. */
 const prelude = `

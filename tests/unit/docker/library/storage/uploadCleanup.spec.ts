@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ScriptSandbox } from "../../support/library";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("Images that were uploaded through Sunstone", () => {
   const scripts = ScriptSandbox.forSuite();

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { deflateSync } from "node:zlib";
 import { expect } from "chai";
-import { BackupScripts } from "../../support/backupScripts";
-import { ScriptSandbox } from "../../support/library";
-import { imageLibraryDir, FakeCloudScripts } from "../../support/playedScripts";
+import { BackupScripts } from "../../../../support/backups/backupScripts";
+import { imageLibraryDir, FakeCloudScripts } from "../../../../support/scripts/fakeCloudScripts";
+import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const hash = (text: string): string => createHash("sha256").update(text).digest("hex");
 

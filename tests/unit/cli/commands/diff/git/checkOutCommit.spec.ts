@@ -3,9 +3,9 @@ import { copyFileSync, existsSync, readdirSync, readFileSync, readlinkSync, rmSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { checkOutCommit, isDirty } from "../../../../../../cli/commands/diff/git/checkout";
-import { DiffProject } from "../../../../../support/diffProject";
-import { expectError } from "../../../../../support/errors";
+import { checkOutCommit, isDirty } from "../../../../../../cli/commands/diff/git/checkOutCommit";
+import { DiffProject } from "../../../../../support/cli/diffProject";
+import { expectError } from "../../../../../support/mocha/errors";
 
 describe("checkOutCommit", () => {
   let project: DiffProject;

@@ -2,9 +2,9 @@ import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect } from "chai";
-import { provideDependencies } from "../../../../../../cli/commands/diff/git/dependencies";
-import { expectError } from "../../../../../support/errors";
-import { useTempDir } from "../../../../../support/scratch";
+import { provideDependencies } from "../../../../../../cli/commands/diff/git/provideDependencies";
+import { expectError } from "../../../../../support/mocha/errors";
+import { useTempDir } from "../../../../../support/util/tempDir";
 
 describe("provideDependencies", () => {
   const scratch = useTempDir();

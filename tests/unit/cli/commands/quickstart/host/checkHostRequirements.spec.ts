@@ -3,31 +3,34 @@ import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { expect } from "chai";
-import { needsImage } from "../../../../../../cli/commands/quickstart/frontEndImage";
-import {
-  hasKvm,
-  Host,
-  parseSupportedDistribution,
-} from "../../../../../../cli/commands/quickstart/host/host";
-import {
-  allowForwarding,
-  findForwardingWarning,
-} from "../../../../../../cli/commands/quickstart/host/ipForwarding";
-import { configureAptProxy } from "../../../../../../cli/commands/quickstart/host/packages";
+import { needsImage } from "../../../../../../cli/commands/quickstart/ensureFrontEndImage";
 import {
   checkK3sRequirements,
   checkOptions,
   readHostNetwork,
-} from "../../../../../../cli/commands/quickstart/host/preflight";
-import { inspectSshServer } from "../../../../../../cli/commands/quickstart/host/sshServer";
-import { createPlan } from "../../../../../../cli/commands/quickstart/plan";
-import { normalizeProxyVariables, readProxy } from "../../../../../../cli/lib/images/buildProxy";
-import { findDockerProblem } from "../../../../../../cli/lib/images/dockerAccess";
+} from "../../../../../../cli/commands/quickstart/host/checkHostRequirements";
+import { inspectSshServer } from "../../../../../../cli/commands/quickstart/host/checkSshdConfig";
+import {
+  hasKvm,
+  Host,
+  parseSupportedDistribution,
+} from "../../../../../../cli/commands/quickstart/host/inspectLocalHost";
+import { configureAptProxy } from "../../../../../../cli/commands/quickstart/host/installHypervisorPackages";
+import {
+  allowForwarding,
+  findForwardingWarning,
+} from "../../../../../../cli/commands/quickstart/host/iptablesForwardRules";
+import { createPlan } from "../../../../../../cli/commands/quickstart/planInstallation";
+import { findDockerProblem } from "../../../../../../cli/lib/images/checkDockerAccess";
+import {
+  normalizeProxyVariables,
+  readProxy,
+} from "../../../../../../cli/lib/images/httpProxyVariables";
 import { ProcessRunner } from "../../../../../../cli/lib/pulumi/cli/subprocess";
-import { useCliWithFakeCluster } from "../../../../../support/apiStub";
-import { runForOutput } from "../../../../../support/command";
+import { useCliWithFakeCluster } from "../../../../../support/kubernetes/fakeApiServer";
 import { projectRoot } from "../../../../../support/projectFiles";
-import { createTempDir } from "../../../../../support/scratch";
+import { runForOutput } from "../../../../../support/util/runCommand";
+import { createTempDir } from "../../../../../support/util/tempDir";
 
 /** A fake Debian 12 host. Its commands return canned output, selected by the prefix of the command line. */
 class FakeHost extends Host {

@@ -6,13 +6,13 @@ import {
   findManagedNamespace,
   releaseVolumes,
   removeVolumes,
-} from "../../../../../../cli/commands/quickstart/teardown/inventory";
-import type { KubeApi } from "../../../../../../cli/lib/kubernetes/client";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../../support/apiStub";
-import { runForOutput } from "../../../../../support/command";
-import { FakeOneCommands, readText } from "../../../../../support/fakeOneCommands";
-import { TempDir, createTempDir } from "../../../../../support/scratch";
+} from "../../../../../../cli/commands/quickstart/teardown/removeCloudResources";
+import type { KubeApi } from "../../../../../../cli/lib/kubernetes/apiClient";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { FakeOneCommands, readText } from "../../../../../support/cli/fakeOneCommands";
+import { useFakeApiServer } from "../../../../../support/kubernetes/fakeApiServer";
+import { runForOutput } from "../../../../../support/util/runCommand";
+import { TempDir, createTempDir } from "../../../../../support/util/tempDir";
 
 const buildLabels = (name: string): JsonObject => ({
   "app.kubernetes.io/managed-by": "opennebula-kubernetes",

@@ -1,16 +1,16 @@
 import { join } from "node:path";
 import { expect } from "chai";
 import fc from "fast-check";
-import { selectAppliance } from "../../../../../../cli/commands/quickstart/vm/diskImage";
 import {
   ensureFirstVm,
   type VmOptions,
-} from "../../../../../../cli/commands/quickstart/vm/firstVm";
-import { OneClient } from "../../../../../../cli/commands/quickstart/vm/oneClient";
-import { InvalidXml, parseXml } from "../../../../../../cli/commands/quickstart/vm/xml";
-import { runForOutput } from "../../../../../support/command";
-import { FakeOneCommands, readText } from "../../../../../support/fakeOneCommands";
-import { createTempDir } from "../../../../../support/scratch";
+} from "../../../../../../cli/commands/quickstart/vm/createFirstVm";
+import { selectAppliance } from "../../../../../../cli/commands/quickstart/vm/ensureAlpineImage";
+import { InvalidXml, parseXml } from "../../../../../../cli/commands/quickstart/vm/parseXml";
+import { OneClient } from "../../../../../../cli/commands/quickstart/vm/runOpenNebulaCommands";
+import { FakeOneCommands, readText } from "../../../../../support/cli/fakeOneCommands";
+import { runForOutput } from "../../../../../support/util/runCommand";
+import { createTempDir } from "../../../../../support/util/tempDir";
 
 const key = "ssh-ed25519 AAAAuser";
 

@@ -1,7 +1,11 @@
 import { expect } from "chai";
-import { buildVerificationReader } from "../../../../../../cli/commands/twin/backup/readerPod";
-import type { UpgradeTarget } from "../../../../../../cli/commands/twin/upgradeTargets";
-import { type JsonObject, getObjects, getString } from "../../../../../../cli/lib/util/json";
+import { buildVerificationReader } from "../../../../../../cli/commands/twin/backup/buildBackupReaderPod";
+import type { UpgradeTarget } from "../../../../../../cli/commands/twin/listFrontEndsToTest";
+import {
+  type JsonObject,
+  getObjects,
+  getString,
+} from "../../../../../../cli/lib/util/sortAndSearchJson";
 
 const release = { version: "7.4.0", image: "cloud/one:7.4.0" };
 const verification: JsonObject = {

@@ -2,22 +2,25 @@ import { expect } from "chai";
 import {
   buildCurrentArgs,
   buildUpgradedArgs,
-} from "../../../../../../cli/commands/twin/clone/componentArgs";
+} from "../../../../../../cli/commands/twin/clone/buildCloneComponentArgs";
 import {
   buildCloneManifests,
   withDatabasePassword,
-} from "../../../../../../cli/commands/twin/clone/manifests";
-import type { UpgradeTarget } from "../../../../../../cli/commands/twin/upgradeTargets";
-import { isFrontEnd } from "../../../../../../cli/lib/kubernetes/frontEndObjects";
-import { getKind } from "../../../../../../cli/lib/kubernetes/objectMeta";
-import { generateSshKeys, renderSimulation } from "../../../../../../cli/lib/simulation/manifests";
+} from "../../../../../../cli/commands/twin/clone/buildCloneManifests";
+import type { UpgradeTarget } from "../../../../../../cli/commands/twin/listFrontEndsToTest";
+import { isFrontEnd } from "../../../../../../cli/lib/kubernetes/identifyFrontEndObjects";
+import { getKind } from "../../../../../../cli/lib/kubernetes/objectMetadataHelpers";
+import {
+  generateSshKeys,
+  renderSimulation,
+} from "../../../../../../cli/lib/simulation/renderSimulationManifests";
 import {
   type JsonObject,
   getObject,
   getObjects,
   getString,
-} from "../../../../../../cli/lib/util/json";
-import { createInProcessRunner } from "../../../../../support/inProcess";
+} from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { createInProcessRunner } from "../../../../../support/pulumi/evaluateInProcess";
 
 const args = {
   settings: [{ file: "/etc/one/oned.conf", path: "LOG/DEBUG_LEVEL", value: "2" }],

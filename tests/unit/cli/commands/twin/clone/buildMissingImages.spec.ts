@@ -1,14 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { ensureCloneImages } from "../../../../../../cli/commands/twin/clone/ensureImages";
-import type { InterruptibleSession } from "../../../../../../cli/commands/twin/interrupt";
-import type { UpgradeTarget } from "../../../../../../cli/commands/twin/upgradeTargets";
-import { KubeApi } from "../../../../../../cli/lib/kubernetes/client";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { buildImageBuild } from "../../../../../support/declaredStack";
-import { buildKubeconfig } from "../../../../../support/operation";
-import { FakeRegistry } from "../../../../../support/registryStub";
-import { useTempDir } from "../../../../../support/scratch";
+import { ensureCloneImages } from "../../../../../../cli/commands/twin/clone/buildMissingImages";
+import type { InterruptibleSession } from "../../../../../../cli/commands/twin/handleInterruptSignals";
+import type { UpgradeTarget } from "../../../../../../cli/commands/twin/listFrontEndsToTest";
+import { KubeApi } from "../../../../../../cli/lib/kubernetes/apiClient";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { buildKubeconfig } from "../../../../../support/cli/cliHarness";
+import { buildImageBuild } from "../../../../../support/cli/desiredState";
+import { FakeRegistry } from "../../../../../support/servers/fakeRegistry";
+import { useTempDir } from "../../../../../support/util/tempDir";
 
 describe("ensureCloneImages", () => {
   const scratch = useTempDir();

@@ -1,20 +1,20 @@
 import type { Writable } from "node:stream";
 import { expect } from "chai";
-import { FrontEndClone } from "../../../../../../cli/commands/twin/clone/clone";
-import { stageAnnotation } from "../../../../../../cli/commands/twin/clone/manifests";
-import { findClones, deleteClones } from "../../../../../../cli/commands/twin/findClones";
+import { stageAnnotation } from "../../../../../../cli/commands/twin/clone/buildCloneManifests";
+import { FrontEndClone } from "../../../../../../cli/commands/twin/clone/runFrontEndClone";
+import { findClones, deleteClones } from "../../../../../../cli/commands/twin/findAndDeleteClones";
 import {
   runInterruptible,
   type InterruptibleSession,
-} from "../../../../../../cli/commands/twin/interrupt";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../../support/apiStub";
+} from "../../../../../../cli/commands/twin/handleInterruptSignals";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
 import {
   buildFrontEndStatefulSet,
   buildKubeObject,
   createDesiredState,
-} from "../../../../../support/declaredStack";
-import { expectRejection } from "../../../../../support/errors";
+} from "../../../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../../../support/kubernetes/fakeApiServer";
+import { expectRejection } from "../../../../../support/mocha/errors";
 
 const silent = (): void => undefined;
 

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { verifyNetworkPolicies } from "../../../../../../cli/commands/twin/clone/networkPolicyCheck";
-import type { InterruptibleSession } from "../../../../../../cli/commands/twin/interrupt";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { expectRejection } from "../../../../../support/errors";
+import { verifyNetworkPolicies } from "../../../../../../cli/commands/twin/clone/verifyNetworkPolicyEnforcement";
+import type { InterruptibleSession } from "../../../../../../cli/commands/twin/handleInterruptSignals";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { expectRejection } from "../../../../../support/mocha/errors";
 
 const running = {
   status: { podIP: "192.0.2.1", containerStatuses: [{ name: "check", state: { running: {} } }] },

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { BlockedPodTimer } from "../../../../../../cli/commands/twin/clone/waitForPod";
-import { expectError } from "../../../../../support/errors";
+import { expectError } from "../../../../../support/mocha/errors";
 
 const unschedulable = "unschedulable: insufficient memory";
 

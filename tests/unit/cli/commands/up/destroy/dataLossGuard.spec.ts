@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { findUnintendedLoss } from "../../../../../../cli/commands/up/destroy/retentionGuard";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { findUnintendedLoss } from "../../../../../../cli/commands/up/destroy/dataLossGuard";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
 import { componentType } from "../../../../../../components/util";
-import { buildKubeObject } from "../../../../../support/declaredStack";
-import { buildStepUrn } from "../../../../../support/engineEvents";
+import { buildKubeObject } from "../../../../../support/cli/desiredState";
+import { buildStepUrn } from "../../../../../support/cli/engineEvents";
 
 const buildMetadata = (instance: string): JsonObject => ({
   labels: { "app.kubernetes.io/instance": instance, "app.kubernetes.io/name": "opennebula" },

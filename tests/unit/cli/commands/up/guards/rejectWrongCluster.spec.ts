@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { getKind } from "../../../../../../cli/lib/kubernetes/objectMeta";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { getKind } from "../../../../../../cli/lib/kubernetes/objectMetadataHelpers";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
 import { componentType } from "../../../../../../components/util";
-import { useCliWithFakeCluster } from "../../../../../support/apiStub";
-import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../../support/declaredStack";
-import { buildStepUrn } from "../../../../../support/engineEvents";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../../support/cli/desiredState";
+import { buildStepUrn } from "../../../../../support/cli/engineEvents";
+import { useCliWithFakeCluster } from "../../../../../support/kubernetes/fakeApiServer";
 
 const tag = "opennebula-kubernetes:cluster";
 const service = buildKubeObject("Service", "one");

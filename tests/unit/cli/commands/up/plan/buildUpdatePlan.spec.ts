@@ -1,8 +1,11 @@
 import { expect } from "chai";
-import { buildUpdatePlan, formatUpdatePlan } from "../../../../../../cli/commands/up/plan/plan";
-import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/engineEvents";
+import {
+  buildUpdatePlan,
+  formatUpdatePlan,
+} from "../../../../../../cli/commands/up/plan/buildUpdatePlan";
+import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/collectEngineEvents";
 import { componentType } from "../../../../../../components/util";
-import { buildStepStartEvent } from "../../../../../support/engineEvents";
+import { buildStepStartEvent } from "../../../../../support/cli/engineEvents";
 
 describe("buildUpdatePlan", () => {
   it("reports a password change when the update generates the new password", () => {

@@ -1,9 +1,9 @@
 import type { StepEventMetadata } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import { areStepsNoOps } from "../../../../../../cli/commands/up/plan/noOpSteps";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../../support/apiStub";
-import { buildKubeObject } from "../../../../../support/declaredStack";
+import { areStepsNoOps } from "../../../../../../cli/commands/up/plan/detectNoOpSteps";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { buildKubeObject } from "../../../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../../../support/kubernetes/fakeApiServer";
 
 describe("areStepsNoOps", () => {
   const cluster = useFakeApiServer();

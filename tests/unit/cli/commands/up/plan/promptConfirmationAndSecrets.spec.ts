@@ -4,7 +4,7 @@ import {
   buildConfirmation,
   readRawInput,
   readValues,
-} from "../../../../../../cli/commands/up/plan/confirm";
+} from "../../../../../../cli/commands/up/plan/promptConfirmationAndSecrets";
 
 describe("buildConfirmation", () => {
   const plain = "Proceed? (Y/n, f shows the fields) ";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { describeUnreadyFrontEnds } from "../../../../../../cli/commands/up/plan/unreadyFrontEnds";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../../support/declaredStack";
+import { describeUnreadyFrontEnds } from "../../../../../../cli/commands/up/plan/warnAboutUnreadyFrontEnds";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../../support/cli/desiredState";
 
 describe("describeUnreadyFrontEnds", () => {
   const stateResources = [{ inputs: buildFrontEndStatefulSet() }];

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { abortIfStuck } from "../../../../../../cli/commands/up/progress/abortPreflightJob";
-import { useFakeApiServer } from "../../../../../support/apiStub";
+import { abortIfStuck } from "../../../../../../cli/commands/up/progress/abortStuckPreflightJob";
+import { useFakeApiServer } from "../../../../../support/kubernetes/fakeApiServer";
 
 describe("abortIfStuck", () => {
   const cluster = useFakeApiServer();

@@ -3,8 +3,8 @@ import {
   simplifyRow,
   NativeProgress,
   getRowFormatter,
-} from "../../../../../../cli/commands/up/progress/nativeOutput";
-import { waitForOutcome } from "../../../../../../components/preflight/podResult";
+} from "../../../../../../cli/commands/up/progress/augmentPulumiOutput";
+import { waitForOutcome } from "../../../../../../components/preflight/interpretPodOutcome";
 
 const condition = waitForOutcome["pulumi.com/waitFor"].replace("jsonpath=", "");
 const pod = " +  kubernetes:core/v1:Pod one-trial creating (1s)";

@@ -2,16 +2,16 @@ import { existsSync, readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import type { EngineEvent, OpType } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import { AwaitedJobs } from "../../../../../../cli/commands/up/progress/engineEvents";
-import { JobLogPoller } from "../../../../../../cli/commands/up/progress/jobLogs";
+import { AwaitedJobs } from "../../../../../../cli/commands/up/progress/collectEngineEvents";
+import { JobLogPoller } from "../../../../../../cli/commands/up/progress/pollJobLogs";
 import { progressVariable } from "../../../../../../components/progress";
-import { useCliWithFakeCluster } from "../../../../../support/apiStub";
 import {
   buildStepStartEvent,
   buildStepDoneEvent,
   buildStepFailedEvent,
   type FakeStep,
-} from "../../../../../support/engineEvents";
+} from "../../../../../support/cli/engineEvents";
+import { useCliWithFakeCluster } from "../../../../../support/kubernetes/fakeApiServer";
 
 /** Builds an engine step for a Job of the front-end "one". */
 function buildJobStep(name: string, op: OpType = "create", planning = false): FakeStep {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { ProgressRenderer } from "../../../../../../cli/commands/up/progress/renderer";
-import type { Terminal } from "../../../../../../cli/lib/terminal/output";
+import type { Terminal } from "../../../../../../cli/lib/terminal/sanitizedOutput";
 import {
   buildStepStartEvent,
   buildStepDoneEvent,
@@ -8,7 +8,7 @@ import {
   buildDiagnosticEvent,
   type FakeStep,
   buildStepUrn,
-} from "../../../../../support/engineEvents";
+} from "../../../../../support/cli/engineEvents";
 
 const job: FakeStep = {
   op: "create-replacement",

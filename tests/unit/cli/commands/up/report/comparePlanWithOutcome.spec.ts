@@ -1,20 +1,23 @@
 import type { EngineEvent, OpType } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import { type UpdatePlan, buildUpdatePlan } from "../../../../../../cli/commands/up/plan/plan";
-import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/engineEvents";
+import {
+  type UpdatePlan,
+  buildUpdatePlan,
+} from "../../../../../../cli/commands/up/plan/buildUpdatePlan";
+import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/collectEngineEvents";
 import {
   formatPlanAccuracy,
   measurePlanAccuracy,
-} from "../../../../../../cli/commands/up/report/planAccuracy";
+} from "../../../../../../cli/commands/up/report/comparePlanWithOutcome";
 import {
   formatDowntimeReport,
   getPlainRestartTimes,
-} from "../../../../../../cli/commands/up/report/summary";
+} from "../../../../../../cli/commands/up/report/formatUrlsAndDowntime";
 import type { Downtime } from "../../../../../../cli/lib/frontend/downtimeMonitor";
 import { createItem } from "../../../../../../cli/lib/plan/planItem";
 import { componentType } from "../../../../../../components/util";
-import { buildStepStartEvent } from "../../../../../support/engineEvents";
-import { requireInitialized } from "../../../../../support/made";
+import { buildStepStartEvent } from "../../../../../support/cli/engineEvents";
+import { requireInitialized } from "../../../../../support/mocha/requireInitialized";
 
 const component = { type: componentType, name: "one" };
 const pods = { type: "kubernetes:apps/v1:StatefulSet", name: "one", frontEnd: "one" };

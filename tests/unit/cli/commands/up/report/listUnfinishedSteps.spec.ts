@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { buildUpdatePlan } from "../../../../../../cli/commands/up/plan/plan";
-import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/engineEvents";
-import { describeRemainingWork } from "../../../../../../cli/commands/up/report/remainingWork";
+import { buildUpdatePlan } from "../../../../../../cli/commands/up/plan/buildUpdatePlan";
+import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/collectEngineEvents";
+import { describeRemainingWork } from "../../../../../../cli/commands/up/report/listUnfinishedSteps";
 import {
   buildStepStartEvent,
   buildStepDoneEvent,
   buildStepFailedEvent,
-} from "../../../../../support/engineEvents";
+} from "../../../../../support/cli/engineEvents";
 
 describe("describeRemainingWork", () => {
   const config = { op: "create", type: "kubernetes:core/v1:ConfigMap", name: "a" } as const;

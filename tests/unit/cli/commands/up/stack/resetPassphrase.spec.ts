@@ -7,9 +7,12 @@ import {
   resetPassphrase,
 } from "../../../../../../cli/commands/up/stack/resetPassphrase";
 import type { ExecOptions } from "../../../../../../cli/lib/pulumi/cli/runner";
-import { getArchiveName, isArchiveOf } from "../../../../../../cli/lib/pulumi/state/archivedStack";
-import { expectRejection } from "../../../../../support/errors";
-import { CliHarness } from "../../../../../support/operation";
+import {
+  getArchiveName,
+  isArchiveOf,
+} from "../../../../../../cli/lib/pulumi/state/archivedStackNames";
+import { CliHarness } from "../../../../../support/cli/cliHarness";
+import { expectRejection } from "../../../../../support/mocha/errors";
 
 const settings = `config:
   sample:backup:

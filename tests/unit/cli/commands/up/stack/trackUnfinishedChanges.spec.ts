@@ -1,12 +1,12 @@
 import { setImmediate } from "node:timers/promises";
 import { expect } from "chai";
-import { buildUpdatePlan } from "../../../../../../cli/commands/up/plan/plan";
-import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/engineEvents";
-import { trackPendingChanges } from "../../../../../../cli/commands/up/stack/pendingChanges";
+import { buildUpdatePlan } from "../../../../../../cli/commands/up/plan/buildUpdatePlan";
+import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/collectEngineEvents";
+import { trackPendingChanges } from "../../../../../../cli/commands/up/stack/trackUnfinishedChanges";
 import type { ExecOptions } from "../../../../../../cli/lib/pulumi/cli/runner";
-import { Backend } from "../../../../../../cli/lib/pulumi/state/backend";
-import { readUnfinished } from "../../../../../../cli/lib/pulumi/state/stackTags";
-import { FakePulumiCli } from "../../../../../support/pulumiStub";
+import { readUnfinished } from "../../../../../../cli/lib/pulumi/state/deploymentRecordsInTags";
+import { Backend } from "../../../../../../cli/lib/pulumi/state/findAndUseBackend";
+import { FakePulumiCli } from "../../../../../support/cli/fakePulumiCli";
 
 class SlowPulumi extends FakePulumiCli {
   override async query(args: readonly string[], execOptions: ExecOptions, input?: string) {

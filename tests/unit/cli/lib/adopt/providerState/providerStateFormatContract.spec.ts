@@ -5,12 +5,12 @@ import {
   buildGeneratedState,
   importResources,
 } from "../../../../../../cli/lib/adopt/providerState";
-import { supportedProviderMajors } from "../../../../../../cli/lib/adopt/providerState/importState";
-import { type JsonObject, getString } from "../../../../../../cli/lib/util/json";
-import { readYaml } from "../../../../../../cli/lib/yaml/projectFile";
-import { expectRejection } from "../../../../../support/errors";
+import { supportedProviderMajors } from "../../../../../../cli/lib/adopt/providerState/mergeResourcesIntoState";
+import { type JsonObject, getString } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { readYaml } from "../../../../../../cli/lib/yaml/readPulumiProjectFile";
+import { expectRejection } from "../../../../../support/mocha/errors";
 import { projectRoot } from "../../../../../support/projectFiles";
-import { sampleKeys } from "../../../../../support/sampleKeys";
+import { sampleKeys } from "../../../../../support/util/sampleKeys";
 
 // fieldManagers.spec.ts compares Kubernetes objects with states recorded from the real provider.
 describe("the provider state adapter's contract with the providers", () => {

@@ -3,9 +3,9 @@ import { expect } from "chai";
 import {
   buildGeneratedState,
   recoverGeneratedValues,
-} from "../../../../../../cli/lib/adopt/providerState/generatedSecrets";
-import { getString } from "../../../../../../cli/lib/util/json";
-import { sampleKeys } from "../../../../../support/sampleKeys";
+} from "../../../../../../cli/lib/adopt/providerState/recoverGeneratedSecrets";
+import { getString } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { sampleKeys } from "../../../../../support/util/sampleKeys";
 
 describe("recovery of generated secrets from the cluster", () => {
   for (const [kind, output] of [

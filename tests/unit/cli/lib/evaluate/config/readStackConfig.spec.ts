@@ -4,10 +4,10 @@ import {
   parseRequiredSetting,
   readStackConfig,
   type StackConfig,
-} from "../../../../../../cli/lib/evaluate/config/stackConfig";
-import { readProject, type Project } from "../../../../../../cli/lib/yaml/projectFile";
-import { expectError } from "../../../../../support/errors";
-import { useTempDir } from "../../../../../support/scratch";
+} from "../../../../../../cli/lib/evaluate/config/readStackConfig";
+import { readProject, type Project } from "../../../../../../cli/lib/yaml/readPulumiProjectFile";
+import { expectError } from "../../../../../support/mocha/errors";
+import { useTempDir } from "../../../../../support/util/tempDir";
 
 const declared = `
 name: sample

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { preserveClaimTemplates } from "../../../../../../cli/lib/evaluate/manifests/claimTemplates";
+import { preserveClaimTemplates } from "../../../../../../cli/lib/evaluate/manifests/preserveVolumeClaimTemplates";
 import { toYaml } from "../../../../../../cli/lib/yaml/dump";
 import { load } from "../../../../../../cli/lib/yaml/jsYaml";
-import { useTempDir } from "../../../../../support/scratch";
+import { useTempDir } from "../../../../../support/util/tempDir";
 
 describe("preserveClaimTemplates", () => {
   const folder = useTempDir();

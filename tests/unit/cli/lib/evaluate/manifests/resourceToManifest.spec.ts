@@ -1,9 +1,12 @@
 import { expect } from "chai";
-import { type Manifest, renderManifest } from "../../../../../../cli/lib/evaluate/manifests/render";
-import { markSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
-import { getName } from "../../../../../../cli/lib/kubernetes/objectMeta";
-import { type JsonObject, getObject } from "../../../../../../cli/lib/util/json";
-import { buildResourceRequest } from "../../../../../support/resources";
+import {
+  type Manifest,
+  renderManifest,
+} from "../../../../../../cli/lib/evaluate/manifests/resourceToManifest";
+import { markSecret } from "../../../../../../cli/lib/evaluate/resources/markAndRedactSecrets";
+import { getName } from "../../../../../../cli/lib/kubernetes/objectMetadataHelpers";
+import { type JsonObject, getObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { buildResourceRequest } from "../../../../../support/pulumi/evaluationBuilders";
 
 const base = { apiVersion: "v1", kind: "ConfigMap" };
 const metadata = { name: "n" };

@@ -1,15 +1,15 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { expect } from "chai";
+import type { Manifest } from "../../../../../../cli/lib/evaluate/manifests/resourceToManifest";
 import {
   omitEngineOnlyManifests,
   toManifestFiles,
   writeManifestFiles,
   type ManifestFile,
-} from "../../../../../../cli/lib/evaluate/manifests/files";
-import type { Manifest } from "../../../../../../cli/lib/evaluate/manifests/render";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { expectError } from "../../../../../support/errors";
-import { useTempDir } from "../../../../../support/scratch";
+} from "../../../../../../cli/lib/evaluate/manifests/writeManifestFiles";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { expectError } from "../../../../../support/mocha/errors";
+import { useTempDir } from "../../../../../support/util/tempDir";
 
 function manifest(kind: string, metadata: JsonObject, apiVersion = "v1"): Manifest {
   const content = { apiVersion, kind, metadata };

@@ -9,14 +9,17 @@ import {
   TransformResponse,
 } from "@pulumi/pulumi/proto/resource_pb";
 import { expect } from "chai";
-import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
-import { toResourceRequest } from "../../../../../../cli/lib/evaluate/monitor/registration";
-import { TransformRunner } from "../../../../../../cli/lib/evaluate/monitor/transforms";
+import { toResourceRequest } from "../../../../../../cli/lib/evaluate/monitor/convertRegistrationRequests";
+import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockResourceMonitor";
+import { TransformRunner } from "../../../../../../cli/lib/evaluate/monitor/runResourceTransforms";
 import {
   resolveAliasUrns,
   type Registration,
-} from "../../../../../../cli/lib/evaluate/resources/resource";
-import { buildRegistration, buildEvaluationContext } from "../../../../../support/resources";
+} from "../../../../../../cli/lib/evaluate/resources/resourceTypesAndUrns";
+import {
+  buildRegistration,
+  buildEvaluationContext,
+} from "../../../../../support/pulumi/evaluationBuilders";
 
 const stack = "urn:pulumi:dev::cloud";
 const parent = `${stack}::a:b:Parent::above`;

@@ -13,13 +13,13 @@ import {
   SetRootResourceRequest,
 } from "@pulumi/pulumi/proto/engine_pb";
 import { expect } from "chai";
-import { openEndpoint } from "../../../../../../cli/lib/evaluate/monitor/listener";
-import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
-import { promisifyRpc as answer } from "../../../../../../cli/lib/evaluate/monitor/promisify";
-import { serveMonitor } from "../../../../../../cli/lib/evaluate/monitor/server";
+import { serveMonitor } from "../../../../../../cli/lib/evaluate/monitor/grpcServer";
+import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockResourceMonitor";
+import { openEndpoint } from "../../../../../../cli/lib/evaluate/monitor/openPortAndQueueConnections";
+import { promisifyRpc as answer } from "../../../../../../cli/lib/evaluate/monitor/promisifyRpc";
 import { packageName } from "../../../../../../components/util";
 import { projectRoot } from "../../../../../support/projectFiles";
-import { buildEvaluationContext } from "../../../../../support/resources";
+import { buildEvaluationContext } from "../../../../../support/pulumi/evaluationBuilders";
 
 describe("the mock monitor's gRPC server", () => {
   let monitor: MockMonitor;

@@ -1,9 +1,12 @@
 import { expect } from "chai";
-import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
-import type { ResourceRequest } from "../../../../../../cli/lib/evaluate/resources/resource";
-import { markSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { buildResourceRequest, buildEvaluationContext } from "../../../../../support/resources";
+import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockResourceMonitor";
+import { markSecret } from "../../../../../../cli/lib/evaluate/resources/markAndRedactSecrets";
+import type { ResourceRequest } from "../../../../../../cli/lib/evaluate/resources/resourceTypesAndUrns";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import {
+  buildResourceRequest,
+  buildEvaluationContext,
+} from "../../../../../support/pulumi/evaluationBuilders";
 
 const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "m" } };
 const configMap = (more: Partial<ResourceRequest> = {}): ResourceRequest =>

@@ -3,22 +3,22 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { ResourceMonitorService } from "@pulumi/pulumi/proto/resource_grpc_pb";
 import { expect } from "chai";
-import { ComponentPlugin } from "../../../../../../cli/lib/evaluate/monitor/componentPlugin";
-import { createMonitorHandlers } from "../../../../../../cli/lib/evaluate/monitor/handlers";
-import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
 import {
   checkMockApi,
   checkSdkVersion,
   findSdkRunner,
   oldestSdkVersion,
-} from "../../../../../../cli/lib/evaluate/monitor/sdk";
-import { TransformRunner } from "../../../../../../cli/lib/evaluate/monitor/transforms";
-import { getString } from "../../../../../../cli/lib/util/json";
-import { readYaml } from "../../../../../../cli/lib/yaml/projectFile";
-import { expectError } from "../../../../../support/errors";
+} from "../../../../../../cli/lib/evaluate/monitor/checkPulumiSdkCompatibility";
+import { createMonitorHandlers } from "../../../../../../cli/lib/evaluate/monitor/grpcHandlers";
+import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockResourceMonitor";
+import { ComponentPlugin } from "../../../../../../cli/lib/evaluate/monitor/runComponentProviderPlugin";
+import { TransformRunner } from "../../../../../../cli/lib/evaluate/monitor/runResourceTransforms";
+import { getString } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { readYaml } from "../../../../../../cli/lib/yaml/readPulumiProjectFile";
+import { expectError } from "../../../../../support/mocha/errors";
 import { projectRoot } from "../../../../../support/projectFiles";
-import { buildEvaluationContext } from "../../../../../support/resources";
-import { useTempDir } from "../../../../../support/scratch";
+import { buildEvaluationContext } from "../../../../../support/pulumi/evaluationBuilders";
+import { useTempDir } from "../../../../../support/util/tempDir";
 
 describe("the mock monitor's contract with the Pulumi SDK", () => {
   const scratch = useTempDir();

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { invokeGetPublicKey } from "../../../../../../cli/lib/evaluate/monitor/tlsInvoke";
-import { createSettingPlaceholder } from "../../../../../../cli/lib/evaluate/resources/secrets";
-import { sampleKeys } from "../../../../../support/sampleKeys";
+import { invokeGetPublicKey } from "../../../../../../cli/lib/evaluate/monitor/tlsGetPublicKey";
+import { createSettingPlaceholder } from "../../../../../../cli/lib/evaluate/resources/markAndRedactSecrets";
+import { sampleKeys } from "../../../../../support/util/sampleKeys";
 
 describe("invokeGetPublicKey", () => {
   for (const form of ["pkcs1", "pkcs8", "sec1", "openssh"] as const) {

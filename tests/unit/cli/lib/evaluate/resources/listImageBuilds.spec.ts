@@ -3,17 +3,17 @@ import { expect } from "chai";
 import {
   type ImageBuild,
   listImageBuilds,
-} from "../../../../../../cli/lib/evaluate/resources/imageBuilds";
-import type { Registration } from "../../../../../../cli/lib/evaluate/resources/resource";
+} from "../../../../../../cli/lib/evaluate/resources/listImageBuilds";
 import {
   markSecret,
   createPlaceholder,
-} from "../../../../../../cli/lib/evaluate/resources/secrets";
+} from "../../../../../../cli/lib/evaluate/resources/markAndRedactSecrets";
+import type { Registration } from "../../../../../../cli/lib/evaluate/resources/resourceTypesAndUrns";
 import { buildImage } from "../../../../../../cli/lib/images/build";
 import { ProcessRunner } from "../../../../../../cli/lib/pulumi/cli/subprocess";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { buildRegistration } from "../../../../../support/resources";
-import { useTempDir } from "../../../../../support/scratch";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { buildRegistration } from "../../../../../support/pulumi/evaluationBuilders";
+import { useTempDir } from "../../../../../support/util/tempDir";
 
 const image = (type: string) => (inputs: JsonObject) => buildRegistration(type, "i", { inputs });
 const classic = image("docker:index/image:Image");

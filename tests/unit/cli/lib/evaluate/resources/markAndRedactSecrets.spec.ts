@@ -10,14 +10,14 @@ import {
   collectConfigSecrets,
   collectSecretStrings,
   createSettingPlaceholder,
-} from "../../../../../../cli/lib/evaluate/resources/secrets";
+} from "../../../../../../cli/lib/evaluate/resources/markAndRedactSecrets";
 import {
   signatureKey,
   signatures,
   unknownValue,
   unwrapOutputValues,
-} from "../../../../../../cli/lib/evaluate/resources/signatures";
-import type { Json } from "../../../../../../cli/lib/util/json";
+} from "../../../../../../cli/lib/evaluate/resources/wireFormatSignatures";
+import type { Json } from "../../../../../../cli/lib/util/sortAndSearchJson";
 
 describe("secrets in Pulumi's wire format", () => {
   const value = {

@@ -1,13 +1,13 @@
 import { expect } from "chai";
+import { isSecret } from "../../../../../../cli/lib/evaluate/resources/markAndRedactSecrets";
 import {
   buildMockResponse,
   hasMockOutputs,
   hasPlaceholder,
   findPlaceholders,
-} from "../../../../../../cli/lib/evaluate/resources/placeholders";
-import { isSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { buildResourceRequest } from "../../../../../support/resources";
+} from "../../../../../../cli/lib/evaluate/resources/mockOutputPlaceholders";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { buildResourceRequest } from "../../../../../support/pulumi/evaluationBuilders";
 
 const respondTo = (type: string, inputs: JsonObject, secretOutputs: string[] = []) =>
   buildMockResponse(buildResourceRequest(type, "one", { inputs, secretOutputs }), undefined);

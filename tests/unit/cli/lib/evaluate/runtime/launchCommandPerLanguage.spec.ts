@@ -1,20 +1,20 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { runWithLanguageHost } from "../../../../../../cli/lib/evaluate/monitor/languageHost";
+import { runWithLanguageHost } from "../../../../../../cli/lib/evaluate/monitor/runWithLanguageHost";
 import {
   type ProgramCommand,
   buildProgramCommand,
   type ProgramLaunch,
   resolveEntryPoint,
-} from "../../../../../../cli/lib/evaluate/runtime/languages";
-import { startPluginProcess } from "../../../../../../cli/lib/evaluate/runtime/pluginProcess";
+} from "../../../../../../cli/lib/evaluate/runtime/launchCommandPerLanguage";
 import type { ProgramResult } from "../../../../../../cli/lib/evaluate/runtime/runProgram";
-import { readProject } from "../../../../../../cli/lib/yaml/projectFile";
-import { expectError, expectRejection } from "../../../../../support/errors";
+import { startPluginProcess } from "../../../../../../cli/lib/evaluate/runtime/startPluginProcess";
+import { readProject } from "../../../../../../cli/lib/yaml/readPulumiProjectFile";
+import { expectError, expectRejection } from "../../../../../support/mocha/errors";
 import { projectRoot } from "../../../../../support/projectFiles";
-import { buildEvaluationContext } from "../../../../../support/resources";
-import { type TempDir, useTempDir } from "../../../../../support/scratch";
+import { buildEvaluationContext } from "../../../../../support/pulumi/evaluationBuilders";
+import { type TempDir, useTempDir } from "../../../../../support/util/tempDir";
 
 const address = "127.0.0.1:1";
 

@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { buildProgramEnvironment } from "../../../../../../cli/lib/evaluate/runtime/environment";
+import { buildProgramEnvironment } from "../../../../../../cli/lib/evaluate/runtime/programEnvironmentVariables";
 import {
   extractErrorMessage,
   runProgram,
 } from "../../../../../../cli/lib/evaluate/runtime/runProgram";
-import { expectRejection } from "../../../../../support/errors";
-import { buildEvaluationContext } from "../../../../../support/resources";
+import { expectRejection } from "../../../../../support/mocha/errors";
+import { buildEvaluationContext } from "../../../../../support/pulumi/evaluationBuilders";
 
 describe("extractErrorMessage", () => {
   const header = "Running program '/a/index.js' failed with an unhandled exception:\n";

@@ -1,17 +1,20 @@
 import { expect } from "chai";
-import type { FieldChange } from "../../../../../../cli/lib/plan/compare/fields";
-import {
-  findReplaceOnChanges,
-  findReplacingPaths,
-} from "../../../../../../cli/lib/plan/compare/replacement";
 import {
   type SnapshotResource,
   createSecretMark,
-} from "../../../../../../cli/lib/plan/compare/snapshot";
-import { computePlan } from "../../../../../../cli/lib/plan/plan";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { listStepNames } from "../../../../../support/plans";
-import { buildSnapshotResource, buildStackSnapshot } from "../../../../../support/sides";
+} from "../../../../../../cli/lib/plan/compare/createRedactedSnapshot";
+import type { FieldChange } from "../../../../../../cli/lib/plan/compare/diffFields";
+import {
+  findReplaceOnChanges,
+  findReplacingPaths,
+} from "../../../../../../cli/lib/plan/compare/findReplacementReasons";
+import { computePlan } from "../../../../../../cli/lib/plan/computePlan";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { listStepNames } from "../../../../../support/plan/planBuilders";
+import {
+  buildSnapshotResource,
+  buildStackSnapshot,
+} from "../../../../../support/plan/snapshotBuilders";
 
 const changed = (path: string, more: Partial<FieldChange> = {}): FieldChange => ({
   path,

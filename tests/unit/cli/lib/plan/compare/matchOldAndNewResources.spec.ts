@@ -1,13 +1,16 @@
 import { expect } from "chai";
-import { ResourceMatcher } from "../../../../../../cli/lib/plan/compare/matchResources";
-import { getResourceKey } from "../../../../../../cli/lib/plan/compare/resourceKey";
 import {
   type SnapshotResource,
   createSecretMark,
-} from "../../../../../../cli/lib/plan/compare/snapshot";
-import { computePlan } from "../../../../../../cli/lib/plan/plan";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
-import { buildSnapshotResource, buildStackSnapshot } from "../../../../../support/sides";
+} from "../../../../../../cli/lib/plan/compare/createRedactedSnapshot";
+import { ResourceMatcher } from "../../../../../../cli/lib/plan/compare/matchOldAndNewResources";
+import { getResourceKey } from "../../../../../../cli/lib/plan/compare/urnToResourceKey";
+import { computePlan } from "../../../../../../cli/lib/plan/computePlan";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import {
+  buildSnapshotResource,
+  buildStackSnapshot,
+} from "../../../../../support/plan/snapshotBuilders";
 
 const resourceAt = (key: string, ...aliases: string[]): SnapshotResource =>
   buildSnapshotResource(key, {}, { aliases });

@@ -1,21 +1,21 @@
 import { expect } from "chai";
 import { renderPlanText } from "../../../../../../cli/commands/diff/renderText";
-import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
-import { markSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
+import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockResourceMonitor";
+import { markSecret } from "../../../../../../cli/lib/evaluate/resources/markAndRedactSecrets";
 import {
   signatureKey,
   signatures,
   unknownValue,
-} from "../../../../../../cli/lib/evaluate/resources/signatures";
-import { toReadableValue } from "../../../../../../cli/lib/plan/compare/readableValues";
-import { createSnapshot } from "../../../../../../cli/lib/plan/compare/snapshot";
-import { computePlan } from "../../../../../../cli/lib/plan/plan";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
+} from "../../../../../../cli/lib/evaluate/resources/wireFormatSignatures";
+import { createSnapshot } from "../../../../../../cli/lib/plan/compare/createRedactedSnapshot";
+import { toReadableValue } from "../../../../../../cli/lib/plan/compare/simplifyReferencesAndAssets";
+import { computePlan } from "../../../../../../cli/lib/plan/computePlan";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
 import {
   buildEvaluation,
   buildResourceRequest,
   buildEvaluationContext,
-} from "../../../../../support/resources";
+} from "../../../../../support/pulumi/evaluationBuilders";
 
 const signed = (kind: keyof typeof signatures, more: JsonObject): JsonObject => ({
   [signatureKey]: signatures[kind],

@@ -1,9 +1,12 @@
 import { expect } from "chai";
-import type { SnapshotResource } from "../../../../../../cli/lib/plan/compare/snapshot";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
-import { describePlanItems } from "../../../../../support/planItems";
-import { planResourceChange } from "../../../../../support/plans";
-import { buildSnapshotResource, buildFrontEndResource } from "../../../../../support/sides";
+import type { SnapshotResource } from "../../../../../../cli/lib/plan/compare/createRedactedSnapshot";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { planResourceChange } from "../../../../../support/plan/planBuilders";
+import { describePlanItems } from "../../../../../support/plan/planItemCases";
+import {
+  buildSnapshotResource,
+  buildFrontEndResource,
+} from "../../../../../support/plan/snapshotBuilders";
 
 const service = (spec: JsonObject, annotations: JsonObject = {}): SnapshotResource =>
   buildFrontEndResource("Service", { metadata: { annotations }, spec });

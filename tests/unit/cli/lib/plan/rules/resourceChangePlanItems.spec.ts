@@ -1,7 +1,10 @@
-import type { SnapshotResource } from "../../../../../../cli/lib/plan/compare/snapshot";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { describePlanItems } from "../../../../../support/planItems";
-import { buildSnapshotResource, buildFrontEndResource } from "../../../../../support/sides";
+import type { SnapshotResource } from "../../../../../../cli/lib/plan/compare/createRedactedSnapshot";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { describePlanItems } from "../../../../../support/plan/planItemCases";
+import {
+  buildSnapshotResource,
+  buildFrontEndResource,
+} from "../../../../../support/plan/snapshotBuilders";
 
 const pvc = (storageClassName: string, name = "one-data"): SnapshotResource =>
   buildFrontEndResource("PersistentVolumeClaim", { spec: { storageClassName } }, name);

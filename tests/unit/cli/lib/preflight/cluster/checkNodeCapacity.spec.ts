@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { findUnschedulablePod } from "../../../../../../cli/lib/preflight/cluster/capacity";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../../support/apiStub";
-import { buildKubeObject, createDesiredState } from "../../../../../support/declaredStack";
+import { findUnschedulablePod } from "../../../../../../cli/lib/preflight/cluster/checkNodeCapacity";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { buildKubeObject, createDesiredState } from "../../../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../../../support/kubernetes/fakeApiServer";
 
 const labels = { app: "one" };
 const containers = (cpu: string, memory = "1Gi") => [

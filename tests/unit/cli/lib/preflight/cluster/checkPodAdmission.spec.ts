@@ -3,10 +3,10 @@ import { expect } from "chai";
 import {
   checkBarePodAdmission,
   checkPodAdmission,
-} from "../../../../../../cli/lib/preflight/cluster/admission";
-import { type JsonObject, getObject } from "../../../../../../cli/lib/util/json";
-import { FakeApiServer } from "../../../../../support/apiStub";
-import { buildFrontEndStatefulSet } from "../../../../../support/declaredStack";
+} from "../../../../../../cli/lib/preflight/cluster/checkPodAdmission";
+import { type JsonObject, getObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { buildFrontEndStatefulSet } from "../../../../../support/cli/desiredState";
+import { FakeApiServer } from "../../../../../support/kubernetes/fakeApiServer";
 
 /** A fake API server that records the user of each request. */
 class AdmissionStub extends FakeApiServer {

@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import { findRejectedPods } from "../../../../../../cli/lib/preflight/cluster/admission";
-import { checkNamespaces } from "../../../../../../cli/lib/preflight/cluster/namespace";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { checkNamespaces } from "../../../../../../cli/lib/preflight/cluster/checkNamespaces";
+import { findRejectedPods } from "../../../../../../cli/lib/preflight/cluster/checkPodAdmission";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
 import {
   buildFrontEndStatefulSet,
   buildKubeObject,
   createDesiredState,
-} from "../../../../../support/declaredStack";
-import { FakeOpenShift, uidRangeAnnotation } from "../../../../../support/openShift";
+} from "../../../../../support/cli/desiredState";
+import { FakeOpenShift, uidRangeAnnotation } from "../../../../../support/kubernetes/fakeOpenShift";
 
 const securityContext = { runAsUser: 9869, fsGroup: 9869 };
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { findQuotaViolations } from "../../../../../../cli/lib/preflight/cluster/quotas";
-import { useFakeApiServer } from "../../../../../support/apiStub";
-import { buildKubeObject, createDesiredState } from "../../../../../support/declaredStack";
+import { buildKubeObject, createDesiredState } from "../../../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../../../support/kubernetes/fakeApiServer";
 
 const quota =
   'services "one" is forbidden: exceeded quota: team, requested: services.loadbalancers=1';

@@ -3,12 +3,12 @@ import {
   listGrantedPermissions,
   listRequiredPermissions,
 } from "../../../../../../cli/lib/preflight/cluster/requiredPermissions";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
 import {
   buildKubeObject,
   buildDesiredResource,
   createDesiredState,
-} from "../../../../../support/declaredStack";
+} from "../../../../../support/cli/desiredState";
 
 describe("listRequiredPermissions", () => {
   const patch = { type: "kubernetes:core/v1:PersistentVolumeClaimPatch" };

@@ -1,14 +1,14 @@
-import { checkCertificates } from "../../../../../../cli/lib/preflight/network/certificates";
+import { checkCertificates } from "../../../../../../cli/lib/preflight/network/checkCertificateSecrets";
+import { checkIssuers } from "../../../../../../cli/lib/preflight/network/checkCertManagerIssuers";
 import { checkIngress } from "../../../../../../cli/lib/preflight/network/ingress";
-import { checkIssuers } from "../../../../../../cli/lib/preflight/network/issuers";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { TestCa, type CertificateFiles } from "../../../../../support/authority";
-import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../../support/declaredStack";
+import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../../support/cli/desiredState";
 import {
   describePreflightCheck,
   type PreflightCase,
   type ApiServerOverrides,
-} from "../../../../../support/looks";
+} from "../../../../../support/cli/preflightCases";
+import { TestCa, type CertificateFiles } from "../../../../../support/util/testCa";
 
 const ingress = (spec: JsonObject, annotations: JsonObject = {}): JsonObject =>
   buildKubeObject("Ingress", "one", { metadata: { annotations }, spec });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { findBlockedTraffic } from "../../../../../../cli/lib/preflight/network/networkPolicies";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
-import { useFakeApiServer } from "../../../../../support/apiStub";
-import { buildKubeObject, createDesiredState } from "../../../../../support/declaredStack";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { buildKubeObject, createDesiredState } from "../../../../../support/cli/desiredState";
+import { useFakeApiServer } from "../../../../../support/kubernetes/fakeApiServer";
 
 const labels = (component: string): JsonObject => ({ "app.kubernetes.io/component": component });
 const workloadSpec = (component: string): JsonObject => ({

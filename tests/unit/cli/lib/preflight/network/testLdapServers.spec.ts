@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { parseLdapResults } from "../../../../../../cli/lib/preflight/network/ldap";
+import { parseLdapResults } from "../../../../../../cli/lib/preflight/network/testLdapServers";
 
 describe("parseLdapResults", () => {
   const server = { name: "server 1", host: "ldap.example.net", port: 636, base: "dc=a" };

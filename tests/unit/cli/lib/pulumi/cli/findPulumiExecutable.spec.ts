@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect } from "chai";
-import { findPulumi } from "../../../../../../cli/lib/pulumi/cli/executable";
+import { findPulumi } from "../../../../../../cli/lib/pulumi/cli/findPulumiExecutable";
 import { pulumi } from "../../../../../../cli/lib/pulumi/cli/runner";
-import { useTempDir } from "../../../../../support/scratch";
+import { useTempDir } from "../../../../../support/util/tempDir";
 
 describe("Pulumi from the npm package", () => {
   const scratch = useTempDir();

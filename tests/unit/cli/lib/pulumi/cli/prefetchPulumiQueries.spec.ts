@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { withPrefetch } from "../../../../../../cli/lib/pulumi/cli/prefetch";
+import { withPrefetch } from "../../../../../../cli/lib/pulumi/cli/prefetchPulumiQueries";
 import type { ExecOptions, PulumiCli } from "../../../../../../cli/lib/pulumi/cli/runner";
 
 describe("withPrefetch", () => {

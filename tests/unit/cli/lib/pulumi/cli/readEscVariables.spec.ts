@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { parseEscVariables } from "../../../../../../cli/lib/pulumi/cli/escEnvironment";
+import { parseEscVariables } from "../../../../../../cli/lib/pulumi/cli/readEscVariables";
 
 describe("parseEscVariables", () => {
   it("parses the second table of pulumi config, including multi-line values", () => {

@@ -7,7 +7,7 @@ import {
   parseJsonOutput,
   pulumi,
 } from "../../../../../../cli/lib/pulumi/cli/runner";
-import { useTempDir } from "../../../../../support/scratch";
+import { useTempDir } from "../../../../../support/util/tempDir";
 
 describe("Pulumi CLI runner", () => {
   const scratch = useTempDir();

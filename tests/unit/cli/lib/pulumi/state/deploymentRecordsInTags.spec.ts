@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { Backend } from "../../../../../../cli/lib/pulumi/state/backend";
 import {
   consumeDowntimeForecasts,
   writeForecasts,
-} from "../../../../../../cli/lib/pulumi/state/stackTags";
-import { FakePulumiCli } from "../../../../../support/pulumiStub";
+} from "../../../../../../cli/lib/pulumi/state/deploymentRecordsInTags";
+import { Backend } from "../../../../../../cli/lib/pulumi/state/findAndUseBackend";
+import { FakePulumiCli } from "../../../../../support/cli/fakePulumiCli";
 
 describe("takeForecasts", () => {
   it("returns the stored downtimes, rounded, and only once", async () => {

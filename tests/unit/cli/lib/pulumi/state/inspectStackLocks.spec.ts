@@ -2,8 +2,11 @@ import { spawnSync } from "node:child_process";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { parseLocks, describeLocks } from "../../../../../../cli/lib/pulumi/state/lock";
-import { CliHarness } from "../../../../../support/operation";
+import {
+  parseLocks,
+  describeLocks,
+} from "../../../../../../cli/lib/pulumi/state/inspectStackLocks";
+import { CliHarness } from "../../../../../support/cli/cliHarness";
 
 const { pid: exitedPid } = spawnSync("true");
 const time = "2026-12-23T21:23:00Z";

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Backend } from "../../../../../../cli/lib/pulumi/state/backend";
-import { clearInterruptedJobs } from "../../../../../../cli/lib/pulumi/state/checkpoint";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
-import { FakePulumiCli } from "../../../../../support/pulumiStub";
+import { Backend } from "../../../../../../cli/lib/pulumi/state/findAndUseBackend";
+import { clearInterruptedJobs } from "../../../../../../cli/lib/pulumi/state/readStackState";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { FakePulumiCli } from "../../../../../support/cli/fakePulumiCli";
 
 const operation = (type: string, resource: string) => ({ type, resource: { type: resource } });
 const job = operation("creating", "kubernetes:batch/v1:Job");
