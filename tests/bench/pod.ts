@@ -46,8 +46,9 @@ async function measurePodStart(
   const seconds = await measureSeconds(async () => {
     await applyManifests(statefulSets);
     // The sshd container starts long before oned responds.
-    while ((await tryExecInPod(frontEnd.getContainerRef("sshd"), waitForOned)).code !== 0)
+    while ((await tryExecInPod(frontEnd.getContainerRef("sshd"), waitForOned)).code !== 0) {
       await sleep(500);
+    }
   });
   await frontEnd.waitUntilReady();
   return seconds;

@@ -70,7 +70,7 @@ export async function runPreflightChecks(
     context.evaluate(options),
   ]);
   const [images, cluster] = await Promise.all([
-    checkImages(stack, await getDockerEnvironment(backend, execOptions)),
+    getDockerEnvironment(backend, execOptions).then((env) => checkImages(stack, env)),
     checkCluster(options, stack, backend, context),
   ]);
   return [...addSubject("Engine", engine), ...addSubject("State", state), ...images, ...cluster];

@@ -1,3 +1,4 @@
+import { shell } from "../../../components/util";
 import type { AdoptionOptions } from "../../lib/adopt/reconcileStateWithCluster";
 import { type CommandSpec, flag, stackOption } from "../../lib/args/commandSpec";
 import { checkHyphens, commandName } from "../../lib/args/parse";
@@ -45,7 +46,7 @@ export function getOperationSpec(command: StackOperation): CommandSpec {
       ...(flags[command] ?? { "local-state": localFlags["local-state"] }),
     },
     notes: `Other options are forwarded to Pulumi, such as --yes (don't prompt) and --diff (show each change).
-To list them, run \`${commandName} pulumi ${command} --help\`.`,
+To list them, run \`${commandName} ${shell`pulumi ${command} --help`}\`.`,
   };
 }
 

@@ -32,8 +32,9 @@ export class Operator {
       unsettled = (await this.cloud.listVms()).filter(({ state }) => !settled.includes(state));
       if (unsettled.length === 0) return true;
       const places = await this.cloud.readPlacement();
-      for (const machine of unsettled)
+      for (const machine of unsettled) {
         await this.recoverIfStuck(machine, places.get(machine.id) ?? "");
+      }
       return false;
     };
     await eventually("all VMs are in a stable state", isSettled, 240, 1000).catch(

@@ -107,7 +107,7 @@ export class VmUsers {
       this.promise(id, promised);
     } catch (error) {
       // A rejected call changes nothing.
-      if (before !== undefined && /^vm\./.test(error instanceof Error ? error.message : "")) {
+      if (before !== undefined && error instanceof Error && error.message.startsWith("vm.")) {
         this.promised.set(id, before);
       }
     }

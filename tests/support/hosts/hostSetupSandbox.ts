@@ -72,8 +72,9 @@ export class HostSetupSandbox {
       "apt-get": `case "$*" in *node-kvm) ${installLibvirtScript} ;; esac`,
       ...behaviors,
     };
-    for (const [name, action] of Object.entries(scripts))
+    for (const [name, action] of Object.entries(scripts)) {
       this.directory.write(`does/${name}`, action);
+    }
     const [id = "", version = ""] = system.split(" ");
     this.directory.write(
       "etc/os-release",

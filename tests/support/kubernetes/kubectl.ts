@@ -102,8 +102,9 @@ export async function waitForJob(namespace: string, job: string): Promise<string
   const wait = ["wait", ...jobArgs, `--for=${anyCondition}`, "--timeout=590s"];
   const { stderr } = await tryKubectl(wait, { seconds: 600 });
   const log = await kubectl(["logs", ...jobArgs]);
-  if ((await readJsonPath("{.status.succeeded}", ...jobArgs)) !== "1")
+  if ((await readJsonPath("{.status.succeeded}", ...jobArgs)) !== "1") {
     throw new Error(`${stderr}\n${log}`);
+  }
   return log;
 }
 

@@ -145,8 +145,9 @@ export class ClusterModel {
     this.outputs = { imageReference: "any", hypervisorStates: [host] };
     const { claims = [], key = "" } = this.pod ?? {};
     const claim = getStringAt(this.args, "storage.existingClaim") || "data-one-0";
-    if (claims[0] !== `${this.namespace}/${claim}`)
+    if (claims[0] !== `${this.namespace}/${claim}`) {
       this.data.violations.push(`the pod lacks ${claim}`);
+    }
     if (new Set(claims).size < claims.length) this.data.violations.push("pods share a volume");
     // A hypervisor that was off receives its keys when it returns.
     if (!this.isOff) this.enroll();
@@ -184,8 +185,9 @@ export class ClusterModel {
   private remove({ resource: { name: resourceName, type, inputs, lifecycle } }: StateEntry): void {
     const kind = getResourceKind({ type, inputs });
     if (lifecycle?.isRetained === true) return;
-    if (type.endsWith(":SecretPatch"))
+    if (type.endsWith(":SecretPatch")) {
       this.retainedPasswords.delete(this.identifyRetained(resourceName));
+    }
     if (!/^(Namespace|PersistentVolumeClaim)$/.test(kind)) return;
     const [name, namespace] = [
       getStringAt(inputs, "metadata.name"),

@@ -1,6 +1,5 @@
 import { expect } from "chai";
 import type { Rule } from "../../../components/validation/collectValidationErrors";
-import { type LooseArgs, problemsOf } from "./looseArgs";
 
 /** Valid values, including edge cases, and invalid values. */
 export interface RuleCases<T> {
@@ -23,31 +22,6 @@ export function describeRule<T>(
     for (const value of refused) {
       it(`rejects ${abbreviate(value)}`, () => {
         expect(rule(value)).to.match(/^[a-z]\S* .+[.?]$/s);
-      });
-    }
-  });
-}
-
-/** Tests arguments against a table: those that are right, and words of the one problem with each wrong one. */
-export function itJudges(
-  subject: string,
-  argsOf: (value: LooseArgs) => LooseArgs,
-  table: {
-    readonly allowed?: readonly LooseArgs[];
-    readonly refused: readonly (readonly [value: LooseArgs, words: string])[];
-  },
-): void {
-  describe(subject, () => {
-    for (const value of table.allowed ?? []) {
-      it(`may be ${abbreviate(value)}`, () => {
-        expect(problemsOf(argsOf(value))).to.deep.equal([]);
-      });
-    }
-    for (const [value, words] of table.refused) {
-      it(`can't be ${abbreviate(value)}: ${words}`, () => {
-        const problems = problemsOf(argsOf(value));
-        expect(problems).to.have.length(1);
-        expect(problems[0]).to.contain(words).and.not.to.contain("canary");
       });
     }
   });

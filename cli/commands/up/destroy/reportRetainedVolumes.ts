@@ -27,7 +27,8 @@ export function getVolumeOutcome(resources: readonly JsonObject[]): VolumeOutcom
     namespace: getString(resource, "inputs", "metadata", "namespace") ?? "default",
     parent: getString(resource, "parent"),
     // Deleting a Patch resource leaves the Kubernetes object in place.
-    isKept: resource["retainOnDelete"] === true || /Patch$/.test(getString(resource, "type") ?? ""),
+    isKept:
+      resource["retainOnDelete"] === true || (getString(resource, "type") ?? "").endsWith("Patch"),
   }));
   const namespaces = objects
     .filter(({ type, isKept }) => type === "kubernetes:core/v1:Namespace" && !isKept)

@@ -129,14 +129,18 @@ function buildNodeCommand(
   }
   const sdkRunner = [
     findSdkRunner(program),
-    ...[`--monitor=${address}`, `--engine=${address}`, `--pwd=${cwd}`, entry],
+    `--monitor=${address}`,
+    `--engine=${address}`,
+    `--pwd=${cwd}`,
+    entry,
   ];
   // Bun reads TypeScript itself.
   if (project.language === "bun") return { file: "bun", args: sdkRunner };
   // The SDK captures a stack trace for each promise, which dominates the run time of a large program.
   const options = [
     ...(traces ? [] : ["--stack-trace-limit=1"]),
-    ...["--min-semi-space-size=16", "--max-semi-space-size=64"],
+    "--min-semi-space-size=16",
+    "--max-semi-space-size=64",
     ...project.nodeArguments,
   ];
   const runtimeDir = path.join(packageRoot(), "bin/cli/lib/evaluate/runtime");
@@ -200,7 +204,9 @@ function buildPythonCommand({ project, cwd, program, traces }: ProgramLaunch): R
   return {
     file: interpreters.find((location) => existsSync(location)) ?? "python3",
     args: [
-      ...["-u", path.join(packageRoot(), "cli/lib/evaluate/runtime/program.py"), cwd],
+      "-u",
+      path.join(packageRoot(), "cli/lib/evaluate/runtime/program.py"),
+      cwd,
       path.resolve(cwd, program),
     ],
     env: traces ? { REHEARSAL_TRACES: "1" } : {},

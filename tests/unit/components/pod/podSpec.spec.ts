@@ -72,8 +72,9 @@ describe("the front-end pod", () => {
     const image = { reference: "a:1", pullPolicy: "Always", pullSecrets: ["login"] } as const;
     const pod = await deployPodSpec({ image: { ...image, pullSecrets: ["login"] }, scheduling });
     expect(pod).to.deep.include({ imagePullSecrets: [{ name: "login" }], ...scheduling });
-    for (const { imagePullPolicy } of listPodContainers(pod))
+    for (const { imagePullPolicy } of listPodContainers(pod)) {
       expect(imagePullPolicy).to.equal("Always");
+    }
   });
 
   it("selects nodes with the built image's architecture, unless the user sets one", async () => {

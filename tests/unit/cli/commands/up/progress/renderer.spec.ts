@@ -60,8 +60,9 @@ describe("ProgressRenderer", () => {
       renderer.onEvent(buildStepDoneEvent(step));
     }
     renderer.render();
-    for (const step of [secret("d"), role])
+    for (const step of [secret("d"), role]) {
       [buildStepStartEvent(step), buildStepDoneEvent(step)].forEach(renderer.onEvent);
+    }
     renderer.render();
     time = 18_000;
     renderer.onEvent(buildStepDoneEvent(pods));
