@@ -66,7 +66,6 @@ export function buildRetainedPasswordsVolumes(
   return { volumes: [buildRetainedPasswordsVolume(scope)], volumeMounts: [retainedPasswordsMount] };
 }
 
-/** Builds the volume for `retainedPasswordsMount`. */
 export function buildRetainedPasswordsVolume(
   scope: Pick<Scope, "name">,
 ): k8s.types.input.core.v1.Volume {

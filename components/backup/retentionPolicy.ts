@@ -36,7 +36,6 @@ const resticFlags = [
 
 const countRule = wholeNumberRule("a number of backups", 0, 99_999);
 
-/** Validates the retention policy, or returns the default policy. */
 export function resolveRetention(problems: Problems, retention?: Retention): Retention {
   if (retention === undefined) return defaultRetention;
   for (const [key] of resticFlags) {

@@ -3,7 +3,6 @@ import type { Problems } from "../validation";
 import { type ResolvedSetting, SettingAction } from "./onecfgPatchSettings";
 import { isKeyWithin } from "./parseOnecfgKeyPath";
 
-/** Settings that may set the daemons' log levels. */
 export interface LogSettings extends DaemonSettings {
   readonly configurationChanges: readonly ResolvedSetting[];
 }

@@ -57,7 +57,6 @@ const fileRule: Rule<string> = (value) =>
       ? `is not an OpenNebula configuration file. Use the full path, "${suggestFullPath(value)}".`
       : "is not an OpenNebula configuration file. Use a path under /etc/one or /var/lib/one/remotes/etc.";
 
-/** Validates the `settings` input and applies defaults. */
 export function resolveSettingList(
   problems: Problems,
   settings: readonly Setting[] = [],

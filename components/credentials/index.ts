@@ -3,10 +3,5 @@ export { type Credentials, resolveCredentials } from "./settings";
 export { privateKeyInput, publicKeyRule } from "./sshKeyValidation";
 export * from "./keyRotation";
 export { derivePublicKey } from "./derivePublicKey";
-export {
-  createCredentials,
-  createRandomPassword,
-  createRandomPasswords,
-  type FrontEndSecrets,
-} from "./generateCredentials";
+export * from "./generateCredentials";
 export { type RestoredCredentials, readRestoredCredentials } from "./readRestoredCredentials";

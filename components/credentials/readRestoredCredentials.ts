@@ -3,7 +3,6 @@ import { CodedError, GuardError } from "../util";
 import { formatSecretViolation } from "../validation";
 import type { Credentials } from "./settings";
 
-/** Credentials read from a backup. */
 export interface RestoredCredentials {
   readonly oneadminPassword: pulumi.Output<string>;
   readonly sshPrivateKey: pulumi.Output<string>;

@@ -2,7 +2,6 @@ import { oned, sshAgent, sshd, tls, getTlsPorts } from "./coreDaemons";
 import type { Daemon, DaemonConfiguration, DaemonPort } from "./daemonTypes";
 import { buildPortProbes } from "./probes";
 
-/** Path of Sunstone in FireEdge. */
 export const sunstonePath = "/fireedge/sunstone";
 
 /** Defines one of OpenNebula's Ruby API servers, which all have a single port and the same configuration layout. */

@@ -29,7 +29,6 @@ export interface PortSettings extends DaemonSettings {
   readonly monitorPort: number;
 }
 
-/** Lists the ports that the front-end listens on with these settings. */
 export function getListeningPorts({ version, monitorPort, ...settings }: PortSettings): Port[] {
   const running = listEnabledDaemons(settings).map(({ name }) => name);
   const ports = portTable.filter(

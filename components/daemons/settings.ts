@@ -6,7 +6,6 @@ import { checkResources } from "./validateRequestsAndLimits";
 
 type ResolvedDaemonArgs = WithDefaults<OptionalLoggingRole, "enabled" | "onFailure" | "resources">;
 
-/** Validates the `services` input and applies defaults. */
 export function resolveDaemons(problems: Problems, services: Services = {}): Services {
   const resolved = daemons.map((daemon) => {
     const args = applyDefaults(daemon, services);
@@ -23,7 +22,6 @@ export function getDaemon(name: DaemonName): Daemon<DaemonName> {
   return daemon;
 }
 
-/** Returns the inputs of a daemon, with defaults applied. */
 export function getDaemonSettings(services: Services, name: DaemonName): ResolvedDaemonArgs {
   return applyDefaults(getDaemon(name), services);
 }

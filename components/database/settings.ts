@@ -67,7 +67,6 @@ export interface BundledServer {
   readonly migrateFrom?: string;
 }
 
-/** Resolved settings of an external or bundled database server. */
 export type DatabaseSettings = ExternalServer | BundledServer;
 
 /** Returns the external server's settings, or undefined for a bundled server and for SQLite. */
@@ -77,7 +76,6 @@ export function getExternalDatabase(
   return database === undefined || "bundled" in database ? undefined : database;
 }
 
-/** Default port and database name. */
 export const databaseDefaults = { port: 3306, name: "opennebula" } as const;
 
 const databaseNameRule: Rule<string> = (value) =>

@@ -1,12 +1,7 @@
 // Hypervisors outside the Kubernetes cluster: their enrollment, patching and fencing.
 export { enrollHypervisors } from "./enrollment";
 export * from "./enrollmentSettings";
-export {
-  buildEnrollCommand,
-  buildHostSetupScript,
-  buildPackageInstallScript,
-  buildPrepareCommand,
-} from "./hostSetupScript";
+export * from "./hostSetupScript";
 export { type HypervisorState, parseHypervisorStates } from "./parseEnrollmentResult";
 export * from "./settings";
 export type { PowerControl } from "./fencing/deviceSettings";

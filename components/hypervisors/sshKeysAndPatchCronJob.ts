@@ -9,7 +9,6 @@ import type { HostLogin } from "./enrollmentSettings";
 
 type Volume = k8s.types.input.core.v1.Volume;
 
-/** Builds the Job's mount for a volume with SSH keys. */
 export function buildKeysMount({ name }: Volume): k8s.types.input.core.v1.VolumeMount {
   return { name, mountPath: pulumi.interpolate`/etc/opennebula/${name}` };
 }

@@ -9,15 +9,7 @@ export {
   PullPolicy,
   resolveImage,
 } from "./resolveAndBuildImage";
-export {
-  createCronJob,
-  createJob,
-  getCronJobName,
-  buildCronJobSpec,
-  type JobArgs,
-  buildJobSpec,
-  noSidecarLabels,
-} from "./jobSpecs";
+export * from "./jobSpecs";
 export { buildProxyVariables } from "./proxyEnvironment";
 export { findPublishedImage } from "./publishedImages";
 export { imageReferenceRule, splitNameAndTag, versionRule } from "./referenceValidation";

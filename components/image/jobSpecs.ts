@@ -65,7 +65,6 @@ export function createJob(
 /** Disables Istio's sidecar, which would keep running and prevent the Job from completing. */
 export const noSidecarLabels = { "sidecar.istio.io/inject": "false" };
 
-/** Builds the spec of a Job or of a CronJob's Job template. */
 export function buildJobSpec(scope: Scope, runtime: Runtime, job: JobArgs): JobSpec {
   return {
     // A retry would fail the same way. The Pulumi provider detects a failure only through this limit or the deadline.

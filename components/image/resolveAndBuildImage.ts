@@ -16,7 +16,6 @@ import { type ProxySettings, buildProxyVariables } from "./proxyEnvironment";
 import { findPublishedImage } from "./publishedImages";
 import { imageReferenceRule, platformRule, registryRule } from "./referenceValidation";
 
-/** Kubernetes image pull policy. */
 export const PullPolicy = {
   IfNotPresent: "IfNotPresent",
   Always: "Always",

@@ -24,7 +24,6 @@ export const SamlMappingMode = {
 } as const;
 export type SamlMappingMode = (typeof SamlMappingMode)[keyof typeof SamlMappingMode];
 
-/** A trusted SAML identity provider. */
 export interface IdentityProvider {
   /** Entity ID of the provider, as in the Issuer element of its assertions. Sets `:issuer` in saml_auth.conf. */
   issuer: pulumi.Input<string>;

@@ -6,12 +6,7 @@ export * from "./policy/parseEgressServerUrl";
 export * from "./service/exposeSettings";
 export { listLoopbackDaemons } from "./service/externalPorts";
 export { listGkeAddressWarnings } from "./service/loadBalancerWarnings";
-export {
-  createNetwork,
-  omitAutoAddress,
-  type Network,
-  serializeProxyEntries,
-} from "./createServicesAndPolicy";
+export * from "./createServicesAndPolicy";
 export { allowPeers } from "./policy/networkPolicy";
 export type { AccessPeer } from "./policy/peers";
 export * from "./transparentProxyValidation";

@@ -9,7 +9,6 @@ import {
   type WithDefaults,
 } from "../validation";
 
-/** An Ingress that routes `publicUrl` to Sunstone. */
 export interface SunstoneIngress {
   /** Name of the IngressClass. Default: the cluster's default IngressClass. */
   className?: pulumi.Input<string>;

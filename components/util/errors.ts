@@ -18,7 +18,6 @@ export class CodedError extends Error {
 /** Rejects an operation that would lose data or break a running front-end. */
 export class GuardError extends CodedError {}
 
-/** Returns true if `error` is a `CodedError` with the given code. */
 export function hasErrorCode(error: unknown, code: ErrorCode): error is CodedError {
   return error instanceof CodedError && error.code === code;
 }

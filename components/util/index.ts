@@ -3,14 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-export {
-  CodedError,
-  type ErrorCode,
-  getErrorMessage,
-  GuardError,
-  hasErrorCode,
-  tryOrUndefined,
-} from "./errors";
+export * from "./errors";
 export { getUserHomeDir } from "./homeDir";
 export * from "./json";
 export { containsUnknowns, isOutput } from "./detectOutputsAndUnknowns";
@@ -18,7 +11,6 @@ export { shell } from "./shellQuote";
 export { repairStackTrace } from "./stackTraceWorkaround";
 export { compareVersions, isAtLeast, isNewerThanTested, newestTestedVersion } from "./versions";
 
-/** Name of this package, as in its package.json. */
 export const packageName = "opennebula-kubernetes";
 
 /** Type token of the component. It is part of URNs, so changing it requires an alias. */

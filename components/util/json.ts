@@ -9,7 +9,6 @@ export function isObject(value: unknown): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Parses JSON, or returns undefined if the text is invalid. */
 export function tryParseJson(text: string): Json | undefined {
   return tryOrUndefined(() => JSON.parse(text) as Json);
 }
@@ -41,12 +40,10 @@ export function getArray(value: Json | undefined, ...path: readonly string[]): J
   return Array.isArray(found) ? found : [];
 }
 
-/** Returns the objects in the array at a property path. */
 export function getObjects(value: Json | undefined, ...path: readonly string[]): JsonObject[] {
   return getArray(value, ...path).filter(isObject);
 }
 
-/** Returns the strings in the array at a property path. */
 export function getStrings(value: Json | undefined, ...path: readonly string[]): string[] {
   return getArray(value, ...path).filter((item) => typeof item === "string");
 }
@@ -66,7 +63,6 @@ export function replaceDeep(
   return mapObject(value, (item, key) => replaceDeep(item, replace, [...path, key]));
 }
 
-/** Maps the values of an object. */
 export function mapObject(
   value: JsonObject,
   change: (item: Json, key: string) => Json,

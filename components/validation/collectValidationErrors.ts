@@ -31,7 +31,6 @@ export type ProblemCode =
   | "NotSupported"
   | "UnknownProperty";
 
-/** One invalid input. */
 export interface Problem {
   readonly code: ProblemCode;
   /** Path of the input, such as `hypervisors[0].name`. */

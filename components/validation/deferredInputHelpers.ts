@@ -2,7 +2,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { CodedError } from "../util";
 import { Problems } from "./collectValidationErrors";
 
-/** Returns true for an Output or a Promise. */
 export function isDeferred(value: unknown): value is pulumi.Output<unknown> | Promise<unknown> {
   return pulumi.Output.isInstance(value) || value instanceof Promise;
 }

@@ -136,7 +136,6 @@ export function stringAt(value: unknown, path: readonly string[]): string | unde
   return typeof found === "string" ? found : undefined;
 }
 
-/** Returns the array at a path, or an empty one. */
 export function arrayAt(value: unknown, path: readonly string[]): unknown[] {
   const found = valueAt(value, path);
   return Array.isArray(found) ? found : [];

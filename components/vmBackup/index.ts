@@ -1,11 +1,5 @@
 // VM backups through OpenNebula's backup jobs: repository, schedule and restore tests.
 export { buildVmBackupCaFiles } from "./caCertificateFile";
 export { createVmBackup } from "./jobs";
-export {
-  resolveVmBackup,
-  type VmBackup,
-  type VmBackupRepository,
-  type VmBackupTrial,
-  type VmBackupVolume,
-} from "./settings";
+export * from "./settings";
 export { createVmBackupVolume } from "./volume";

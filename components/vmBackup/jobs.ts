@@ -18,7 +18,6 @@ import { sshClientMounts, buildSshClientVolumes } from "../pod";
 import { type DriverLocation, getCertificatePath } from "./caCertificateFile";
 import type { VmBackupSettings } from "./settings";
 
-/** Front-end resources that the VM backup Jobs depend on. */
 interface VmBackupDependencies extends ReplicationDependencies {
   readonly network: Pick<Network, "pod" | "hostname">;
   /** Passwords of the front-end's backups. `password` is empty if those backups are disabled. */

@@ -36,7 +36,6 @@ export async function runBackup(
   return { text: formatBackupResults(results), code };
 }
 
-/** Formats one line per front-end. */
 export function formatBackupResults(results: readonly BackupRun[]): string {
   return results.map((result) => `${toSingleLine(formatResult(result))}\n`).join("");
 }

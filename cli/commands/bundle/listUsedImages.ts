@@ -21,7 +21,6 @@ export interface UsedImage {
   readonly isLocal: boolean;
 }
 
-/** Lists the images of all pod templates in a stack. */
 export function listUsedImages({ resources, images }: DesiredState): UsedImage[] {
   const found = new Map<string, UsedImage>();
   for (const container of resources.flatMap(({ object = {} }) => listContainers(object))) {

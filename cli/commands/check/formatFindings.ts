@@ -32,7 +32,6 @@ export function formatCheckFinding({ severity, sentence, advice }: Finding): str
   return advice === undefined ? first : `${first}${indent}${toSingleLine(advice)}\n`;
 }
 
-/** Formats the repair steps of a finding, indented below it. */
 export function formatRepairSteps({ repair }: Finding): string {
   return repair.map((step, index) => `${indent}${index + 1}. ${toSingleLine(step)}\n`).join("");
 }

@@ -16,7 +16,6 @@ import { UsageError, tryOrUndefined } from "../../lib/util/errors";
 import { findExecutable } from "../../lib/util/findExecutablesAndPlugins";
 import { clusterTools, clusterToolCommands } from "./clusterToolCommands";
 
-/** A local cluster that `demo` created. */
 export interface DemoCluster {
   readonly tool: LocalClusterTool;
   /** The name has a random suffix, so it can't match one of the user's clusters. */

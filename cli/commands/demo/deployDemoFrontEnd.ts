@@ -16,7 +16,6 @@ import { formatShortList } from "../../lib/util/messageFormatting";
 import { type JsonObject, getObjects, getString, getValue } from "../../lib/util/sortAndSearchJson";
 import { pollUntil } from "../../lib/util/withTimeoutFallback";
 
-/** Namespace of all demo objects. */
 export const namespace = "opennebula-demo";
 const name = "opennebula";
 const label = "opennebula-kubernetes/demo";

@@ -24,7 +24,6 @@ export function createCommandRunner(directory: string, stack: string): CommandRu
     });
 }
 
-/** Returns the component steps of the front-ends that already exist. */
 function findExistingFrontEnds({ steps }: StackPlan): PlanStep[] {
   return steps.filter(({ type, before }) => type === componentType && before !== undefined);
 }

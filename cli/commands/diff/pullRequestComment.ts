@@ -46,7 +46,6 @@ export function getGitHubThread(env: NodeJS.ProcessEnv): CommentThread {
   };
 }
 
-/** Returns the merge request that the current GitLab pipeline runs for. */
 export function getGitLabThread(env: NodeJS.ProcessEnv): CommentThread {
   // A fork's pipeline runs in the fork, but the merge request belongs to the upstream project.
   const project = env["CI_MERGE_REQUEST_PROJECT_ID"] || requireVariable(env, "CI_PROJECT_ID");

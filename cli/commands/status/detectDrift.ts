@@ -25,7 +25,6 @@ export interface ObjectDrift {
   readonly fields: readonly string[];
 }
 
-/** Drift message for an object that is missing from the cluster. */
 export const missingObjectMessage = "doesn't exist";
 
 interface DriftContext {

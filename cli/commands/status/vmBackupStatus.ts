@@ -21,7 +21,6 @@ export interface VmBackupEntry {
   readonly leftOut: string | undefined;
 }
 
-/** Result of the last restore test. */
 export interface VmRestoreTest {
   readonly time: string;
   /** ID of the restored VM. */

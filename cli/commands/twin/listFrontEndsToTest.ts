@@ -18,7 +18,6 @@ export interface ImageRelease {
   readonly pullSecrets?: readonly string[];
 }
 
-/** A front-end whose upgrade is tested. */
 export interface UpgradeTarget {
   readonly name: string;
   readonly namespace: string;

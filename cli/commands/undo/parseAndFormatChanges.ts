@@ -51,7 +51,6 @@ export function formatObjectChanges(changes: readonly ObjectChange[], now = new 
   return lines.join("");
 }
 
-/** Formats an object's kind, ID and name. */
 export function formatObjectTitle({ kind, id, name }: ObjectChange): string {
   return kind === "rule" ? `rule "${name}"` : `${kind} ${id} ${truncate(toSingleLine(name), 40)}`;
 }

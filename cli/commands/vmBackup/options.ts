@@ -15,7 +15,6 @@ export interface VmBackupRequest {
   readonly args: readonly string[];
 }
 
-/** Options that are forwarded to the entrypoint command. */
 const forwardedOptions = ["in-place", "disk", "bridge", "from-copy", "as-of"] as const;
 
 /** Descriptions of the required positional arguments of each action. */

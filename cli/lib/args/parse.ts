@@ -19,7 +19,6 @@ export type ParsedArguments<Specs extends OptionSpecs> = OptionValues<Specs> & {
   readonly positionals: readonly string[];
 };
 
-/** Returns true if the arguments include `--help` or `-h`. */
 export function hasHelpFlag(args: readonly string[]): boolean {
   return args.includes("--help") || args.includes("-h");
 }

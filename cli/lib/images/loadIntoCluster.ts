@@ -14,7 +14,6 @@ import { buildImage } from "./build";
 
 type Target = Pick<KubeContext, "kubeconfig" | "context">;
 
-/** A tool that runs a local Kubernetes cluster. */
 export type LocalClusterTool = "kind" | "k3d" | "minikube";
 
 const loaders: Readonly<
@@ -187,7 +186,6 @@ function isImageOnNode(node: JsonObject, name: string): boolean {
   return names.some((stored) => stored === name || stored.endsWith(`/${name}`));
 }
 
-/** Returns true if the local Docker engine has the image. */
 export function hasImage(name: string, runner: Pick<ProcessRunner, "output">): Promise<boolean> {
   return succeeds(runner.output("docker", "image", "inspect", "--format", "{{.Id}}", name));
 }

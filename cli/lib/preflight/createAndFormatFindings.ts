@@ -18,7 +18,6 @@ export const fail = (text: string): PreflightFinding => ({ verdict: "fails", tex
 // These subjects are part of the JSON output, so only their display names differ.
 const displayNames: Readonly<Record<string, string>> = { Room: "Capacity", Rights: "Permissions" };
 
-/** Adds a subject to findings. */
 export function addSubject(
   subject: string,
   ...results: readonly PreflightFinding[]
@@ -26,7 +25,6 @@ export function addSubject(
   return results.map(({ verdict, text }) => ({ verdict, subject, text }));
 }
 
-/** Formats one line per finding. */
 export function formatPreflightFindings(findings: readonly TitledFinding[]): string {
   const lines = findings.map(
     ({ verdict, subject, text }) =>

@@ -77,7 +77,6 @@ export function toDesiredState(evaluation: Evaluation): DesiredState {
   };
 }
 
-/** Returns the stack's Kubernetes objects of the given kind. */
 export function listDesiredObjects(
   { resources }: Pick<DesiredState, "resources">,
   kind: string,

@@ -95,7 +95,6 @@ export function generateSshKeys(): { readonly sshPrivateKey: string; readonly ss
   };
 }
 
-/** Enables the simulated drivers in a StatefulSet's pod. */
 function enableSimulation(object: JsonObject): JsonObject {
   if (getKind(object) !== "StatefulSet") return object;
   const pod = getObject(object, "spec", "template", "spec");
@@ -118,7 +117,6 @@ function useEmptyDirVolumes(object: JsonObject): JsonObject {
   return withPodSpec({ ...object, spec }, { ...pod, volumes });
 }
 
-/** Returns a copy of a StatefulSet with another pod spec. */
 export function withPodSpec(statefulSet: JsonObject, pod: JsonObject): JsonObject {
   const spec = getObject(statefulSet, "spec");
   const template = { ...getObject(spec, "template"), spec: pod };

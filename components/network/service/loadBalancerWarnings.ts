@@ -31,7 +31,6 @@ export function claimsNewAddresses({ oldInputs, newInputs }: HookInputs): boolea
 
 const awsPrefix = "service.beta.kubernetes.io/aws-load-balancer";
 
-/** A Service port as the API server returns it. */
 interface LivePort {
   readonly port: number;
   readonly protocol?: string;

@@ -67,7 +67,6 @@ export const proxiedAddressRule: Rule<string> = (value) =>
   proxySyntaxRule(value) ??
   checkReachable(value, serviceUnreachable, ["loopback", "localhost", "linkLocal"]);
 
-/** Checks the SSH address of a hypervisor. */
 export const hypervisorAddressRule: Rule<string> = (value) => {
   const bare = extractHost(value);
   if (bare === undefined) {
@@ -98,7 +97,6 @@ function serverRule(server: string, allowed: readonly SpecialAddressKind[]): Rul
   return (value) => serverSyntaxRule(value) ?? checkReachable(value, consequence, allowed);
 }
 
-/** Checks an entry of a Service's `externalIPs`. */
 export const externalIPRule: Rule<string> = (value) =>
   isIP(value) === 0 || value.includes("%")
     ? 'is not an IP address. Use an address such as "192.0.2.10", without a port.'

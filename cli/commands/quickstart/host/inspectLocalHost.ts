@@ -21,7 +21,6 @@ export function createHost({ cwd, env }: ExecOptions): Host {
   return new Host(new ProcessRunner({ cwd, env: { ...env, ...proxy, PATH } }), Object.keys(proxy));
 }
 
-/** The host that `quickstart` runs on. */
 export class Host {
   /** `proxyVariables` are the names of the shell's variables that commands need under sudo as well. */
   constructor(
@@ -113,7 +112,6 @@ export function getMissingDiskGiB(
   return Math.ceil(6 + ((blocks / 20 - bavail) * bsize) / 2 ** 30);
 }
 
-/** Returns true if a TCP port accepts connections. */
 export function isListening(port: number, host = "127.0.0.1"): Promise<boolean> {
   return probePort({ port, host, timeout: 5000 }, "connect");
 }

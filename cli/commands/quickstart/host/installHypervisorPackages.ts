@@ -52,7 +52,6 @@ export async function configureAptProxy(
   await host.runAsRoot("bash", "-ec", script, "bash", aptProxyFile, ...new Set(keys));
 }
 
-/** Removes the setting of `configureAptProxy`. */
 export async function removeAptProxy(host: Pick<Host, "runAsRoot" | "exists">): Promise<void> {
   if (host.exists(aptProxyFile)) await host.runAsRoot("rm", "-f", aptProxyFile);
 }

@@ -41,7 +41,6 @@ export async function allowForwarding(host: FirewallHost, bridge: string): Promi
   await host.runAsRoot("systemctl", "enable", "--now", unitName);
 }
 
-/** Removes the rules of `allowForwarding`, if there are any. */
 export async function removeForwarding(host: FirewallHost): Promise<void> {
   if (!host.exists(unitFile)) return;
   await host.runAsRoot("systemctl", "disable", "--now", unitName);

@@ -14,7 +14,6 @@ import { imageNames } from "../vm/ensureAlpineImage";
 import { InvalidXml, type XmlElement } from "../vm/parseXml";
 import { OneClient, selectOwned } from "../vm/runOpenNebulaCommands";
 
-/** The stack that `quickstart` created. */
 type ManagedStack = Pick<StackSettings, "name" | "namespace" | "hypervisor" | "listResources">;
 
 type InventoryApi = Pick<KubeApi, "find" | "list" | "output">;

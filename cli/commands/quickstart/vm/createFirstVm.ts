@@ -17,7 +17,6 @@ export const vmName = "first";
 
 const networkName = "private";
 
-/** What the first VM is created from. */
 export interface VmOptions {
   readonly architecture: Architecture;
   readonly driver: "kvm" | "qemu";

@@ -23,7 +23,6 @@ import { waitForPod } from "../clone/waitForPod";
 import type { InterruptibleSession } from "../handleInterruptSignals";
 import type { BackupReader } from "./buildBackupReaderPod";
 
-/** The backup from which a clone is restored. */
 export interface CloneBackup {
   /** Time of the backup (ISO 8601, UTC). */
   readonly time: string;

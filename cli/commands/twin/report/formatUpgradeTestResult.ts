@@ -25,7 +25,6 @@ export interface UpgradeBaseline extends CloneIsolation {
   readonly backup: CloneBackup;
 }
 
-/** Result of an upgrade test that succeeded. */
 export interface UpgradeSuccess extends UpgradeBaseline {
   readonly next: string;
   /** Expected API downtime in seconds with a single replica. Undefined before the first `up`. */

@@ -46,7 +46,6 @@ export class DiagnosticPrinter {
 const noise =
   /^((update|preview) (failed|canceled)|using pulumi-\S+ from \$PATH at \S+( expected \S+)?|error hooks execution failed: [^]*\bcode = Unavailable\b[^]*|[^]*\b(context canceled|operation was cancelled for "[^"]*"))$/;
 
-/** Removes Pulumi's color markup. */
 function stripColors(text: string): string {
   return simplifyRow(text.replace(/<\{%[^%]*%\}>/g, "")).trim();
 }

@@ -111,7 +111,6 @@ export function needsPassphrase({ code, output }: ObserveResult): boolean {
   return code !== 0 && output.includes("passphrase must be set");
 }
 
-/** Extracts the final error from Pulumi's output. */
 function extractError(output: string): string {
   if (output.includes("incorrect passphrase")) {
     return `Incorrect passphrase for this stack. Correct PULUMI_CONFIG_PASSPHRASE. If the passphrase is lost, run ${commandName} up --new-passphrase.`;

@@ -11,7 +11,6 @@ import { fromStruct, toStruct } from "./protoStruct";
 import type { ComponentPlugin } from "./runComponentProviderPlugin";
 import type { TransformRunner } from "./runResourceTransforms";
 
-/** Handles one gRPC call. */
 export type RpcHandler = (
   message: never,
   done: (error: { code: number; details: string } | null, response?: object) => void,

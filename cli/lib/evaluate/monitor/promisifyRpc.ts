@@ -1,7 +1,6 @@
 import type { ServiceError } from "@grpc/grpc-js";
 import { UsageError } from "../../util/errors";
 
-/** Turns a gRPC call with a callback into a promise. */
 export function promisifyRpc<Response>(
   call: (done: (error: ServiceError | null, response: Response) => void) => unknown,
 ): Promise<Response> {

@@ -47,7 +47,6 @@ export interface ResourceRequest {
   readonly aliases: readonly ResourceAlias[];
 }
 
-/** A lookup of an existing resource. */
 export type ResourceLookup = Pick<ResourceRequest, "type" | "name" | "parent" | "inputs">;
 
 /** The monitor's response to a registration or a read. */

@@ -66,7 +66,6 @@ function getChildren(value: Json | undefined): JsonObject | undefined {
   return isObject(value) ? value : undefined;
 }
 
-/** Returns true if `path` is `field` or nested in `field`. */
 export function isWithinField(path: string, field: string): boolean {
   return path === field || (path.startsWith(field) && /^[.[ ]/.test(path.slice(field.length)));
 }

@@ -55,7 +55,6 @@ export const preflightPodRule: PlanRule = (change) => {
 // Objects of these kinds are replaced whenever their content changes, so replacing them isn't destructive.
 const contentKinds = ["ConfigMap", "Secret", "Job"];
 
-/** Describes a step that no rule explains. */
 export function describeStep(step: PlanStep): PlanItem {
   const { kind, operation, replacedBy, type, changes } = step;
   const name = `${kind} ${getObjectName(step)}`;

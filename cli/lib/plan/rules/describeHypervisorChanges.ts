@@ -76,7 +76,6 @@ function describeJob(change: FrontEndChange, operation: "create" | "delete", ste
   return { ...createItem("EnrollmentChanged", text, [...steps, ...supporting]), restartNote };
 }
 
-/** Describes the hosts that are added, removed or updated. */
 function describeHosts(change: FrontEndChange, config: PlanStep | undefined, steps: PlanStep[]) {
   const { added, removed, changed } = listHostChanges(config);
   if (getComponentInputs(change)?.[1]["hypervisors"] === undefined && removed.length > 0) {

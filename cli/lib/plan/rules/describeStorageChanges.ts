@@ -127,7 +127,6 @@ function describeResize(change: FrontEndChange, pvc: PlanStep): PlanItems {
   });
 }
 
-/** Returns the input group that configures a PVC. */
 function getInputGroup({ name }: PlanStep): string {
   const [, user = ""] = /-(vm-backup|backup|database)(-\d+)?$/.exec(name) ?? [];
   return user === "" ? "storage" : user.replace("vm-backup", "vmBackup");

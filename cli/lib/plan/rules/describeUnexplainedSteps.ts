@@ -31,7 +31,6 @@ const supportingKinds = [
 // If more objects than this are created, they share one item.
 const maxCreatedItems = 2;
 
-/** Describes the steps that no rule explains. */
 export function describeRemainingSteps(
   change: FrontEndChange,
   rest: readonly PlanStep[],

@@ -42,7 +42,6 @@ export const recoveryRule: PlanRule = (change) => {
   return [{ ...createItem(code, text, steps, isLoss), restartNote }];
 };
 
-/** Describes the hypervisors whose failover mode changes. */
 export function describeFailoverChanges(change: FrontEndChange): string[] {
   const [before, after] = (getComponentInputs(change) ?? []).map(getFailoverModes);
   if (before === undefined || after === undefined) return [];

@@ -24,7 +24,6 @@ interface NodeSlot {
   readonly pods: readonly JsonObject[];
 }
 
-/** Checks that the nodes have enough capacity for the stack's pods. */
 export async function checkCapacity({ api, stack }: PreflightContext): Promise<PreflightFinding[]> {
   const problem = await findUnschedulablePod(api, stack);
   return [problem === undefined ? pass("The nodes can fit the stack's pods.") : warn(problem)];
@@ -147,7 +146,6 @@ function findObstacle(
   return scarce.length === 0 ? "" : `has only ${formatList(scarce)} free`;
 }
 
-/** Lists the resources whose request exceeds the free amount. */
 function listExceeded(requests: ResourceAmounts, free: ResourceAmounts): string[] {
   // Allow for floating-point errors in sums of millicores.
   return Object.keys(requests).filter(

@@ -69,7 +69,6 @@ export function matchesNodeSelection(pod: JsonObject, node: JsonObject): boolean
   );
 }
 
-/** Returns true if a node selector has no terms, or any term matches the node. */
 export function matchesNodeTerms(selector: Selector, node: JsonObject): boolean {
   const terms = getObjects(selector, "nodeSelectorTerms");
   const labels = getObject(node, "metadata", "labels");

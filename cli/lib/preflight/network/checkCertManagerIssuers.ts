@@ -13,7 +13,6 @@ import { readCondition, type PreflightContext } from "../sharedCheckHelpers";
 
 const certManager = "cert-manager.io";
 
-/** A cert-manager issuer that the stack references. */
 interface IssuerRef {
   readonly name: string;
   readonly kind: string;

@@ -4,7 +4,6 @@ export function getArchiveName(stack: string, now: Date): string {
   return `${stack}-before-${time}`;
 }
 
-/** Returns true if `name` is an archived state of `stack`. */
 export function isArchiveOf(name: string, stack: string): boolean {
   const shortName = stack.split("/").at(-1) ?? stack;
   return new RegExp(`(^|/)${shortName.replace(/[.]/g, "\\.")}-before-\\d{12}(\\d\\d)?$`).test(name);

@@ -5,7 +5,6 @@ import { formatReason, findChangedInputs } from "./findInputsCausingRestart";
 /** The StatefulSet field whose changes restart the pods. */
 export const podTemplatePath = "spec.template";
 
-/** Returns true if the update restarts the front-end pods. */
 export function restartsFrontEnd(change: FrontEndChange): boolean {
   const statefulSet = findStep(change, "StatefulSet");
   if (statefulSet === undefined || !change.existed || !change.exists) return false;
@@ -20,12 +19,10 @@ export function restartsDatabase(change: FrontEndChange): boolean {
   return server?.operation === "update" && getFieldChanges(server, podTemplatePath).length > 0;
 }
 
-/** Returns true if the update causes downtime. */
 export function causesDowntime(change: FrontEndChange): boolean {
   return restartsFrontEnd(change) || restartsDatabase(change);
 }
 
-/** Returns a note that no pods restart, if that is the case. */
 export function getNoRestartNote(change: FrontEndChange): string[] {
   return causesDowntime(change) ? [] : ["no pods restart"];
 }
