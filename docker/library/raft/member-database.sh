@@ -79,3 +79,15 @@ put_copy() {
     mv -f "$JOINING/one.db" "$HOME/one.db"
   fi
 }
+
+# close_stale_connections: before oned starts, closes the idle connections to this replica's database. A failed node leaves about
+# 40 of them on the server for hours, so a few failures would exhaust max_connections for all replicas.
+close_stale_connections() {
+  on_server || return 0
+  local statements
+  statements=$(ask_live "SELECT CONCAT('KILL ', id, ';') FROM information_schema.processlist
+    WHERE db = DATABASE() AND user = SUBSTRING_INDEX(USER(), '@', 1) AND command = 'Sleep' AND time >= 10") || return 0
+  [[ -n $statements ]] || return 0
+  say "closing $(wc -l <<<"$statements") stale connections to the database server"
+  run_statements <<<"$statements" || true
+}
