@@ -36,7 +36,7 @@ describe("replica of a highly available front-end", () => {
   it("waits for the other replicas instead of initializing a separate zone", async () => {
     const oned = await pod.start("oned", second, "no");
     await eventually("oned waits for the ConfigMap", async () =>
-      (await oned.log()).includes("waiting for the role raft to read the ConfigMap"),
+      (await oned.log()).includes("waiting for the raft container to read the ConfigMap"),
     );
     await pod.asRoot("install -d -o 9869 /pod/run/one/raft && : >/pod/run/one/raft/epoch");
     await eventually("oned waits for the first pod", async () =>
@@ -76,7 +76,7 @@ describe("front-end that was scaled down to one replica", () => {
   it("doesn't start unless its database is marked as complete", async () => {
     await pod.complete("prepare");
     expect(await pod.expectFailure("oned")).to.match(
-      /this database is one of several, .* set replicas back/,
+      /this database is one of several replicas .* Set replicas back/,
     );
   });
 
@@ -113,7 +113,7 @@ describe("database upgrade with several replicas", () => {
   it("keeps other replicas ready and on standby until the first pod has upgraded", async () => {
     const oned = await pod.start("oned", second, "no");
     await eventually("oned stands by", async () =>
-      (await oned.log()).includes("standing by: one-0 changes the database of all pods"),
+      (await oned.log()).includes("standing by: one-0 will update the database of all replicas"),
     );
     for (const check of ["member-started", "member", "member-lives"]) {
       expect(await oned.isHealthy(check), check).to.equal(true);
@@ -126,7 +126,7 @@ describe("database upgrade with several replicas", () => {
   it("doesn't start in the first pod until enough replicas stand by", async () => {
     const oned = await pod.start("oned", first, "no");
     await eventually("oned waits for the other pods", async () =>
-      (await oned.log()).includes("waiting until enough of the pods stand by"),
+      (await oned.log()).includes("waiting until enough pods are on standby"),
     );
     expect(await oned.isHealthy("member")).to.equal(false);
     expect(await pod.asRoot(queryVersion)).to.equal("7.2.0\n");

@@ -156,7 +156,9 @@ describe("per-replica databases on a MariaDB server", () => {
     const { code, stderr } = await pod.runScript(`${joinPrelude}${createLeaderData}
       copy_from 0 && use_copy 12ab`);
     expect(code).to.equal(1);
-    expect(stderr).to.contain("opennebula_1, which this pod is to have, has another front-end's");
+    expect(stderr).to.contain(
+      "opennebula_1, which is assigned to this pod, contains another front-end's",
+    );
     expect(await asRoot("SHOW TABLES IN opennebula_1")).to.equal("custom");
   });
 });
