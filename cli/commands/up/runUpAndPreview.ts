@@ -136,6 +136,8 @@ async function checkDeletionsWithoutPlan(
   if (components.every(({ urn }) => urns.has(urn))) return;
   const upOptions = { ...upContext.upOptions, display: "summary" } as const;
   const quietContext = { ...context, log: () => undefined };
-  const { code, plan } = await previewUpdate({ ...upContext, upOptions }, quietContext);
+  // The update must still print the errors that this preview hides.
+  const printed = new Set<string>();
+  const { code, plan } = await previewUpdate({ ...upContext, upOptions, printed }, quietContext);
   if (code === 0) await checkDeletions(upContext, plan);
 }
