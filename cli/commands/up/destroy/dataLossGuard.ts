@@ -18,8 +18,11 @@ export async function findUnintendedLoss(
   { stateResources, getDesiredState }: Pick<UpContext, "stateResources" | "getDesiredState">,
   deleted = stateResources,
 ): Promise<string | undefined> {
-  const { deleted: lost, namespaces } = getVolumeOutcome(deleted);
-  if (lost.length === 0 && namespaces.length === 0) return undefined;
+  const { deleted: pvcs, namespaces } = getVolumeOutcome(deleted);
+  if (pvcs.length === 0 && namespaces.length === 0) return undefined;
+  // A Namespace that the program declares takes retained PVCs with it, but not their retained volumes.
+  const retained = await listRetainedClaims(api);
+  const lost = pvcs.filter(({ name, namespace }) => !retained.includes(`${namespace}/${name}`));
   const frontEnds = stateResources
     .filter(({ type }) => type === componentType)
     .map((resource) => getString(resource, "urn") ?? "")
@@ -32,7 +35,7 @@ export async function findUnintendedLoss(
     if (!isRetained || volumes.length === 0) continue;
     return (
       `The program retains the data of ${name}, but that setting isn't deployed yet, so \`destroy\` would delete ${formatShortList(volumes)}. ` +
-      "Run `up` first. To delete the data, set `storage: { retain: false }`."
+      "Run `up` first, and give a Namespace that the program declares `retainOnDelete: true`. To delete the data, set `storage: { retain: false }`."
     );
   }
   // The pods of a front-end that isn't being destroyed count as other workloads.
@@ -43,6 +46,17 @@ export async function findUnintendedLoss(
     .map(getName);
   const names = frontEnds.map(({ name }) => name).filter((name) => !remaining.includes(name));
   return findSharedNamespace(api, namespaces, names);
+}
+
+/** Lists the PVCs, as "namespace/name", whose volumes have the reclaim policy `Retain`. */
+async function listRetainedClaims(api: Pick<KubeApi, "list"> | undefined): Promise<string[]> {
+  const volumes = (await api?.list("v1", "PersistentVolume").catch(() => [])) ?? [];
+  return volumes
+    .filter((volume) => getString(volume, "status", "phase") === "Bound")
+    .filter((volume) => getString(volume, "spec", "persistentVolumeReclaimPolicy") === "Retain")
+    .map((volume) =>
+      ["namespace", "name"].map((key) => getString(volume, "spec", "claimRef", key)).join("/"),
+    );
 }
 
 /** Returns an error message if one of the namespaces has workloads that belong to none of the front-ends. */

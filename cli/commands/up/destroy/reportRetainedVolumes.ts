@@ -4,6 +4,7 @@ import { type JsonObject, getString } from "../../../lib/util/sortAndSearchJson"
 /** A PersistentVolumeClaim in a stack's state. */
 interface Pvc {
   readonly name: string;
+  readonly namespace: string;
   /** URN of the parent component. */
   readonly parent: string | undefined;
 }

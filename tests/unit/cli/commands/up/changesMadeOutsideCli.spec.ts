@@ -143,7 +143,7 @@ describe("changes made outside of the CLI", () => {
         "--yes",
       );
       expect([code, pulumi.commands]).to.deep.equal([2, []]);
-      expect(text).to.contain("would delete data-one-0. Run `up` first.");
+      expect(text).to.contain("would delete data-one-0. Run `up` first");
       expect(
         (await operation.runWithState(destroy, buildDesiredState(false), "--yes")).code,
       ).to.equal(0);
