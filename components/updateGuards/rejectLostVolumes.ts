@@ -108,6 +108,16 @@ async function getVolumeStatus(
   return isReserved && isBinding && claim.volumeName === undefined ? "kept" : "released";
 }
 
+/** Returns the names that the front-end's PVCs can have, other than its data PVCs. */
+export function listOtherClaims(name: string): string[] {
+  return [
+    `${name}-datastores`,
+    getDataClaimName(`${name}-database`),
+    `${name}-backup`,
+    `${name}-vm-backup`,
+  ];
+}
+
 /** Returns the released volumes of the front-end's other PVCs, which are also deleted with the namespace. */
 async function listOtherReleased(
   frontEnd: LiveFrontEnd,
@@ -115,13 +125,7 @@ async function listOtherReleased(
 ): Promise<string[]> {
   const { name } = frontEnd;
   const volumes = (await (await frontEnd.cluster())?.list("PersistentVolume")) ?? [];
-  const claims = [
-    `${name}-datastores`,
-    getDataClaimName(`${name}-database`),
-    `${name}-backup`,
-    `${name}-vm-backup`,
-  ];
-  const found = claims.map(async (claim) => {
+  const found = listOtherClaims(name).map(async (claim) => {
     const { status } = await findLive(frontEnd, "PersistentVolumeClaim", claim);
     return (status === "missing" ? findReleasedVolume(volumes, claim, namespace) : undefined) ?? [];
   });

@@ -1,5 +1,7 @@
 import { getDataClaimName } from "../../../components/kubernetes";
-import { componentType, shell } from "../../../components/util";
+import { describeReattachment } from "../../../components/storage";
+import { listOtherClaims } from "../../../components/updateGuards";
+import { componentType } from "../../../components/util";
 import { commandName } from "../args/parse";
 import { toObjectRef, type KubeApi } from "../kubernetes/apiClient";
 import { getInstanceName, isFrontEnd } from "../kubernetes/identifyFrontEndObjects";
@@ -52,10 +54,15 @@ export async function checkDatabaseExists(
     if (hint !== undefined) throw new UsageError("PvcTerminating", hint);
     if (!pvcs.some(isData) || usesExternalDatabase(recorded, name)) continue;
     if (data.length > 0 || (await program.restores(name))) continue;
-    const volume = await findRetainedVolume(api, name, namespace);
+    const volumes = await api.list("v1", "PersistentVolume").catch(() => []);
+    const volume = findRetainedVolume(volumes, getDataClaimName(name), namespace);
     // Once `claimRef.uid` is cleared, the next PVC binds to the volume and its data.
     if (volume !== undefined && !isReserved(volume)) continue;
-    const message = await formatMessage(api, name, namespace, volume, await program.getError());
+    const released = (volume === undefined ? [] : [...names, ...listOtherClaims(name)])
+      .map((claim) => findRetainedVolume(volumes, claim, namespace))
+      .filter((retained) => retained !== undefined)
+      .filter((retained) => getString(retained, "status", "phase") !== "Bound");
+    const message = await formatMessage(api, name, namespace, released, await program.getError());
     throw new UsageError("DatabaseLost", message);
   }
 }
@@ -78,7 +85,7 @@ async function formatMessage(
   api: Cluster,
   name: string,
   namespace: string,
-  volume: JsonObject | undefined,
+  released: readonly JsonObject[],
   programError: string | undefined,
 ): Promise<string> {
   const reference = { apiVersion: "v1", kind: "Namespace", name: namespace };
@@ -90,28 +97,30 @@ async function formatMessage(
     return `${subject} is gone, and with it the database of ${name}. The program fails, so it is unknown whether it restores a backup. Fix this first: ${programError}`;
   }
   const retry = `${commandName} up --refresh`;
-  const patch = '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}';
+  const commands = [
+    ...released.map((volume) => describeReattachment(getName(volume) ?? "")),
+    retry,
+  ];
   const hint =
-    volume === undefined
-      ? "If the front-end runs in another cluster, select that cluster. To recover the cloud, restore a backup"
-      : `Its volume still exists. To bind it to the new front-end, run ${shell`kubectl patch pv ${getName(volume) ?? ""} --type merge -p ${patch}`}, then ${retry}`;
+    released.length === 0
+      ? "If the front-end runs in another cluster, select that cluster. To recover the cloud, restore a backup."
+      : `Its volume still exists. To use it again, run:\n  ${commands.join("\n  ")}`;
   return (
     `${subject} is gone, and with it the database of ${name}. \`up\` would create an empty cloud while the VMs are still running. ` +
-    `${hint} (docs/backup/disaster-recovery.md, "Recover from a deleted namespace"). To start over, run ${retry} --new-cloud.`
+    `${hint}\nSee docs/backup/disaster-recovery.md, "Recover from a deleted namespace". To start over, run ${retry} --new-cloud.`
   );
 }
 
-/** Returns the newest retained PersistentVolume of the data PVC, if the user may list volumes. */
-async function findRetainedVolume(
-  api: Cluster,
+/** Returns the newest retained PersistentVolume of a PVC. */
+function findRetainedVolume(
+  volumes: readonly JsonObject[],
   name: string,
   namespace: string,
-): Promise<JsonObject | undefined> {
-  const volumes = await api.list("v1", "PersistentVolume").catch(() => []);
+): JsonObject | undefined {
   // Volumes of earlier front-ends with the same name may also exist.
   const matching = volumes.filter((volume) => {
     const claim = getObject(volume, "spec", "claimRef");
-    return claim["name"] === getDataClaimName(name) && claim["namespace"] === namespace;
+    return claim["name"] === name && claim["namespace"] === namespace;
   });
   return sortNewestFirst(matching)[0];
 }

@@ -272,6 +272,8 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
 
     forEachRoute("reject starting an empty cloud", async (route) => {
       advice = await expectRejection(route, [...up, "--refresh"], /empty cloud/);
+      // One command for the data volume, and one for the backup volume.
+      expect(new Set(advice.match(/kubectl patch pv \S+/g)), advice).to.have.lengthOf(2);
       expect(await kubectl(["get", "namespace", name, "--ignore-not-found"])).to.equal("");
     });
 

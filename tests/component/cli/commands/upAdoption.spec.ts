@@ -242,8 +242,10 @@ describe("`up` on a stack whose state is lost", () => {
     const claimRef = { name: "data-one-0", namespace: "one", uid: "1" };
     const volume = { apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "pv-1" } };
     cluster.objects.push({ ...volume, spec: { claimRef } });
+    const backups = { claimRef: { ...claimRef, name: "one-backup" } };
+    cluster.objects.push({ ...volume, metadata: { name: "pv-2" }, spec: backups });
     expect((await upWith("--yes")).text).to.match(
-      /still exists\. .* run kubectl patch pv pv-1 --type merge/,
+      /still exists\. .*\n {2}kubectl patch pv pv-1 .*\n {2}kubectl patch pv pv-2 /,
     );
     cluster.objects.splice(0, 1, { ...volume, spec: { claimRef: { ...claimRef, uid: "" } } });
     expect((await upWith("--yes --refresh")).code).to.equal(0);
