@@ -1,3 +1,4 @@
+import { guardTypePrefix } from "../../../../components/updateGuards";
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
 import { getClusterId } from "../../../lib/kubernetes/clusterId";
@@ -6,6 +7,7 @@ import type { ClusterConnection } from "../../../lib/pulumi/connectStackAndClust
 import { readCluster } from "../../../lib/pulumi/state/deploymentRecordsInTags";
 import type { Backend } from "../../../lib/pulumi/state/findAndUseBackend";
 import { UsageError } from "../../../lib/util/errors";
+import { getString, type JsonObject } from "../../../lib/util/sortAndSearchJson";
 import type { UpOptions } from "../options";
 
 /**
@@ -13,14 +15,14 @@ import type { UpOptions } from "../options";
  * `up` would create a second cloud, and `destroy` would orphan the first.
  */
 export async function checkClusterIdentity(
-  backend: Backend,
+  { backend, resources }: { readonly backend: Backend; readonly resources: readonly JsonObject[] },
   { api, name }: ClusterConnection,
   { command, isNewCloud }: Pick<UpOptions, "command" | "isNewCloud">,
   log: CommandContext["log"],
 ): Promise<void> {
   if (isNewCloud) return;
   const { stack } = backend;
-  const lastCluster = await readCluster(backend);
+  const lastCluster = (await readCluster(backend)) ?? findRecordedCluster(resources);
   const clusterId = await getClusterId(api).catch(() => undefined);
   if (lastCluster === undefined || clusterId === undefined) {
     // For `up` and `preview`, later checks report the missing front-end in more detail.
@@ -48,4 +50,11 @@ export async function checkClusterIdentity(
     "WrongCluster",
     `${problem} Select that cluster with KUBECONFIG or \`kubectl config use-context\`. Only if it is permanently lost, ${refresh}${suffix}`,
   );
+}
+
+/** Returns the cluster that the component recorded. A stack that only plain Pulumi has deployed has no cluster tag. */
+function findRecordedCluster(resources: readonly JsonObject[]) {
+  const record = resources.find(({ type }) => type === `${guardTypePrefix}VolumeRecord`);
+  const id = getString(record, "inputs", "clusterId");
+  return id === undefined ? undefined : { id, server: `whose kube-system namespace has UID ${id}` };
 }

@@ -61,7 +61,7 @@ export async function resolveTarget(
   if (mismatch !== undefined) log(`Warning: ${describeIdentityMismatch(mismatch, stackOptions)}`);
   const isElsewhere = identities.length > 0 && identities.every(({ isAbsent }) => isAbsent);
   if (cluster !== undefined && isElsewhere) {
-    await checkClusterIdentity(backend, cluster, upOptions, log);
+    await checkClusterIdentity({ backend, resources: state.resources }, cluster, upOptions, log);
   }
   const isKnown = identities.some(({ isSame }) => isSame === true);
   return { state, configured, cluster, isKnown };

@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { getKind } from "../../../../../../cli/lib/kubernetes/objectMetadataHelpers";
 import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { guardTypePrefix } from "../../../../../../components/updateGuards";
 import { componentType } from "../../../../../../components/util";
 import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../../support/cli/desiredState";
 import { buildStepUrn } from "../../../../../support/cli/engineEvents";
@@ -60,6 +61,13 @@ describe("cluster identity guard", () => {
     await operation.run("up --yes --stack dev");
     Object.assign(pulumi, { ask, selected: undefined });
     expect(queries.at(-1)).to.equal("stack select --stack dev");
+  });
+
+  it("rejects destroy if plain Pulumi has deployed the stack to another cluster", async () => {
+    const record = { type: `${guardTypePrefix}VolumeRecord`, inputs: { clusterId: "there" } };
+    pulumi.backends["https://cloud"] = { dev: { resources: [...resources, record] } };
+    expect((await operation.run("destroy --yes")).log).to.contain("deployed to another cluster");
+    expect(pulumi.commands).to.deep.equal([]);
   });
 
   it("only warns if the stack's cluster was never recorded", async () => {
