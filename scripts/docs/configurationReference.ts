@@ -66,6 +66,7 @@ const introduction = [
   "All inputs (arguments and options), default values and outputs of `new OpenNebula(name, args, options)`.",
   "",
   '- `Input<…>` accepts a plain value or another resource\'s output. So do types marked "or Output", except in the released Go, C# and Java SDKs. Other values must be known when the program runs.',
+  "- `settings`, `remotes`, `login.ldap`, `backup.include` and the lists of `keyRotation` determine which resources exist, so the lists can't be Outputs. Neither can maps, `tproxy.entries` or the LDAP `hosts`. Their `Input<…>` elements can.",
   "- The [sample stacks](../getting-started/deploy.md#choose-a-sample-stack) set the same inputs, and `name`, with the prefix `opennebula-kubernetes:`.",
   "- Kubernetes types are written as in a manifest.",
   "",
