@@ -152,6 +152,18 @@ describe("changes made outside of the CLI", () => {
       ).to.equal(0);
     });
 
+    it("deletes a PVC with its namespace only if the PVC's volume is retained", async () => {
+      createStack({ ...pvc, retainOnDelete: true }, namespace);
+      const claimRef = { name: "data-one-0", namespace: "one" };
+      const spec = { claimRef, persistentVolumeReclaimPolicy: "Delete" };
+      cluster.objects.push(
+        objectOf("PersistentVolume", "pv", { spec, status: { phase: "Bound" } }),
+      );
+      expect((await operation.look(destroy, buildDesiredState(true), "--yes")).code).to.equal(2);
+      spec.persistentVolumeReclaimPolicy = "Retain";
+      expect((await operation.look(destroy, buildDesiredState(true), "--yes")).code).to.equal(0);
+    });
+
     it("accepts a real state whose volumes and namespace are retained or only read", async () => {
       const text = readFileSync(join(projectRoot, "tests", "recorded-state.json"), "utf8");
       const stateResources = getObjects(JSON.parse(text) as JsonObject, "deployment", "resources");

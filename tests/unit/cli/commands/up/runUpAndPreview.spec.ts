@@ -235,6 +235,13 @@ describe("up and preview", () => {
       });
     }
 
+    it("prints Pulumi's rejection with --skip-preview, although the hidden preview had it too", async () => {
+      const rejection = [says("error", "it is protected")];
+      setEvents(rejection, rejection);
+      Object.assign(pulumi.codes, { preview: 1, up: 1 });
+      expect((await operation.run("up --yes --skip-preview")).said).to.contain("it is protected");
+    });
+
     it("allows the deletion if the StatefulSet is already gone", async () => {
       setEvents(deletions);
       cluster.objects.splice(0, 1);
