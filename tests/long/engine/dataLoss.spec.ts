@@ -172,6 +172,8 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
       ...volumes.split(" "),
     );
     expect(policies).to.equal("Retain Retain");
+    // The provider sometimes records a Service as it was before its update.
+    await stack.succeed("typescript", ["refresh", "--yes", "--skip-preview"]);
     await stack.succeed("typescript", ["preview", "--expect-no-changes"]);
     await backUp("first");
   });
