@@ -7,6 +7,8 @@ interface Pvc {
   readonly namespace: string;
   /** URN of the parent component. */
   readonly parent: string | undefined;
+  /** True if Pulumi leaves the PVC, so that only the deletion of its namespace removes it. */
+  readonly isKept: boolean;
 }
 
 /** What `destroy` does to a stack's volumes. */
@@ -47,12 +49,15 @@ export function getVolumeOutcome(resources: readonly JsonObject[]): VolumeOutcom
 /** Lists the volumes that `destroy` deletes and retains. Returns "" if there are none. */
 export function describeVolumeOutcome(resources: readonly JsonObject[]): string {
   const { deleted, retained } = getVolumeOutcome(resources);
+  const exception = deleted.some(({ isKept }) => isKept)
+    ? ", unless their reclaim policy is Retain"
+    : "";
   const formatNames = (list: readonly Pvc[]): string =>
     formatList(list.map(({ name }) => name).sort());
   return [
     deleted.length === 0
       ? ""
-      : ` Volumes to be deleted with all their data: ${formatNames(deleted)}.`,
+      : ` Volumes to be deleted with all their data: ${formatNames(deleted)}${exception}.`,
     retained.length === 0 ? "" : ` Volumes to be retained: ${formatNames(retained)}.`,
   ].join("");
 }

@@ -157,11 +157,15 @@ describe("changes made outside of the CLI", () => {
       const claimRef = { name: "data-one-0", namespace: "one" };
       const spec = { claimRef, persistentVolumeReclaimPolicy: "Delete" };
       cluster.objects.push(
-        objectOf("PersistentVolume", "pv", { spec, status: { phase: "Bound" } }),
+        buildKubeObject("PersistentVolume", "pv", { spec, status: { phase: "Bound" } }),
       );
-      expect((await operation.look(destroy, buildDesiredState(true), "--yes")).code).to.equal(2);
+      expect(
+        (await operation.runWithState(destroy, buildDesiredState(true), "--yes")).code,
+      ).to.equal(2);
       spec.persistentVolumeReclaimPolicy = "Retain";
-      expect((await operation.look(destroy, buildDesiredState(true), "--yes")).code).to.equal(0);
+      expect(
+        (await operation.runWithState(destroy, buildDesiredState(true), "--yes")).code,
+      ).to.equal(0);
     });
 
     it("accepts a real state whose volumes and namespace are retained or only read", async () => {

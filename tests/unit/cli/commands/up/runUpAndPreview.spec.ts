@@ -236,10 +236,10 @@ describe("up and preview", () => {
     }
 
     it("prints Pulumi's rejection with --skip-preview, although the hidden preview had it too", async () => {
-      const rejection = [says("error", "it is protected")];
+      const rejection = [buildDiagnosticEvent("error", "it is protected")];
       setEvents(rejection, rejection);
-      Object.assign(pulumi.codes, { preview: 1, up: 1 });
-      expect((await operation.run("up --yes --skip-preview")).said).to.contain("it is protected");
+      Object.assign(pulumi.exitCodes, { preview: 1, up: 1 });
+      expect((await operation.run("up --yes --skip-preview")).log).to.contain("it is protected");
     });
 
     it("allows the deletion if the StatefulSet is already gone", async () => {
