@@ -37,7 +37,7 @@ export function buildOutputs(
     providerConfig,
     caCertificate: tls.caCertificate,
     imageReference: runtime.image,
-    // The URN is known in a preview, yet makes resources that use the namespace wait until the front-end is ready.
+    // Depend on the start Job, so that consumers wait for a ready front-end. Use its URN, which a preview knows.
     namespace: pulumi.all([scope.namespace, start.urn]).apply(([namespace]) => namespace),
   };
 }

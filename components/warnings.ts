@@ -55,7 +55,7 @@ function checkImageTagVersion({ version, image }: Settings): string | undefined 
   return formatViolation("version", version, violation);
 }
 
-// apt trusts every package signed with the key, and only the download authenticates the key.
+// Warns about signing keys fetched over plain HTTP: apt trusts all they sign, and only TLS verifies their origin.
 function checkPackageKeyUrls({ image, enrolment }: Settings): string[] {
   const imageKey = image.build?.packageKey;
   const hostsKey = enrolment.packageKey === imageKey ? undefined : enrolment.packageKey;
@@ -71,7 +71,7 @@ function checkPackageKeyUrls({ image, enrolment }: Settings): string[] {
   );
 }
 
-// Hypervisors may resolve a short name, but not a name below the cluster's domain.
+// Returns true for a cluster-internal `hostname`. A short name doesn't count, as hypervisors may resolve it.
 function hasInternalHostname({ hostname, clusterDomain }: Settings): boolean {
   return (
     typeof hostname === "string" &&
@@ -153,7 +153,7 @@ function checkAcmeIssuer({ tls }: Settings): string | undefined {
   );
 }
 
-// Without `clientRanges` and `tls`, FireEdge's port is open to all clients, including the ingress controller.
+// Warns if the policy may block the ingress controller. Without `clientRanges` and `tls`, FireEdge is open to all.
 function checkIngressControllerAccess(settings: Settings): string | undefined {
   const { access, tls } = settings;
   if (access?.networkPolicy !== true || access.proxies !== undefined) return undefined;
@@ -189,7 +189,7 @@ function checkRestoreVolume({ replicas, restore }: Settings): string | undefined
   return `restore.repository.volume is mounted by all ${replicas} replicas. Unless it is "ReadWriteMany", pods on other nodes stay pending. Copy the repository to such a volume, S3 or SFTP, or restore with \`replicas: 1\` and scale up afterward.`;
 }
 
-// Applies only to images built by this package, since a custom image may contain what is missing.
+// Warns about features that an image built by this package lacks. Skips other images, which may include them.
 function listDaemonWarnings({ image, services }: Settings): string[] {
   if (image.build === undefined) return [];
   return listEnabledDaemons({ services }).flatMap(({ key, warning }) =>

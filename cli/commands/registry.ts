@@ -94,7 +94,7 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
   },
 };
 
-/** Commands of other tools, by their equivalent. Going by spelling, commander would suggest `destroy` for "deploy" and "restore". */
+/** Other tools' command names for each of ours. Commander would suggest `destroy` for "deploy" and "restore". */
 const equivalents: Readonly<Record<string, readonly string[]>> = {
   up: ["apply", "deploy", "install", "update", "upgrade"],
   preview: ["plan"],
@@ -110,7 +110,7 @@ const equivalents: Readonly<Record<string, readonly string[]>> = {
 /** Returns the command that the user probably means by an unknown name, unless the name looks like a typo. */
 export function suggestCommand(name: string, args: readonly string[]): string | undefined {
   const equivalent = Object.keys(equivalents).find((key) => equivalents[key]?.includes(name));
-  // `destroy` would delete the selected stack's front-end instead of the demo.
+  // Suggest `demo --delete`, because `destroy` would delete the selected stack's front-end instead of the demo.
   if (args[0] === "demo" && (equivalent === "destroy" || name === "stop")) return "demo --delete";
   return /^one[a-z]{2,}$/.test(name) ? `one ${name}` : equivalent;
 }

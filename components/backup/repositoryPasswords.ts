@@ -86,7 +86,7 @@ export function getRetainedPasswordsName({ name }: Pick<Scope, "name">): string 
 function retainPassword(scope: Scope, resource: string, password: pulumi.Output<string>): void {
   const name = getRetainedPasswordsName(scope);
   const data = password.apply((text) => ({
-    // Keyed by hash, because a stack that is recreated after `destroy` reuses the generation numbers.
+    // Key each password by its hash, because a stack recreated after `destroy` reuses the generation numbers.
     [createHash("sha256").update(text).digest("hex").slice(0, 16)]:
       Buffer.from(text).toString("base64"),
   }));

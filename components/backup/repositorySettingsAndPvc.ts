@@ -97,7 +97,7 @@ export function createRepositoryClaim(
   return createClaim(scope, resource, buildObjectMetadata(resource, scope), claim);
 }
 
-/** Builds a Job that only gets the PVC bound, on a node that a backup would run on. Kubernetes deletes it afterward. */
+/** Builds a short-lived Job whose only purpose is to bind the PVC, on a node where backups would run. */
 function buildBindingJob(scope: Scope, runtime: Runtime, claim: string): object {
   const spec = buildJobSpec(scope, runtime, {
     role: "bind-volume",

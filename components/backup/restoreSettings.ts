@@ -71,7 +71,7 @@ export function resolveRestore(
   if (restore === undefined) return undefined;
   const repository = restore.repository ?? (backup && getBackupRepository(backup, name));
   const password = restore.password ?? backup?.password;
-  // The passwords of the backup volume are retained in the stack and in the namespace.
+  // A restore from the backup volume needs no `password`, because the stack and the namespace retain it.
   const hasPassword = restore.repository === undefined && repository?.volume !== undefined;
   if (repository === undefined) {
     const violation =

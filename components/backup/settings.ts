@@ -81,7 +81,7 @@ const includeRule: Rule<string> = (value) =>
 export function resolveBackup(problems: Problems, backup?: Backup): BackupSettings | undefined {
   if (backup === undefined) return undefined;
   return {
-    // With the duration of a backup added, this schedule keeps the RPO under 5 minutes.
+    // Back up every 4 minutes, so that the RPO stays under 5 minutes including the time that a backup takes.
     schedule: "H/4 * * * *",
     datastoresSchedule: "H 2 * * *",
     include: [],

@@ -12,7 +12,7 @@ export function listPublicSettings({
   configurationChanges,
   ...daemons
 }: LogSettings): ResolvedSetting[] {
-  // The image reports a rejected setting by its line number, so the user's settings come first.
+  // Put the user's settings first, because the container reports a rejected setting only by its line number.
   return [...configurationChanges.filter(({ secret }) => !secret), ...listLogSettings(daemons)];
 }
 

@@ -21,7 +21,7 @@ const reasons: Readonly<Record<FixedKey, string>> = {
 };
 
 const reservedKeys: readonly ReservedKey[] = [
-  // Two sources for one key would contradict each other.
+  // Reserve the keys that the component's inputs set, so that `settings` can't contradict those inputs.
   reserveForInput(oned, "HOSTNAME", "hostname"),
   reserveForInput(oned, "ONEGATE_ENDPOINT", "onegateEndpoint"),
   reserveForInput(oned, "DB", "database"),

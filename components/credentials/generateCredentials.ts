@@ -26,7 +26,7 @@ export interface KeySet {
 export interface FrontEndSecrets {
   readonly oneadminPassword: pulumi.Output<string>;
   readonly ssh: KeySet;
-  /** After a restore, the stack's generated keys, which hypervisors may trust instead of the restored key. */
+  /** SSH keys that the stack generated, kept after a restore because hosts may trust them, not the restored key. */
   readonly previousSshKeys: readonly pulumi.Output<string>[];
   readonly host: KeySet;
   /** RSA key for encrypted monitoring, in PEM format. Undefined if `encryptMonitoring` is false. */
@@ -63,7 +63,7 @@ export function createCredentials(
   const hostKeys = createPairs("host-key", hostKeyGenerations, "sshHostKey", {
     algorithm: "ED25519",
   });
-  // A later generation also replaces a password from a backup.
+  // After a rotation (generation above 1), generate a new password even if one was restored from a backup.
   const password = oneadminPasswordGeneration === 1 ? credentials.oneadminPassword : undefined;
   const passwordResource = getGenerationName(`${name}-password`, oneadminPasswordGeneration);
   return {
@@ -106,7 +106,7 @@ function toKeySet(pairs: readonly KeyPair[], additional: readonly pulumi.Input<s
   };
 }
 
-// The key is passed on a command line, and its comment can contain arbitrary text.
+// Removes a public key's comment, which can contain any text, because the key is passed on a command line.
 function stripComment(key: pulumi.Input<string>): pulumi.Output<string> {
   return pulumi.output(key).apply((line) => line.split(" ", 2).join(" "));
 }
@@ -126,7 +126,7 @@ function createKeyPair(
   };
 }
 
-// Always generates a key, because the backup's contents are known too late to decide which resources exist.
+// Generates a key even for a restore, because resources are declared before the backup's contents are known.
 function createMonitorKey(
   { name, opts }: Scope,
   { monitorKeyGeneration }: KeyRotationSettings,

@@ -64,7 +64,8 @@ export interface DaemonConfiguration {
 }
 
 /**
- * Why a key is reserved: Services route to its value, daemons use it to reach each other, or it directs logs to stdout.
+ * Why a configuration key is reserved: Kubernetes Services route to its value ("served"), daemons use it to reach each
+ * other ("inThePod"), or it directs logs to stdout ("toOutput").
  */
 export type FixedKey = "served" | "inThePod" | "toOutput";
 
@@ -86,7 +87,7 @@ export interface Daemon<Name extends string = string> {
   readonly proxied?: readonly string[];
   /** Whether the daemon must start before oned and stop after it, so that running transfers can finish. */
   readonly sidecar?: true;
-  /** The input that enables the daemon. That feature adds the container to the pod. */
+  /** The input that enables the daemon. The code for that input, not the pod builder, adds the daemon's container. */
   readonly runsWith?: "tls";
   /** Name of the daemon whose container this daemon shares. */
   readonly within?: string;

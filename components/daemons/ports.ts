@@ -39,8 +39,8 @@ export function getListeningPorts({ version, monitorPort, ...settings }: PortSet
     .map((port) => (port.monitoring === true ? withMonitorPort(port, monitorPort) : port));
 }
 
-// The API server merges port lists by number, so a preview keeps the old port next to the new one, and rejects the
-// duplicate name. Including the number avoids that. Port names are limited to 15 characters.
+// Puts a custom port number in the port's name (at most 15 characters). The API server merges port lists by number, so a
+// preview keeps the old port next to the new one, and would fail if both had the same name.
 function withMonitorPort(port: Port, number: number): Port {
   return number === port.number
     ? port

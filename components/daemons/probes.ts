@@ -30,7 +30,7 @@ const maxFailureThreshold = 2 ** 31 - 1;
 /** Returns the probes of a daemon's container. With the "warn" policy, they don't affect the pod's readiness. */
 export function getDaemonProbes({ name, probes }: Daemon, onFailure: FailurePolicy): Probes {
   if (onFailure === FailurePolicy.Fail) return probes;
-  // Until it reaches its threshold, a failing liveness probe only emits events.
+  // Use a liveness probe that never reaches its failure threshold, so that failures only emit events.
   const timing = { initialDelaySeconds: 30, periodSeconds: 30, timeoutSeconds: 15 };
   return {
     livenessProbe: buildHealthProbe(name, { ...timing, failureThreshold: maxFailureThreshold }),

@@ -84,7 +84,7 @@ function createServer(
     new k8s.networking.v1.NetworkPolicy(resource, policy, opts);
   }
   const spec = buildServerSpec(scope, runtime, bundled, { claim, secret: secretNames.server });
-  // This field is immutable, and an existing server must not be replaced.
+  // Ignore `podManagementPolicy`, because changing this immutable field would replace an existing server.
   const options = { ...opts, ignoreChanges: ["spec.podManagementPolicy"] };
   const server = new k8s.apps.v1.StatefulSet(resource, { metadata, spec }, options);
   // Taking the host from the StatefulSet makes the front-end wait until the server is ready.

@@ -23,7 +23,7 @@ const serverArgs = [
   "--character-set-server=utf8mb4",
   "--collation-server=utf8mb4_general_ci",
   "--max-connections=300",
-  // A volume with a dedicated file system has this directory in its root.
+  // Don't treat lost+found as a database. A volume with a dedicated file system has it in its root.
   "--ignore-db-dirs=lost+found",
   "--init-file=/etc/opennebula/database/start.sql",
 ];
@@ -45,7 +45,7 @@ export function buildDatabasePodSpec(
   bundled: BundledDatabaseSettings,
   { claim, secret }: DatabasePodVolumes,
 ): PodSpec {
-  // The MariaDB image is multi-architecture.
+  // Don't restrict the node's CPU architecture, because the MariaDB image is multi-architecture.
   const base = buildBasePodSpec({ ...runtime, architecture: undefined });
   const ids = { runAsUser: mysqlId, runAsGroup: mysqlId, fsGroup: mysqlId };
   return {

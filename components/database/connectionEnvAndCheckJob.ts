@@ -44,7 +44,7 @@ function buildDatabaseEnv(connection: DatabaseConnection | undefined): EnvVar[] 
     { name: "OPENNEBULA_DB_HOST", value: host },
     { name: "OPENNEBULA_DB_PORT", value: mapInput<number | string, string>(port, String) },
     { name: "OPENNEBULA_DB_NAME", value: name },
-    // Set only on request, because adding a variable would restart every existing pod.
+    // Omit the variable unless `migrateFrom` is set, because adding it would restart every existing pod.
     ...(migrateFrom === undefined
       ? []
       : [{ name: "OPENNEBULA_DB_MIGRATE_FROM", value: migrateFrom }]),
@@ -75,7 +75,7 @@ export function createDatabaseCheck(
     deadline: 120,
     env: [
       ...buildDatabaseEnv(connection),
-      // Each replica has a dedicated database.
+      // Pass the replica count, because each replica has a dedicated database to check.
       ...(replicas > 1 ? [{ name: "OPENNEBULA_REPLICAS", value: String(replicas) }] : []),
       { name: "OPENNEBULA_DB_SECRET", value: secretName },
     ],

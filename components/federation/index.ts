@@ -118,7 +118,7 @@ export function checkFederation(
   }
 }
 
-/** Backend of each master in this program, by XML-RPC URL. A slave cannot read its master's inputs directly. */
+/** Database backend of each master in this program, by XML-RPC URL, because a slave can't read its master's inputs. */
 const masterBackends = new Map<string, string>();
 
 /** Returns the pod settings that join the zone to its federation before oned starts. */

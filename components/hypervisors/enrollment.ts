@@ -91,7 +91,7 @@ export function enrollHypervisors(
     : resultData.apply(parseHypervisorStates);
 }
 
-// The component's constructor can warn only about a plain list, not about an Output.
+// Logs the VM failover warnings once `hypervisors` resolves, because the constructor checks only plain lists.
 function warnAboutDeferredHosts({ recovery, hypervisors }: HostConfigSettings): void {
   if (hypervisors === undefined || !isDeferred(hypervisors)) return;
   mapInput<readonly HypervisorSettings[], undefined>(hypervisors, (hosts) => {

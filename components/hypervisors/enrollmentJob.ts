@@ -68,7 +68,7 @@ export function buildEnrollmentPlan(
       },
     }),
     hostname: omitAutoAddress(network.hostname),
-    // The front-end reads the active keys itself, which also works if another tool wrote its Secrets.
+    // Omit the active keys: the front-end reads them from its Secrets, even if another tool wrote those.
     furtherKeys: { ssh: ssh.valid.slice(1), host: host.valid.slice(1) },
     monitor: { address: omitAutoAddress(network.monitorAddress), port: monitorPort },
     onegate: { address: network.onegateRemoteAddr, port: onegateServicePort },

@@ -98,8 +98,8 @@ export function buildEnrollCommand(
   });
 }
 
-// Quoting is safe, because keys are base64 and host names are validated. The leading newline protects the last line of
-// a file that has no final newline.
+// Returns a command that appends a line to a file once. Single quotes suffice, because keys are base64 and host names are
+// validated. The leading newline is for a file whose last line has no newline.
 function appendOnce(file: string, line: string): string {
   return `line='${line}' && { grep -qsxF "$line" ${file} || printf '\\n%s\\n' "$line" >> ${file}; }`;
 }

@@ -76,7 +76,7 @@ export function resolveHypervisors(
   declared = { im: false, vm: false },
 ): pulumi.Input<HypervisorSettings[]> | undefined {
   if (hypervisors === undefined) return undefined;
-  // Hosts are validated against each other, so one unresolved identity defers the whole list.
+  // Hosts are validated against each other, so wait for all if any name, SSH port or cluster is an Output.
   const hosts: pulumi.Input<readonly KnownHypervisor[]> = areKnown(hypervisors)
     ? hypervisors
     : pulumi.output(hypervisors);

@@ -75,7 +75,7 @@ export function buildBasePodSpec(
 ): BasePodSpec {
   const { pullSecrets, scheduling, architecture } = runtime;
   return {
-    // Service links for a Service named "one" would be ONE_* variables, which OpenNebula's tools read.
+    // Disable service links: a Service named "one" would add ONE_* variables, which OpenNebula's tools read.
     enableServiceLinks: false,
     securityContext: {
       runAsNonRoot: true,
@@ -90,7 +90,7 @@ export function buildBasePodSpec(
         ? undefined
         : mapInput(pullSecrets, (names) => names.map((name) => ({ name }))),
     ...scheduling,
-    // A cluster can have nodes of an architecture that cannot run the image.
+    // Select nodes with the image's CPU architecture, because the cluster's other nodes can't run the image.
     ...(architecture && {
       nodeSelector: { [architectureLabel]: architecture, ...scheduling.nodeSelector },
     }),

@@ -27,7 +27,7 @@ export interface JobArgs {
   readonly role: string;
   /** Overrides the image's entrypoint. `role` is then not passed as an argument. */
   readonly command?: string[];
-  /** Component label of the pod. The label keeps the pod out of the Services. */
+  /** Value of the pod's component label, which keeps the front-end's Services from selecting the pod. */
   readonly component: string;
   /** The Job's `activeDeadlineSeconds`. */
   readonly deadline: number;
@@ -67,7 +67,7 @@ export const noSidecarLabels = { "sidecar.istio.io/inject": "false" };
 
 export function buildJobSpec(scope: Scope, runtime: Runtime, job: JobArgs): JobSpec {
   return {
-    // A retry would fail the same way. The Pulumi provider detects a failure only through this limit or the deadline.
+    // Don't retry: it would fail the same way, and Pulumi sees a failure only at this limit or the deadline.
     backoffLimit: 0,
     ...(job.isLongRunning === true ? { podFailurePolicy: drainPolicy } : {}),
     activeDeadlineSeconds: job.deadline,

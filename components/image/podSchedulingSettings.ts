@@ -97,7 +97,7 @@ function checkToleration(problems: Problems, property: string, toleration: Toler
   });
 }
 
-/** Builds an affinity to the front-end pod's node, for its volumes and image. Only preferred: the pod may not exist. */
+/** Prefers the front-end pod's node, which has its volumes and image. Not required, as that pod may not exist. */
 export function buildFrontEndAffinity(
   scope: Pick<Scope, "name">,
   { scheduling: { affinity } }: { readonly scheduling: Scheduling },

@@ -6,7 +6,7 @@ export interface ProxySettings {
   readonly except?: pulumi.Input<readonly string[]>;
 }
 
-/** Builds the proxy environment variables, in both cases because some programs read only one. */
+/** Builds the proxy environment variables in lowercase and uppercase, because some programs read only one form. */
 export function buildProxyVariables(
   { url, except = [] }: ProxySettings,
   internalHosts: pulumi.Input<string>,

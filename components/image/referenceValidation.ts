@@ -88,7 +88,7 @@ export const versionRule: Rule<string> = (value) => {
   if (Number(match[1]) < 7) {
     return 'is older than 7.0, the oldest supported version. Use 7.0 or later, such as "7.4.0".';
   }
-  // Prereleases have an odd minor version and a patch number, such as 7.9.80 for 7.10.
+  // Reject an odd minor version without a patch number. Only prereleases are odd, such as 7.9.80 for 7.10.
   return Number(match[2]) % 2 === 1 && match[3] === undefined
     ? `is not an OpenNebula release, because releases have an even minor version. If the version ends in 0, put it in quotes: YAML reads ${value}0 as ${value}.`
     : undefined;

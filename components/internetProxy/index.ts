@@ -51,7 +51,7 @@ export function resolveInternetProxy(
   problems: Problems,
   proxy: InternetProxy | undefined,
 ): InternetProxy | undefined {
-  // An invalid URL may contain a password.
+  // Treat the URL as secret, because a rejected URL may contain a password.
   const url = { rule: proxyRule, isSecret: true };
   return proxy && checkFields(problems, "internetProxy", proxy, { url, except: noProxyEntryRule });
 }
@@ -69,7 +69,7 @@ export function createInternetProxy(
   { hostname }: { readonly hostname: pulumi.Output<string> },
 ): PodPart {
   if (internetProxy === undefined) return {};
-  // Kubernetes expands $(KUBERNETES_SERVICE_HOST). Replicas address each other without the cluster domain.
+  // Kubernetes expands $(KUBERNETES_SERVICE_HOST). Add the short domain by which replicas address each other.
   const replicaDomain = replicas > 1 ? `,.${getHeadlessName(name)}` : "";
   const internalHosts = pulumi.interpolate`localhost,127.0.0.1,$(KUBERNETES_SERVICE_HOST),.svc,.${clusterDomain},${hostname}${replicaDomain}`;
   const variables = buildProxyVariables(internetProxy, internalHosts);

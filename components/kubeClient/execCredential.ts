@@ -96,7 +96,7 @@ class ExecPlugin implements Authenticator {
     this.isAccepted = true;
   }
 
-  // Concurrent failures rerun the plugin only once. A credential that was never accepted isn't renewed.
+  // Discards the credential after a 401, once for concurrent requests, and only if the server ever accepted it.
   renew(startTime: number): boolean {
     if (startTime < this.renewedAt) return true;
     if (!this.isAccepted) return false;

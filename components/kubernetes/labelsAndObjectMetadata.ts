@@ -29,7 +29,7 @@ export interface Replicated {
 
 /** Returns the selector for the pod that serves clients: the leader, or the only pod. */
 export function getClientSelector({ name, replicas }: Replicated): Record<string, string> {
-  // Selects only the first pod, even while the StatefulSet scales down to one replica.
+  // For one replica, select the first pod by name, because the other pods still exist during a scale-down.
   const first = { "statefulset.kubernetes.io/pod-name": getPodName(name) };
   return { ...getSelectorLabels({ name }), ...(replicas > 1 ? leaderLabel : first) };
 }

@@ -151,7 +151,7 @@ export function labelNamespace(
   const { name, namespace, opts } = scope;
   if (!settings.createNamespace || !outlivesDestroy(settings)) return undefined;
   const exists = service.metadata.apply(({ uid }) => Boolean(uid));
-  // Reading a missing object fails, so read "default" until the namespace exists.
+  // Read the "default" namespace until the front-end's namespace exists, because `get` fails on a missing object.
   const id = pulumi
     .all([exists, namespace])
     .apply(([doesExist, namespaceName]) => (doesExist ? namespaceName : "default"));

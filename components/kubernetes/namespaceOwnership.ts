@@ -37,8 +37,8 @@ export function getPodSecurityLevel({ labels = {} }: LiveNamespace): string {
   return labels[enforceLabel] ?? "privileged";
 }
 
-// The creator of a namespace has managed its name label since the creation time. A program that applies the same label
-// later shares ownership, but its entry has no timestamp because nothing changed.
+// Returns true if the patch created the namespace, judging by `managedFields`: the creator has owned the name label since
+// the creation time. A later patch of that label shares ownership, but has no timestamp because it changed nothing.
 function isCreatedByPatch({ creationTimestamp = "", managedFields = [] }: LiveNamespace): boolean {
   const createdAt = Date.parse(creationTimestamp);
   const owners = managedFields.filter(({ fieldsV1 = {} }) =>

@@ -51,7 +51,7 @@ export function transferFieldsAfterCreate(
 export async function transferFields(cluster: Cluster, outputs: unknown): Promise<void> {
   const path = findPath(outputs);
   const manager = stringAt(outputs, ["__fieldManager"]);
-  // Without server-side apply, the provider keeps using the creator's name.
+  // Nothing to transfer without server-side apply, because the provider then keeps the same field manager.
   if (path === undefined || manager === undefined || manager === creator) return;
   for (let attempt = 1; ; attempt += 1) {
     const read = await cluster.request("GET", path);

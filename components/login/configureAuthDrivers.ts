@@ -31,7 +31,7 @@ export function createLogin(scope: Scope, login: LoginSettings = {}): LoginPart 
   };
 }
 
-// All changes are secret: some contain a password, and only then are `settings` for the same keys applied after them.
+// Marks all changes secret, as some hold a password. This also makes `settings` for those keys apply after them.
 function buildChange(file: string, path: string, value: pulumi.Input<string>): ResolvedSetting {
   return { file, path, value, action: SettingAction.Set, secret: true };
 }

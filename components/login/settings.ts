@@ -118,7 +118,7 @@ export function checkLogin(
   rejectConflictingSettings(problems, configurationChanges, configured);
 }
 
-// FireEdge 7.0 takes the username from the reverse proxy. Later versions trust the name that the browser sends.
+// Rejects proxy authentication: after 7.0, FireEdge trusts the username from the browser, not from the proxy.
 function rejectProxyAuth(problems: Problems, changes: readonly ResolvedSetting[]): void {
   for (const [index, { file, path, value }] of changes.entries()) {
     if (file !== authConfigFiles.fireedge || path !== "auth") continue;

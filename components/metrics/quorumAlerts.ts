@@ -1,6 +1,6 @@
 import type { Alert } from "./alertTypeAndRunbookUrl";
 
-/** Alerts for a front-end with several replicas. Only the leader is scraped, so each expression drops its labels. */
+/** Alerts for several replicas. Expressions drop all labels, because the scraped pod changes with the leader. */
 export const quorumAlerts: readonly Alert[] = [
   {
     severity: "critical",

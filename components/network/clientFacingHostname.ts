@@ -4,7 +4,7 @@ import { hasIngressOrGateway } from "./passwordlessAuthGuard";
 import { hasExternalAddress } from "./service/exposeSettings";
 import type { NetworkSettings } from "./settings";
 
-/** Returns the host for the `endpoints` output. A name wins if the certificate may not cover the Service's address. */
+/** Returns the host for `endpoints`, preferring a DNS name if the certificate may not cover the Service's address. */
 export function getClientHost(
   settings: NetworkSettings,
   address: pulumi.Output<string>,

@@ -38,7 +38,7 @@ export function checkTrustedProxy(problems: Problems, settings: NetworkSettings)
   } else if (
     !hasIngressOrGateway(settings) &&
     isExternal(expose) &&
-    // An unresolved list may contain a range.
+    // If `access.proxies` is an unresolved Output, assume that it contains a CIDR range.
     (getIfKnown(access.proxies)?.some(({ range }) => range !== undefined) ?? true) &&
     expose.externalTrafficPolicy !== TrafficPolicy.Local
   ) {

@@ -58,7 +58,7 @@ export function resolveAddresses(
   const isSingle = settings.replicas === 1;
   // A single pod has a stable DNS name, which resolves before the Service has any endpoint.
   const pod = isSingle ? getPodDnsName(settings) : service;
-  // "auto" makes hosts report to the source address of the SSH connection. That is one pod or its node, not the leader.
+  // Default to the Service for several replicas: "auto" (the SSH source address) is one pod or node, not the leader.
   const monitored = resolveInput(settings.monitorAddress, () =>
     withDefault(inCluster, isSingle ? auto : service),
   );

@@ -94,7 +94,7 @@ export function resolveTransparentProxy(
   });
 }
 
-// Excludes OneGate, which `tproxy.onegate` controls, and ports that a user's entry forwards elsewhere.
+// Lists the daemon ports to proxy, except OneGate's (see `tproxy.onegate`) and those in the user's `entries`.
 function listApiPorts(services: Services, entries: readonly ProxiedService[]): number[] {
   return listEnabledDaemons({ services })
     .flatMap(({ proxied = [] }) => proxied.map(getPortNumber))

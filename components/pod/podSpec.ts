@@ -133,7 +133,7 @@ function buildPrepareContainer(
   };
 }
 
-// A daemon with `runsWith` gets its container from the pod part of that feature.
+// Builds the daemons' containers. Skips daemons with `runsWith`, whose feature (TLS) adds their container.
 function buildDaemonContainers(
   core: PodCore,
   settings: PortSettings,
@@ -164,7 +164,7 @@ function getPartForNeed(need: DaemonNeed, { database, configuration }: PodCore):
     case "hostKey":
       return { volumeMounts: [hostKeyMount] };
     case "hosts":
-      // The /etc/hosts that the kubelet provides can't be modified.
+      // Mount the hosts file from the run volume, because the /etc/hosts that the kubelet provides can't be modified.
       return {
         volumeMounts: [
           { name: runMount.name, mountPath: "/etc/hosts", subPath: "one/hosts", readOnly: true },

@@ -50,7 +50,7 @@ const migratorsScript = "/usr/local/lib/opennebula-kubernetes/database/reach-mig
 
 const mountPath = "/needs";
 
-// The same update may create an object a little later, and the kubelet refreshes volumes about once a minute.
+// Waits 120 s for each key: this update may create it later, and the kubelet syncs volumes about once a minute.
 const script = `
 number=0
 for need; do

@@ -74,8 +74,8 @@ function buildContainers(
   settings: PreflightPodSettings,
   { command, args, env: extraEnv = [], volumeMounts }: ObjectCheck,
 ): Container[] {
-  // The pod has limits only if the other pods do. A quota that requires limits therefore rejects it at once, and the
-  // API server reports the cause.
+  // The preflight pod has resource limits only if the other pods do. A ResourceQuota that would reject those pods for
+  // missing limits therefore rejects the preflight pod at once, and the API server reports the cause.
   const resources = { requests: { cpu: "10m", memory: "16Mi" } };
   const { database, storage, restore } = settings;
   const volumes = [storage, storage.datastores, restore?.repository.volume];

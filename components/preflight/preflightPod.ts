@@ -73,7 +73,7 @@ function readExistingObjects(
   preflight: k8s.core.v1.Pod | k8s.batch.v1.Job,
   { storage, backup, restore }: PreflightPodSettings,
 ): pulumi.Resource[] {
-  // While the preflight UID is unknown, a preview reads nothing: the program may be about to create the object.
+  // Depend on the preflight UID, so that a preview doesn't read objects that the program may be about to create.
   const getId = (object: pulumi.Input<string>): pulumi.Output<string> =>
     pulumi.all([namespace, object, preflight.metadata.uid]).apply((id) => `${id[0]}/${id[1]}`);
   const { PersistentVolumeClaim, ServiceAccount } = k8s.core.v1;
@@ -89,7 +89,7 @@ function readExistingObjects(
   );
 }
 
-// Replaces the pod if its spec changes, and after a failure, because its status then differs from the declared one.
+// Replaces the pod if its spec changes, or if it failed: its status then differs from the declared "Succeeded".
 const rerunOptions: pulumi.CustomResourceOptions = {
   replaceOnChanges: ["spec", "status"],
   transformations: [

@@ -7,7 +7,7 @@ import type { ObjectReader, ObjectReference, Pod, StatefulSet } from "./podAndNo
 /** Marks a StatefulSet whose update strategy is OnDelete only while an unavailable replica is repaired. */
 export const pausedAnnotation = "opennebula-kubernetes/rollout-paused";
 
-// The program doesn't declare the update strategy, so Pulumi leaves the value of another field manager in place.
+// Field manager for pausing rollouts. Pulumi keeps the pause, because the program declares no update strategy.
 const fieldManager = "opennebula-rollout";
 
 const mergePatch = "application/merge-patch+json";

@@ -142,8 +142,8 @@ const lifecycle: k8s.types.input.core.v1.Lifecycle = {
 function buildReplicaProbes({ startupProbe, readinessProbe, livenessProbe }: Probes): Probes {
   return {
     startupProbe: buildHealthProbe("member-started", { ...startupProbe }),
-    // A killed oned restarts inside its container. Report that at once, so that Kubernetes doesn't evict another
-    // replica.
+    // Fail readiness at once when a killed oned restarts inside its container, so that Kubernetes doesn't evict another
+    // replica meanwhile.
     readinessProbe: buildHealthProbe("member", {
       ...readinessProbe,
       periodSeconds: 2,
@@ -182,7 +182,7 @@ function createRaftObjects(scope: Scope, { replicas, account: existing }: Replic
     },
     { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: [name], verbs: ["get"] },
     { apiGroups: [""], resources: ["events"], verbs: ["create"] },
-    // The nodes and zones of the replicas. The names of EndpointSlices are generated.
+    // EndpointSlices show the replicas' nodes and zones. Their names are generated, so `resourceNames` can't apply.
     { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["list"] },
   ];
   return {

@@ -48,7 +48,7 @@ export interface Replica {
   readonly isLeader: boolean;
   /** True if the leader, or a replica that holds a rollout, gets no response from this replica. */
   readonly isUnreachable: boolean;
-  /** The replicas for which this one holds a rollout. A holding replica works, but doesn't report ready. */
+  /** Replicas that this replica waits for. It works meanwhile, but reports not ready to block the rollout. */
   readonly holdsRolloutFor: readonly string[];
   /** Undefined if the replica is available. */
   readonly outage: Outage | undefined;
@@ -121,7 +121,7 @@ function listUnreachable(pods: readonly Pod[]): string[] {
     .filter((pod) => !isAbandoned(pod))
     .flatMap((pod) => [
       ...(hasLeaderLabel(pod) ? splitAnnotation(pod, unreachableAnnotation) : []),
-      // There may be no leader yet when a node has failed during a rollout.
+      // Also use the reports of replicas that block a rollout, because a node failure may have left no leader.
       ...splitAnnotation(pod, heldAnnotation),
     ]);
 }
@@ -158,7 +158,7 @@ function findNodeOutage(
     const state = node === undefined ? "no longer exists" : "is NotReady";
     return { ...outage, reason: `node ${name} ${state}` };
   }
-  // Kubernetes needs up to 50 seconds to notice a failed node, and the leader only a few.
+  // Trust the leader's report: it notices a failed node in a few seconds, while Kubernetes takes up to 50.
   const seemsHealthy = isReady(pod) && pod.metadata?.deletionTimestamp === undefined;
   if (!isUnreachable || !seemsHealthy) return undefined;
   return {

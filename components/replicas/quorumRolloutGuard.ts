@@ -41,7 +41,7 @@ export function createRolloutGuard(scope: Scope, settings: RolloutSettings): Rol
   const startHooks = mergeHooks(
     beforeCreate(`${scope.name}-supervises-rollout`, async () => {
       const statefulSet = pulumi.runtime.isDryRun() ? undefined : await connect(scope);
-      // The start Job decides whether the update fails, so the supervisor runs beside it.
+      // Run the supervisor in the background, because the start Job alone decides whether the update fails.
       if (statefulSet) void supervise(statefulSet, settings.startTimeoutSeconds, failed.signal);
     }),
     onFailure(`${scope.name}-stops-supervising`, () => {
@@ -66,7 +66,7 @@ export async function guardRestart(
   if (plan.action === "reject") throw new GuardError("QuorumAtRisk", plan.message);
   const isPreview = pulumi.runtime.isDryRun();
   if (plan.action === "roll") {
-    // The supervisor doesn't run for a single replica.
+    // Resume a paused rollout here, because the supervisor that normally does so doesn't run for one replica.
     if (state.mode === "paused" && replicas === 1 && !isPreview) await statefulSet.resume();
     return undefined;
   }

@@ -3,7 +3,7 @@ import { describeOutage, type Replica } from "./diagnoseReplicaAvailability";
 import { isReady } from "./podAndNodeHelpers";
 import { isOutdated, selectReplaceable } from "./rolloutPlan";
 
-// Longer than an election or a cold start leaves the replicas without a leader.
+// Time before an outage counts as lasting. It exceeds the leaderless period of an election or a cold start.
 const stalledSeconds = 60;
 
 /**
@@ -41,20 +41,20 @@ export class RolloutSupervisor {
     const isHealthy = replicas.every(({ outage }) => outage === undefined);
     const isUpToDate = !replicas.some((replica) => isOutdated(replica, revision));
     if (mode === "rolling") return isHealthy && isUpToDate;
-    // A pause protects nothing if no pod is left to restart, as after a rollback, or if there is no quorum.
+    // Resume if the pause protects nothing: no pod is left to restart (as after a rollback), or quorum is lost.
     if (isHealthy || isUpToDate || (hasLostQuorum && this.nodeDownSince === undefined)) {
       await this.statefulSet.resume();
     }
     return false;
   }
 
-  /** The start Job reports a failed node itself, unless the Job runs on that node. */
+  /** Logs lasting node failures, and fails the start Job if it runs on such a node and so can't report the failure. */
   private async handleFailedNodes(replicas: readonly Replica[], now: number): Promise<void> {
     const failed = replicas.filter(({ outage }) => outage?.cause === "nodeDown");
     this.nodeDownSince = failed.length === 0 ? undefined : (this.nodeDownSince ?? now);
     if (now - (this.nodeDownSince ?? now) < stalledSeconds) return;
     for (const replica of failed) this.log(describeOutage(replica) ?? "");
-    // A pod that is merely unreachable, as one that stands by for an upgrade is, still counts as ready.
+    // Skip the nodes of pods that are unreachable but still ready, such as a pod on standby for an upgrade.
     const nodes = failed.flatMap(({ node, pod }) =>
       node === undefined || isReady(pod ?? {}) ? [] : [node],
     );

@@ -22,7 +22,7 @@ export type RolloutPlan =
  * both the PodDisruptionBudget and the state of the lower ordinals.
  */
 export function planRollout(replicas: readonly Replica[], restart: Restart): RolloutPlan {
-  // A pod that is scaled away needn't be ready, but its kubelet has to confirm that it has stopped.
+  // A replica that a scale-down removes matters only if its node is down: the kubelet must confirm the stop.
   const unavailable = replicas.filter(
     ({ outage, node }, ordinal) =>
       outage !== undefined &&
@@ -64,7 +64,7 @@ export function buildRejection(
 export function selectReplaceable(replicas: readonly Replica[], revision: string): Replica[] {
   const available = replicas.filter(({ outage }) => outage === undefined).length;
   const hasLeader = replicas.some(({ isLeader }) => isLeader);
-  // Without a leader, a pod on a failed node may still look ready, while a healthy pod is unready for lack of quorum.
+  // Without a leader, require that no pod is available: one on a failed node may look ready, a healthy one not.
   const needsNoVote = hasLeader ? available >= getQuorum(replicas.length) : available === 0;
   return replicas.filter(
     (replica) =>

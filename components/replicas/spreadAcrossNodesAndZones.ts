@@ -37,7 +37,7 @@ export function getSpreadRules(
     topologyKey,
     labelSelector: { matchLabels: { ...matchLabels, [label]: String(group.replicas) } },
   }));
-  // The placeholder pod of a new load balancer has the same labels as a replica, except for this one.
+  // Require this label to exclude the load balancer's placeholder pod, which has all other labels of a replica.
   const matchExpressions = [{ key: "controller-revision-hash", operator: "Exists" }];
   const labelSelector = { matchLabels, matchExpressions };
   const preferred = Object.keys(exclusiveLabels).map((topologyKey) => ({
@@ -57,7 +57,7 @@ export function getSpreadRules(
       ],
     },
   }));
-  // No constraint for zones: the scheduler would then ignore both constraints on nodes without a zone label.
+  // Spread only by node: with a zone constraint too, the scheduler ignores both on nodes without a zone label.
   const constraint = {
     maxSkew: 1,
     topologyKey: hostnameLabel,

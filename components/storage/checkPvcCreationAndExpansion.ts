@@ -5,7 +5,7 @@ import { GuardError, shell } from "../util";
 import { parseQuantity, stringAt, valueAt } from "../validation";
 import { describeReattachment, findReleasedVolume } from "./retainPersistentVolumes";
 
-// The same program may create or change the StorageClass, so a preview only warns about it.
+// In a preview, these checks only warn, because the same program may create or change the StorageClass.
 
 export const sizePath = ["spec", "resources", "requests", "storage"];
 const classPath = ["spec", "storageClassName"];
@@ -40,19 +40,19 @@ export async function checkNewClaim(
   const cluster = await frontEnd.cluster();
   const name = stringAt(claim, ["metadata", "name"]);
   if (cluster === undefined || name === undefined) return;
-  // A PVC that an earlier `destroy` has left is used as it is.
+  // Skip the checks if the PVC exists, as after a `destroy` that retained it, because it is reused unchanged.
   if ((await findLive(frontEnd, "PersistentVolumeClaim", name)).status !== "missing") return;
   const volumes = await cluster.list("PersistentVolume");
   warnOfReleasedVolume(volumes ?? [], name, stringAt(claim, ["metadata", "namespace"]));
   const className = stringAt(claim, classPath);
-  // Static volumes may name a class that has no StorageClass object.
+  // Accept a class that an existing volume uses, because static volumes need no StorageClass object.
   if (
     !className ||
     (volumes?.some((volume) => stringAt(volume, classPath) === className) ?? true)
   ) {
     return;
   }
-  // Only a running front-end has something to lose: its pod would stop and wait for the volume.
+  // Fail only for a running front-end, because its pod would stop and wait for the volume. Otherwise warn.
   const isRunning = (await findLive(frontEnd, "StatefulSet", frontEnd.name)).status === "found";
   const isFatal = isRunning && !pulumi.runtime.isDryRun();
   if (!(await isClassMissing(cluster, className, isFatal ? waitSeconds : 0))) return;

@@ -61,7 +61,7 @@ export function createClaim(
       return checkExpansion(scope, inputs.newInputs);
     }),
   );
-  // A replacement then fails on the duplicate name, instead of first deleting the PVC with its data.
+  // Create before deleting, so that a replacement fails on the duplicate name instead of deleting the data.
   const opts = { ...scope.opts, deleteBeforeReplace: false, hooks };
   const create = retain ? createRetainedClaim : createDeletableClaim;
   const claim = create(resource, { metadata, spec: buildClaimSpec(volume) }, opts);

@@ -18,7 +18,7 @@ export function getStartedMarkerAccess(frontEnd: string): {
 } {
   const name = getStartedMarkerName(frontEnd);
   return {
-    // Unlike a POST, server-side apply can be restricted to one name.
+    // The Job uses server-side apply, because RBAC can restrict that to one object name, unlike a POST.
     rule: {
       apiGroups: [""],
       resources: ["configmaps"],

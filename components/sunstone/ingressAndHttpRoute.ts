@@ -126,7 +126,7 @@ export function buildIngressAnnotations(
     "haproxy.org/timeout-server": "3600s",
     "haproxy-ingress.github.io/timeout-server": "3600s",
     ...(issuer && buildIssuerAnnotations(issuer, host)),
-    // Some controllers never report an Ingress address, and nothing depends on it.
+    // Don't wait for the Ingress address, because some controllers never report one and nothing needs it.
     "pulumi.com/skipAwait": "true",
     ...annotations,
   };

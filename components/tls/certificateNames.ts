@@ -57,7 +57,7 @@ export function checkPublicNames(
   problems.add("tls.publicNames", true, violation, "Conflict");
 }
 
-// Excludes the load balancer's address, because a public CA can validate it only for its owner.
+// Lists names for a public CA. Omits the load balancer's address, which a CA validates only for its owner.
 function listPublicNames(settings: TlsNetworkSettings): pulumi.Output<string[]> {
   const { hostname, publicUrl, tls } = settings;
   return pulumi

@@ -60,7 +60,7 @@ function createCa(
     allowedUses: ["cert_signing", "crl_signing"],
     subject: { commonName: `OpenNebula ${name}` },
     validityPeriodHours: caValidityDays * 24,
-    // A certificate must not outlive its CA.
+    // Renew the CA one certificate lifetime before it expires, so that no server certificate outlives the CA.
     earlyRenewalHours: validityDays * 24,
   };
   return new tls.SelfSignedCert(resource, args, opts);

@@ -61,7 +61,7 @@ export class Guards {
       this.children.push(resource);
       return undefined;
     };
-    // Connecting may need the engine, which has no free worker during a hook if it runs with `--parallel 1`.
+    // Connect before any hook runs: connecting may need the engine, which a hook blocks under `--parallel 1`.
     const connected = { dependsOn: this.connection.then(() => []) };
     const { dependsOn } = pulumi.mergeOptions({ dependsOn: opts.dependsOn }, connected);
     const transformations = [...(opts.transformations ?? []), collect];
@@ -117,11 +117,11 @@ export class Guards {
    * also exists without `protect`, since a protected resource couldn't leave the program when the option is removed.
    */
   private createDeletionGuard(scope: Scope, start: pulumi.CustomResource): void {
-    // Volumes are bound, and the deferred children are declared, by the time the pods have started.
+    // Wait for the start Job, because by then the volumes are bound and all deferred children are declared.
     const volumes = start.urn.apply(() => retainVolumes(scope));
     const retainedVolumes = pulumi.all([volumes, start.id]).apply(([names]) => names);
     const dependsOn = start.urn.apply(() =>
-      // Filtered only now: a transformation runs before the SDK marks a resource as custom.
+      // Filter here, because the transformation that collects children runs before the SDK marks them as custom.
       this.children.filter((child) => pulumi.CustomResource.isInstance(child)),
     );
     new pulumi.ComponentResource(

@@ -59,7 +59,7 @@ export async function rejectLostVolume(
   { name: record = "", oldInputs, oldOutputs }: HookInputs,
 ): Promise<void> {
   if (valueAt(oldOutputs, ["hasStarted"]) !== true) return;
-  // Another namespace or `existingClaim` has no entry: the user chose another volume.
+  // Skip unrecorded PVCs: with a new namespace or `existingClaim`, the user chose another volume on purpose.
   const recorded = current.data.flatMap((claim) => {
     const uid = stringAt(oldInputs, ["claims", `${current.namespace}/${claim.name}`]);
     return uid ? [{ claim, uid, volume: stringAt(oldOutputs, ["volumes", uid]) }] : [];
@@ -103,7 +103,7 @@ async function getVolumeStatus(
   if (lookup?.status !== "found") return "lost";
   const reference = (key: string) => stringAt(lookup.object, ["spec", "claimRef", key]);
   const isReserved = reference("name") === claim.name && reference("namespace") === namespace;
-  // Without the UID of the deleted PVC, the volume binds to the next PVC of that name.
+  // If `claimRef` no longer holds the deleted PVC's UID, the volume binds to the next PVC of that name.
   const isBinding = reference("uid") === undefined || reference("uid") === claim.uid;
   return isReserved && isBinding && claim.volumeName === undefined ? "kept" : "released";
 }
@@ -152,7 +152,7 @@ function describeLoss(
   }
   const commands = [
     ...released.map(describeReattachment),
-    // Kubernetes has given the new PVC an empty volume.
+    // If the new PVC is already bound, its volume is empty, so the user must also delete that PVC.
     ...(claim.volumeName === undefined
       ? []
       : [

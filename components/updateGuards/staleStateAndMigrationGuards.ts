@@ -14,7 +14,7 @@ export async function rejectOutdatedState(
 ): Promise<void> {
   const { object } = await findLive(frontEnd, "StatefulSet", frontEnd.name);
   const [live, recorded, next] = [object, oldInputs, newInputs].map(getCredentialsSecret);
-  // After an interrupted update, the cluster may already have the next Secret.
+  // Accept the new Secret as well as the recorded one, because an interrupted update may have deployed it.
   if (live === undefined || recorded === undefined || next === undefined) return;
   if (live === recorded || live === next) return;
   throw new GuardError(
@@ -39,7 +39,7 @@ export async function rejectUnmigratedDatabase(
   const [restoreBefore, restore] = getVariableChange(inputs, "restore", "RESTORE_REQUEST");
   if (restore !== undefined && restore !== restoreBefore) return;
   const { object } = await findLive(frontEnd, "StatefulSet", frontEnd.name);
-  // A front-end that isn't running may never have had data, and its pod checks this too.
+  // Allow the switch if no pod is ready: there may never have been data, and the pod repeats this check.
   if (!valueAt(object, ["status", "readyReplicas"])) return;
   throw new GuardError(
     "DatabaseNotMigrated",

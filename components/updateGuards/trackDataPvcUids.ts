@@ -65,7 +65,7 @@ export function createVolumeRecord(
   );
   const opts = { parent: scope.opts.parent, protect: false, hooks };
   const record = new VolumeRecord(type, name, observation, opts, (urn) => {
-    // An update discards the outputs, so they are set again at once, in case it fails later.
+    // If the front-end has run, set the outputs at once: an update discards them, and may fail before the start Job.
     const ready = urn.apply(() => (hasStarted && !pulumi.runtime.isDryRun() ? urn : start.id));
     const volumes = ready.apply(async () => listVolumes(await observe(scope, settings)));
     return { hasStarted: ready.apply(Boolean), volumes };

@@ -109,7 +109,7 @@ function checkDeferredValue(
     return value;
   }
   return checkWhenKnown(problems, value, (deferredProblems, known) => {
-    // The presence of the input has already determined which resources exist.
+    // Reject an Output without a value, because setting the input has already determined which resources exist.
     if (known !== undefined) return checkValue(deferredProblems, path, known, spec);
     const violation = "is an Output without a value. Set a value or omit the input.";
     deferredProblems.addWithoutValue(path, violation, "Required");
@@ -214,7 +214,7 @@ function checkScalar(problems: Problems, path: string, value: unknown, type?: st
   }
 }
 
-// YAML parses 7.4 as a number, and `yes` and `5m` as strings.
+// Returns a hint for a value of the wrong type. YAML parses 7.4 as a number, and `yes` and `5m` as strings.
 function getScalarHint(value: unknown, expected: string): string {
   if (expected === "boolean") return "Use true or false, without quotes.";
   if (expected === "number") return "Use digits only, without quotes or a unit.";

@@ -126,7 +126,7 @@ interface JobOutcome {
   readonly reason?: string;
 }
 
-/** Returns why the backup failed, if it did. For a deleted Job, which may have finished, the stored result decides. */
+/** Returns why the backup failed, if it did. If the Job was deleted, checks whether it stored a new result first. */
 function getFailureReason(outcome: JobOutcome, before: LastBackup, backup: LastBackup) {
   if (outcome.state === "done") return undefined;
   if (outcome.state === "cancelled") return outcome.reason;

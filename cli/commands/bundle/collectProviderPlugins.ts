@@ -21,7 +21,7 @@ export function listRequiredPlugins(directory: string): Plugin[] {
   return packages.flatMap((name) => {
     const found = readPackage(join(directory, "node_modules", name));
     const plugin = getObject(found, "pulumi");
-    // The Docker provider only builds images, which the bundle already contains.
+    // Skip the Docker provider: it only builds images, and the bundle already contains the built images.
     if (plugin["resource"] !== true || name === "@pulumi/docker") return [];
     const version = getString(plugin, "version") ?? getString(found, "version") ?? "";
     return [{ name: getString(plugin, "name") ?? name.split("/").at(-1) ?? "", version }];

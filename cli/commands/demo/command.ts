@@ -130,7 +130,7 @@ async function ensureCluster(
   }
 }
 
-/** Adds the state of Docker to the error. Docker isn't checked first, because kind and minikube can also run without it. */
+/** Appends any Docker problem to the error. Checked only after a failure, as kind and minikube may not need Docker. */
 async function explainClusterFailure(error: unknown, execOptions: ExecOptions): Promise<never> {
   const problem = await findDockerProblem(new ProcessRunner(execOptions), execOptions.env);
   if (problem === undefined) throw error;

@@ -112,14 +112,14 @@ async function publishPlan(
     if (!isNewest) log("Skipping the comment, because the pull request has a newer commit.");
     if (text === fullPlan) return;
   } catch (error) {
-    // A fork's token is read-only, so reviewers find the plan in the job summary instead.
+    // If commenting fails, as with a fork's read-only token, fall back to the job summary if there is one.
     if (summary === "") throw error;
     log(`${getErrorMessage(error)} The plan is in the job summary.`);
   }
   if (summary !== "") appendFileSync(summary, fullPlan);
 }
 
-/** Returns what distinguishes this job's comment from others; empty for all stacks of the root project. */
+/** Returns the project path, program and stacks that identify this job's comment; empty if all are the defaults. */
 function getCommentScope({ cwd, stacks, program = "" }: DiffOptions): string {
   return [getRepositoryPath(cwd), program, ...[...new Set(stacks)].sort()].join(" ").trim();
 }

@@ -57,7 +57,7 @@ export async function compareRevisions(options: CompareOptions): Promise<StackPl
       throw new UsageError("ProjectNotFound", message);
     }
     const plans: StackPlan[] = [];
-    // Sequential, because a preview locks the stack and a clone needs as much capacity as the original.
+    // Process one stack at a time: a preview locks the stack, and a clone needs as much capacity as its original.
     for (const plan of await computePlans(options, before, after)) {
       plans.push(await addLiveResults(plan, options, after));
     }

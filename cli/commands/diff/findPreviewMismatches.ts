@@ -36,7 +36,7 @@ function describeMismatch(
   diffed?: StepOperation,
   previewed?: StepOperation,
 ): string {
-  // Operation names such as "update" are regular verbs, so the message can conjugate them.
+  // The messages append "s" to the operation name, which works because every name is a regular verb.
   if (diffed === undefined) {
     return `The preview also ${previewed ?? "update"}s ${objects}, which the commits don't change. ${drift}`;
   }

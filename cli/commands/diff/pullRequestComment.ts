@@ -27,7 +27,7 @@ export function getGitHubThread(env: NodeJS.ProcessEnv): CommentThread {
   const repository = env["GITHUB_REPOSITORY"] ?? "";
   const { number, commit } = readPullRequest(env["GITHUB_EVENT_PATH"]);
   const base = `${api}/repos/${repository}/issues`;
-  // A workflow's token can't read /user, but can query GraphQL. Gitea and Forgejo have no GraphQL API.
+  // Get the token's user via GraphQL, as workflow tokens can't read /user. Gitea and Forgejo have no GraphQL API.
   const graphql = env["GITHUB_GRAPHQL_URL"] ?? "";
   const query = { query: "query { viewer { login } }" };
   const run = `${env["GITHUB_SERVER_URL"] ?? ""}/${repository}/actions/runs/${env["GITHUB_RUN_ID"] ?? ""}`;
@@ -47,7 +47,7 @@ export function getGitHubThread(env: NodeJS.ProcessEnv): CommentThread {
 }
 
 export function getGitLabThread(env: NodeJS.ProcessEnv): CommentThread {
-  // A fork's pipeline runs in the fork, but the merge request belongs to the upstream project.
+  // Prefer the merge request's project ID, because in a fork's pipeline CI_PROJECT_ID is the fork's ID.
   const project = env["CI_MERGE_REQUEST_PROJECT_ID"] || requireVariable(env, "CI_PROJECT_ID");
   const number = requireVariable(env, "CI_MERGE_REQUEST_IID");
   const api = requireVariable(env, "CI_API_V4_URL");
@@ -101,7 +101,7 @@ export async function postComment(thread: CommentThread, body: string): Promise<
 async function isOutdated(thread: CommentThread): Promise<boolean> {
   const { commit, url, key } = thread.head;
   if (commit === "") return false;
-  // A token that can only write comments can't read the pull request.
+  // Assume that there is no newer commit if this fails: a comment-only token can't read the pull request.
   const response = await sendRequest(thread, "GET", url).catch(() => null);
   return (getString(response as Json, ...key) ?? commit) !== commit;
 }
@@ -127,7 +127,7 @@ async function findExistingComment(
     const url = `${thread.comments}?per_page=100&page=${page}`;
     const comments = (await sendRequest(thread, "GET", url)) as Comment[];
     for (const comment of comments.filter(({ body }) => body.startsWith(marker))) {
-      // Other users can also post the marker, and could edit such a comment later.
+      // Accept only the token user's comment: another user could post the marker too, and later edit the plan in it.
       self ??= await getTokenUser(thread);
       if (getUserName(comment.user ?? comment.author) === self) return comment;
     }
@@ -157,7 +157,7 @@ function getUserName({ login, username }: User = {}): string | undefined {
 function getRetryDelay({ status, headers }: Response, method: string): number | undefined {
   const seconds = Number(headers.get("retry-after") ?? Number.NaN);
   if ([403, 429].includes(status) && seconds <= limits.seconds) return seconds;
-  // A failed POST may still have created the comment.
+  // Don't retry a POST after a server error, because the failed request may still have created the comment.
   return status === 429 || (status >= 500 && method !== "POST") ? 2 : undefined;
 }
 

@@ -41,7 +41,7 @@ export async function runManifests(
   const { json, verbose, debug } = options;
   const cwd = path.resolve(execOptions.cwd, options.cwd ?? ".");
   try {
-    // The npm package `pulumi` would download Pulumi only to answer this.
+    // Query the selected stack only if Pulumi is installed, or the npm package `pulumi` would download it for that.
     const getStack = (): Promise<string> | string =>
       hasEngine() ? getSelectedStack(pulumi, { ...execOptions, cwd }) : getDefaultStack(cwd);
     const evaluation = await evaluateProgram({
@@ -56,7 +56,7 @@ export async function runManifests(
     const out = path.resolve(options.out ?? defaultOut);
     const files = preserveClaimTemplates(out, omitEngineOnlyManifests(evaluation.files));
     writeManifestFiles(out, files);
-    // `npm run` consumes --verbose as its log level.
+    // Also check npm's log level, because `npm run` takes --verbose for itself instead of passing it on.
     const isVerbose = verbose || execOptions.env["npm_config_loglevel"] === "verbose";
     const format = json ? formatEvaluationJson : isVerbose ? formatEvaluation : formatOverview;
     return { text: format({ ...evaluation, files }, out), code: 0 };

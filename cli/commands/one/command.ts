@@ -43,7 +43,7 @@ export async function runOne(
   const statefulSet = selectFrontEnd(stack, options["front-end"]);
   const pod = await findCommandPod(cluster.api, statefulSet);
   await checkReplicas(cluster.api, { name: getName(statefulSet) ?? "", pod }, context.log);
-  // Only `list` and `show` are expected to be fast. Other commands may run long or wait for input.
+  // Warn about slowness only for `list` and `show`, because other commands may run long or wait for input.
   const isList = /^one[a-z]+$/.test(command[0] ?? "") && /^(list|show)$/.test(command[1] ?? "");
   const timer = setTimeout(() => {
     if (isList) context.log(slowWarning);

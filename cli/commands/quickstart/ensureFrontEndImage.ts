@@ -12,7 +12,7 @@ export function isLocalBuild(reference: string | undefined): reference is string
   return /^opennebula:[\d.]+-[0-9a-f]{12}$/.test(reference ?? "");
 }
 
-/** Returns the target of a locally built image. The front-end runs on this host's node, so other nodes don't need the image. */
+/** Selects this host's node as the only recipient of a locally built image, because the front-end runs on it. */
 export function selectRecipient({ login, node }: LocalCluster, registry?: string): ImageTarget {
   return { login, nodes: [node], registry };
 }

@@ -77,7 +77,7 @@ function findClusterLogin(
       return resolveKubeContext({}, { ...execOptions, env });
     } catch (error) {
       if (error instanceof NoClusterError) return undefined;
-      // An unreadable kubeconfig may belong to a cluster on this host, so don't install k3s.
+      // Fail instead of installing k3s, because the unreadable kubeconfig may belong to a cluster on this host.
       throw new UsageError("InvalidKubeconfig", getErrorMessage(error));
     }
   };
@@ -86,7 +86,7 @@ function findClusterLogin(
     const { context } = found;
     const files = (execOptions.env["KUBECONFIG"] ?? "").split(delimiter).filter(Boolean);
     const [file, ...others] = files.map((path) => resolve(execOptions.cwd, path));
-    // Record the file too: another shell may lack KUBECONFIG and have a different cluster with the same context name.
+    // Record the kubeconfig path too: in a shell without KUBECONFIG, this context name may select another cluster.
     const isSingleFile = file !== undefined && others.length === 0;
     return { login: found, settings: isSingleFile ? { kubeconfig: file, context } : { context } };
   }

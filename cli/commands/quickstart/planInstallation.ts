@@ -128,7 +128,7 @@ async function gatherFacts(
   const config = readStackSettings(execOptions.cwd, options.stack);
   await host.checkRootAccess();
   const cluster = await findCluster(execOptions).catch(async (error: unknown) => {
-    // The last run may have been stopped before its k3s answered.
+    // Ignore an unreachable k3s that `quickstart` installed: the last run may have been stopped before k3s was up.
     if (error instanceof UsageError || !(await isManagedK3s(host))) throw error;
     return undefined;
   });

@@ -105,7 +105,7 @@ const steps: readonly Step[] = [
     name: "front-end and hypervisor",
     isDone: async (context) => {
       const settings = await context.openSettings();
-      // An `up` that was killed leaves a lock, and then something may be missing.
+      // Repeat this step if the stack is locked, because a killed `up` leaves a lock and may not have finished.
       if (readLocks(`file://${context.cli.execOptions.cwd}`, context.options.stack).length > 0) {
         return false;
       }
@@ -154,7 +154,7 @@ async function addHypervisor(context: QuickstartContext): Promise<void> {
   });
 }
 
-/** Returns the settings that follow from the current state of this host and are not in the stack yet. */
+/** Returns the stack settings that this host currently requires and that the stack doesn't have yet. */
 async function planSettings(context: QuickstartContext): Promise<Record<string, string>> {
   const { node } = context.cluster;
   const settings = await context.openSettings();
@@ -184,12 +184,12 @@ async function deploy(context: QuickstartContext): Promise<void> {
       `  The hypervisor's packages aren't installed yet, so \`up\` retries: ${getErrorMessage(error)}`,
     );
   });
-  // Only this process has the proxy variables for the distribution's mirrors.
+  // With a proxy, install the packages before `up`, whose apt has no proxy for the distribution's mirrors.
   if (host.usesProxy) await packages;
   await runSubcommand(host, "up", "--stack", options.stack, "--local-state", "--yes");
   await packages;
   await settings.clearPending();
-  // `up` only warns about a host that it can't reach. The VM would then stay pending, and hide the cause.
+  // Verify that the host is monitored: `up` only warns if it is unreachable, and the VM would silently stay pending.
   const client = new OneClient(context.api, await context.getPodRef());
   if (await client.poll(120, async () => isMonitored(await findHypervisor(context)) || undefined)) {
     return;
@@ -231,7 +231,7 @@ async function uploadFile(
 ): Promise<void> {
   const [stdout, stderr] = [new TextSink(), new TextSink()];
   const stdin = createReadStream(source).pipe(new PassThrough());
-  // Older clusters can't signal the end of the input, so the size does.
+  // Read exactly the file's size with `head`, because older clusters can't signal the end of stdin.
   const size = String(statSync(source).size);
   const script = 'head -c "$1" >"$2" && [[ $(stat -c %s "$2") == "$1" ]]';
   const command = ["bash", "-c", script, "bash", size, target];

@@ -38,7 +38,7 @@ export async function waitForLock(
     await sleep(1000);
     locks = listLocks();
   }
-  // A lock from another host may be live, if the directory is shared.
+  // Release only locks of dead local processes. In a shared directory, another host may still hold its lock.
   if (locks.length > 0 && !locks.some(mayBeActive)) await release();
 }
 

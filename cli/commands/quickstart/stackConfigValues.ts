@@ -291,7 +291,7 @@ export function readVersion(directory: string, stack: string): string {
 /** Returns a valid name for this host in OpenNebula, from its hostname. */
 export function chooseHypervisorName(name = hostname()): string {
   const short = (name.split(".")[0] ?? "").toLowerCase();
-  // Pulumi would store a number or a boolean as such, and the front-end uses "localhost" for itself.
+  // Reject numbers and booleans, which Pulumi wouldn't store as strings, and "localhost", the front-end's own name.
   const isValid =
     /^[a-z\d][\w-]*[a-z\d]$/.test(short) && !/^(\d+|true|false|localhost)$/.test(short);
   return isValid ? short : "kvm1";

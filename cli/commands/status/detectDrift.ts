@@ -130,7 +130,7 @@ function differsInValue({ before, after }: FieldChange): boolean {
 
 function isRealDrift({ built, hasUnknowns }: DriftContext, change: FieldChange): boolean {
   const { path, before, after } = change;
-  // The rollout hash includes the StatefulSet's UID, which only the cluster knows.
+  // Ignore placeholders, and the rollout hash, which depends on the StatefulSet's UID and so is unknown offline.
   if (hasPlaceholder(after) || path.includes("[OPENNEBULA_ROLLOUT]")) return false;
   if (hasUnknowns && /\[OPENNEBULA_[A-Z_]*DIGEST\]/.test(path)) return false;
   const isBuilt = typeof after === "string" && built.includes(after) && typeof before === "string";

@@ -32,7 +32,7 @@ export async function readPodStatus(
   if (pod === undefined) return undefined;
   const status = getPodStatus(pod, isReplicated);
   const { outage, isUnreachable = false, holdsRolloutFor = [] } = replica ?? {};
-  // The pod's status is stale, and an exec in it would hang.
+  // If the pod's node is down, report the outage instead: the pod's status is stale, and an exec would hang.
   if (outage?.cause === "nodeDown") {
     const state = `not ready: ${outage.reason}`;
     return { ...status, state, ...(isReplicated && { leads: false }) };

@@ -16,7 +16,7 @@ export function getDisplayMode(pulumiArgs: readonly string[], wantsDetails: bool
   const { flags } = parseCommandLine(pulumiArgs);
   const has = (...names: string[]): boolean => flags.some(({ name }) => names.includes(name));
   const enables = (...names: string[]): boolean => names.some((name) => isEnabled(flags, name));
-  // Scripts parse the JSON output, and --strict binds the update to Pulumi's own preview.
+  // Show only Pulumi's output for JSON, which scripts parse, and for --strict, which needs Pulumi's own preview.
   const isJson = enables("--json") || findValue(flags, "--output") === "json";
   if (isJson || enables("--strict") || has("--attach-debugger")) return "native";
   const showFlags = flags.map(({ name }) => name).filter((name) => name.startsWith("--show-"));

@@ -37,7 +37,7 @@ export async function runOperation(
   context: CommandContext,
 ): Promise<CommandResult> {
   const { execOptions, pulumi, log } = context;
-  // Preload the Kubernetes client, which takes about as long as Pulumi's first response.
+  // Load the Kubernetes client while waiting for Pulumi's first response, because both take about equally long.
   void loadClientNode();
   const stack = upOptions.stack ?? (await getSelectedStack(pulumi, execOptions));
   // The provider runs in the program's directory, where a relative KUBECONFIG would resolve differently.

@@ -74,7 +74,7 @@ const npmOptions = {
   strings: ["stack", "exclude", "parallel", "replace", "target"],
 };
 
-// These options could select a different cluster than the one that is printed, or are not Pulumi's.
+// Rejected options, with hints. Each is unknown to Pulumi, or could select another cluster than the printed one.
 const unsupportedOptions: typeof foreignOptions = [
   [/^--config/, "Set the value in the stack configuration file."],
   [/^--cwd$/, "Run the command in the project directory."],

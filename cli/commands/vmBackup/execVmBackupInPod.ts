@@ -37,7 +37,7 @@ export class VmBackupClient {
     const secrets = await this.api.list("v1", "Secret", namespace);
     const [newest] = sortNewestFirst(secrets.filter((secret) => hasLabels(secret, selector)));
     const settings = getString(newest, "data", "settings.json");
-    // A version of the repository from before a password rotation only opens with a previous password.
+    // Also read the previous passwords, which are needed to open a repository version from before a password rotation.
     const ref = { apiVersion: "v1", kind: "Secret", name: getRetainedPasswordsName({ name }) };
     const passwords = getObject(await this.api.find({ ...ref, namespace }), "data");
     if (settings === undefined) {

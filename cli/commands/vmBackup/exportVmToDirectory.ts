@@ -54,7 +54,7 @@ export async function exportVm(
   const saved = new Date(time * 1000).toISOString().replace(".000", "");
   onOutput(`Exporting the ${saved} backup of ${name} to ${directory}.\n`);
   onOutput("If the export is interrupted, run the same command to resume it.\n");
-  // Include the VM name in temporary files, because several VMs may have a backup from the same second.
+  // Include the VM name in temporary file names, because the backup time alone can be the same for several VMs.
   const getTemporaryPath = (file: string): string => join(directory, `${file}.${name}.${time}`);
   const downloads = disks.map((disk) => new DiskDownload(disk, getTemporaryPath(disk.file)));
   await checkFreeSpace(directory, downloads);

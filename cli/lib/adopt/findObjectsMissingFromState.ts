@@ -15,7 +15,7 @@ export function findObjectsMissingFromState(
 ): JsonObject[] {
   const statefulSets = listStateFrontEnds(recorded);
   const names = recorded
-    // Outputs are recorded last, so they show that the first `up` completed.
+    // Keep only front-ends with outputs: Pulumi records outputs last, so they show that the first `up` completed.
     .filter(
       (resource) =>
         resource["type"] === componentType && getString(resource, "outputs", "imageReference"),

@@ -38,7 +38,7 @@ export async function importPendingCreates(
     .map((resource) => getObject(resource, "inputs"))
     .map((object) => `${getKind(object)} ${getName(object) ?? ""}`);
   log(`The last \`up\` was killed after creating ${formatList(titles)}. The state is repaired.`);
-  // An import drops all pending operations, and with them Pulumi's own warning about these.
+  // Warn about other providers' pending resources, because after the state import Pulumi no longer does.
   for (const { urn, type } of pending) {
     if (typeof urn !== "string" || typeof type !== "string") continue;
     if (/^(kubernetes|random|tls|docker):/.test(type)) continue;

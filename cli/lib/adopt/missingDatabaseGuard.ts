@@ -117,7 +117,7 @@ function findRetainedVolume(
   name: string,
   namespace: string,
 ): JsonObject | undefined {
-  // Volumes of earlier front-ends with the same name may also exist.
+  // Take the newest match, because earlier front-ends with the same name may also have left volumes.
   const matching = volumes.filter((volume) => {
     const claim = getObject(volume, "spec", "claimRef");
     return claim["name"] === name && claim["namespace"] === namespace;

@@ -73,7 +73,7 @@ function addNpmOptions(
 ): string[] {
   const listNames = (type: string): string[] =>
     Object.keys(options).filter((name) => options[name]?.type === type);
-  // `npx --yes` confirms the installation of a package, not our prompts.
+  // Don't restore --yes from npm's variables: `npx --yes` confirms a package installation, not our prompts.
   const flags = listNames("boolean").filter((name) => name !== "yes");
   const args = restoreNpmOptions(
     argv,
@@ -81,7 +81,7 @@ function addNpmOptions(
     { flags, strings: listNames("string") },
     hasPositionals,
   );
-  // A line such as "json = false" in .npmrc only repeats the default.
+  // Drop `--flag=false` if it came from npm, as from "json = false" in .npmrc, because it only repeats the default.
   const disabled = flags.map((name) => `--${name}=false`);
   return args.filter((arg) => argv.includes(arg) || !disabled.includes(arg));
 }

@@ -48,7 +48,7 @@ export class SchedulingCheck {
     const name = getString(pod, "spec", "nodeName");
     const isActive = ["Pending", "Running"].includes(getString(pod, "status", "phase") ?? "");
     if (name === undefined || !isActive || isReady(pod)) return undefined;
-    // Users who may not read Nodes get the reason from the watchdog.
+    // Ignore a failed Node read, as without permission. The backup watchdog then reports the reason instead.
     const ref = { apiVersion: "v1", kind: "Node", name };
     const node = await this.api.find(ref).catch(() => undefined);
     return node === undefined || isReady(node) ? undefined : name;

@@ -7,7 +7,7 @@ import { type JsonObject, getString } from "../util/sortAndSearchJson";
 // System namespaces that exist in a new cluster.
 const systemNamespace = /^(kube-.*|kubernetes-dashboard|local-path-storage)$/;
 
-// Controllers count too: a CronJob between runs or a workload scaled to zero has no pods.
+// Includes controllers, because a CronJob between runs or a workload scaled to zero has no pods to find.
 const workloadKinds = [
   ["v1", "Pod"],
   ["v1", "PersistentVolumeClaim"],

@@ -42,7 +42,7 @@ export function parseCheckResult(response: JsonObject): CheckResult {
 function parseFinding(finding: JsonObject): Finding {
   return {
     id: getString(finding, "id") ?? "",
-    // A newer image may report a severity that this CLI doesn't know.
+    // Fall back to "wrong", because a newer image may report a severity that this CLI doesn't know.
     severity: severities.find((severity) => severity === finding["severity"]) ?? "wrong",
     sentence: getString(finding, "sentence") ?? "",
     advice: getString(finding, "advice"),

@@ -21,7 +21,7 @@ export function readProxy(env: NodeJS.ProcessEnv): ShellProxy | undefined {
     return { problem: "is on the loopback interface" };
   }
   const except = exceptions.map((entry) => entry.replace(/^\*\./, ".")).filter(isValidException);
-  // URL drops the default port, and clients disagree on the default port of a proxy.
+  // Always include the port: `URL` drops port 80, and clients disagree on a proxy's default port.
   return { setting: { url: `http://${hostname}:${port || "80"}`, except: [...new Set(except)] } };
 }
 

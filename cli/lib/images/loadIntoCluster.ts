@@ -102,7 +102,7 @@ function findLocalCluster(
   const [, tool, cluster = ""] = /^(kind|k3d)-(.+)$/.exec(context) ?? [];
   if (tool === "kind" || tool === "k3d") return { tool, cluster };
   if (isMinikube(kubeconfig, context)) return { tool: "minikube", cluster: context };
-  // The user may have renamed the context.
+  // Also detect kind by the node's provider ID, because the user may have renamed the kubeconfig context.
   const [, kind] =
     /^kind:\/\/\w+\/([^/]+)\//.exec(getString(node, "spec", "providerID") ?? "") ?? [];
   return kind === undefined ? undefined : { tool: "kind", cluster: kind };
@@ -166,7 +166,7 @@ export async function deliverImages(
   log: CommandContext["log"],
 ): Promise<void> {
   const localImages = images.filter(({ push }) => !push);
-  // The user may lack permission to list nodes.
+  // Continue without nodes if listing them fails, because the user may lack that permission.
   const nodes = localImages.length === 0 ? [] : await api.list("v1", "Node").catch(() => []);
   for (const image of localImages) {
     if (nodes.length > 0 && nodes.every((node) => isImageOnNode(node, image.name))) continue;

@@ -130,7 +130,7 @@ export function mergeRestartItems(items: readonly PlanItem[]): readonly PlanItem
   const main = items.find((item) => item.restart !== undefined);
   if (main?.restart === undefined) return items;
   const { inputs, notes, work } = main.restart;
-  // An item that another input causes stays separate, so that the plan names that input.
+  // Merge an item only if the restart item already names all its inputs, so that no input disappears from the plan.
   const effects = items.filter(
     (item) => item.restartNote && (item.inputs ?? []).every((name) => inputs.includes(name)),
   );

@@ -55,7 +55,7 @@ export async function openCluster(
   { execOptions: { env } }: CommandContext,
 ): Promise<ClusterConnection> {
   const backend = await pendingBackend.catch((error: unknown) => {
-    // The stack configuration file also identifies the cluster, unless the settings are encrypted.
+    // Without a backend, use the provider settings from the stack configuration file, unless they are encrypted.
     if (error instanceof PulumiUnavailableError || provider.isEncrypted !== true) return undefined;
     throw error;
   });

@@ -32,7 +32,7 @@ export async function checkStackCluster(
   const statefulSets = getObjects(state, "deployment", "resources").filter((resource) =>
     isFrontEnd(getObject(resource, "inputs")),
   );
-  // A destroyed stack belongs to no cluster.
+  // Accept any cluster if the state has no front-end, as after `destroy`.
   if (state !== undefined && statefulSets.length === 0) return;
   for (const statefulSet of statefulSets) {
     const live = await api.find(toObjectRef(getObject(statefulSet, "inputs")));

@@ -65,7 +65,7 @@ function buildAndDeliver(
     const delivery = chooseDelivery(image.name, target);
     const problem = await findDockerProblem(runner, env);
     if (problem !== undefined) throw new UsageError("DockerUnavailable", problem);
-    // Docker doesn't pass the proxy variables of the shell to a build.
+    // Pass the shell's proxy variables as build arguments, because Docker doesn't forward them to a build.
     const proxy =
       readProxy(env)?.setting && normalizeProxyVariables(env, ["localhost", "127.0.0.1"]);
     await provideImage({ ...image, args: { ...image.args, ...proxy } }, delivery, runner, log);

@@ -11,7 +11,7 @@ export async function promptLine(question: string): Promise<string | undefined> 
   });
   const answer = await Promise.race([terminal.question(question).catch(() => undefined), closed]);
   terminal.close();
-  // Without Enter, the cursor is still on the prompt's line.
+  // Print a newline after Ctrl-C or Ctrl-D, which leave the cursor on the prompt's line.
   if (answer === undefined) process.stderr.write("\n");
   return answer?.trim();
 }

@@ -28,7 +28,7 @@ let segmenter: Intl.Segmenter | undefined;
 /** Truncates text to `length` graphemes, including the ellipsis. */
 export function truncate(text: string, length: number): string {
   if (text.length <= length) return text;
-  // Limit the input, because a grapheme can have any number of combining marks.
+  // Cap the length in code units too, because one grapheme can have any number of combining marks.
   const start = text.slice(0, 8 * length);
   segmenter ??= new Intl.Segmenter();
   const graphemes = Array.from(segmenter.segment(start), ({ segment }) => segment);

@@ -28,7 +28,7 @@ function locateRepository(cwd: string, { GIT_DIR, GIT_WORK_TREE }: NodeJS.Proces
     if (isRepository(found)) return { GIT_DIR: found, GIT_WORK_TREE: directory };
     if (dirname(directory) === directory) break;
   }
-  // Some CI servers keep the work tree outside the repository.
+  // Fall back to the Git variables, because some CI servers keep the work tree outside the repository.
   const isNamed = GIT_DIR !== undefined && GIT_WORK_TREE !== undefined;
   return isNamed ? { GIT_DIR: resolve(GIT_DIR), GIT_WORK_TREE: resolve(GIT_WORK_TREE) } : {};
 }

@@ -4,7 +4,7 @@ import { YAMLException } from "./jsYaml";
 /** Returns a YAML parser's error message without the source excerpt, which may contain a secret. */
 export function formatYamlError(error: unknown): string {
   const [line = ""] = getErrorMessage(error).split("\n");
-  // Messages about tags and aliases quote the input. All others only state what was expected.
+  // Replace messages about tags and aliases, because they alone quote the input, which may be secret.
   const isQuoting =
     error instanceof YAMLException && /\b(tag|tags|alias|anchor|handle)\b/.test(line);
   return isQuoting
@@ -118,7 +118,7 @@ const octal = /(^|[\s{,:])\w*(port|seconds|days|replicas|size|keep\w+)\s*:\s+0\d
 
 const longDash = new RegExp(`^ *[${dashes}•] +[A-Za-z]`);
 
-/** Returns true for a nested number that is too long to keep its last digits. A top-level setting keeps them. */
+/** Returns true if a nested number is so long that parsing rounds it. Top-level settings are not rounded. */
 function hasLongNumber(line: string): boolean {
   if (!/^ {3}|^ *-|[{[]/.test(line)) return false;
   const numbers = line.matchAll(/(?:[:-]\s+|[[,]\s*)([-+]?[1-9]\d{15,})\s*(?=[,}\]#]|$)/g);
@@ -142,7 +142,7 @@ const secretName = /^ *(- )?[\w.:-]*(password|secret|token|key)[\w.-]*:\s/i;
 
 /** Returns true if YAML drops all or part of the value as a comment ("#") or an anchor ("&"). */
 function isValueDropped(line: string, next: string): boolean {
-  // Only for passwords: after a name or an address, " #" starts an intended comment.
+  // Treat " #" as truncating a value only in passwords. After a name or an address, it is an intended comment.
   const isCut = /password[\w-]*:\s+[^\s"'#|>][^"'#]*\s#\S/i.test(line);
   return (
     isCut ||

@@ -71,7 +71,7 @@ export function readProject(from: string): Project {
   };
 }
 
-// Splits like a shell, with quotes.
+// Splits a string into arguments at whitespace, keeping quoted text together as a shell does.
 function splitArguments(text: string): string[] {
   const found = text.match(/(?:[^\s"']|"[^"]*"|'[^']*')+/g) ?? [];
   return found.map((argument) => argument.replace(/["']/g, ""));

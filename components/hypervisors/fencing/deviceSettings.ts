@@ -97,7 +97,7 @@ const bmcAddressRule: Rule<string> = (value) =>
     ? undefined
     : "is not a DNS name or IP address. Use the address without a scheme or port.";
 
-// Fence agents read one option per line.
+// Rejects empty values and control characters, because fence agents read one option per line.
 export const singleLineRule: Rule<string> = (value) =>
   /^[^\p{Cc}]+$/u.test(value)
     ? undefined

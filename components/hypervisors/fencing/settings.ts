@@ -81,7 +81,7 @@ export function getRecoveryWarnings({ recovery, hypervisors = [] }: FailoverSett
 
 /** Lists the optional image role with the fencing packages, if any hypervisor uses IPMI or a fence agent. */
 export function listFencingRoles({ recovery, hypervisors = [] }: FailoverSettings): string[] {
-  // The image must not depend on unresolved hosts: adding one would make the preview restart the front-end.
+  // Include the role if the hosts are an Output. Otherwise, adding a host would preview a front-end restart.
   const isNeeded =
     getIfKnown(hypervisors)?.some(
       ({ powerControl: { ipmi, agent } = {} }) => ipmi !== undefined || agent !== undefined,

@@ -23,7 +23,7 @@ export async function connectToCluster(component: pulumi.Resource): Promise<Conn
     return { isDeployment: true, cluster: await openCluster(settings) };
   } catch (error) {
     const reason = getErrorMessage(error).replace(/\.$/, "");
-    // Not attached to the component, whose registration waits for this connection.
+    // Log without the component as the resource, because its registration waits for this connection.
     void pulumi.log.warn(
       `The checks that read the cluster are skipped, and volumes aren't protected against the deletion of their namespace: ${reason}.`,
     );
@@ -31,7 +31,7 @@ export async function connectToCluster(component: pulumi.Resource): Promise<Conn
   }
 }
 
-// Pulumi's engine returns false for features that it doesn't know.
+// Detects offline evaluation by querying a custom feature, which the real Pulumi engine reports as unsupported.
 async function isOfflineEvaluation(): Promise<boolean> {
   const monitor = pulumi.runtime.getMonitor();
   if (monitor === undefined) return true;
@@ -54,12 +54,12 @@ async function readProviderSettings(
     const config = new pulumi.Config("kubernetes");
     return Object.fromEntries(settingNames.map((name) => [name, config.get(name)]));
   }
-  // A plugin only gets a reference to the provider, so the settings come from the engine.
+  // Query the engine for the settings, because a component in a plugin gets only a reference to the provider.
   const found: unknown = await pulumi.runtime.invoke("pulumi:pulumi:getResource", {
     urn: provider.urn,
   });
   const state = valueAt(found, ["state"]);
-  // With any unknown setting, Pulumi previews without the cluster too.
+  // Don't connect if a provider setting is unknown, because Pulumi then also previews without the cluster.
   if (state === undefined || pulumi.containsUnknowns(state)) return undefined;
   return Object.fromEntries(settingNames.map((name) => [name, stringAt(state, [name])]));
 }

@@ -19,7 +19,7 @@ export function getDefaultAccountFields(
   };
 }
 
-/** Returns true if the live pod template names a deleted account, or already names the default one: a change would restart it. */
+/** Returns true if the live pod's ServiceAccount was deleted, or is already "default" (unsetting it restarts pods). */
 async function mustNameDefaultAccount(scope: LiveFrontEnd): Promise<boolean> {
   if (process.env[namesAccountVariable]?.split(" ").includes(scope.name) === true) return true;
   const { object } = await findLive(scope, "StatefulSet", scope.name);

@@ -24,7 +24,7 @@ export function createBarePodOrJob(
   create: (acceptsBarePods: boolean) => pulumi.Resource[],
 ): (pulumi.Resource | pulumi.Output<pulumi.Resource[]>)[] {
   if (typeof acceptsBarePods === "boolean") return create(acceptsBarePods);
-  // Unlike an `apply`, the promise also settles in a preview, so the preview shows the resources.
+  // Use `then`, not `apply`: a promise also settles in a preview, so the preview shows the resources.
   return [pulumi.output(acceptsBarePods.then(create))];
 }
 
@@ -40,7 +40,7 @@ export async function rejectsBarePods(
   cluster: Cluster,
   targetNamespace = "default",
 ): Promise<boolean> {
-  // Before the namespace exists, the cluster-wide policy shows what to expect.
+  // If the namespace doesn't exist yet, test in "default", where cluster-wide policies also apply.
   const { status } = await cluster.find("Namespace", targetNamespace);
   const namespace = status === "missing" ? "default" : targetNamespace;
   const bare = await dryRunPod(cluster, namespace, {});

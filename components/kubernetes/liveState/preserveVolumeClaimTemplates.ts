@@ -2,12 +2,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { arrayAt } from "../../validation";
 import { findLive, type LiveFrontEnd } from "./clusterClient";
 
-/** Variable that lists front-ends whose StatefulSet has no `volumeClaimTemplates`, if the component can't read the cluster. */
+/** Variable naming front-ends whose StatefulSet lacks `volumeClaimTemplates`, for runs that can't read the cluster. */
 export const lacksClaimTemplatesVariable = "OPENNEBULA_LACKS_CLAIM_TEMPLATES";
 
 /**
- * Returns the `volumeClaimTemplates` of the front-end's StatefulSet. A preview omits them if the live StatefulSet has none:
- * the provider dry-runs the replacement against that object, and Kubernetes rejects adding templates. The update deletes it first.
+ * Returns the `volumeClaimTemplates` of the front-end's StatefulSet. A preview omits them if the live StatefulSet has
+ * none, because Kubernetes would reject the provider's dry run that adds them. The update deletes that StatefulSet
+ * first.
  */
 export function resolveClaimTemplates<T>(
   scope: LiveFrontEnd,

@@ -82,7 +82,7 @@ export type ExposeSettings = WithDefaults<
   "type" | "annotations" | "nodePorts" | "nodePortRange" | "layout" | "hostNetwork" | "externalIPs"
 >;
 
-/** Returns true if `externalIPs` has an address. An Output always does, because it must not resolve to an empty list. */
+/** Returns true if `externalIPs` has an address. An Output counts, because it must resolve to a nonempty list. */
 export function hasExternalIps({ externalIPs }: ExposeSettings): boolean {
   return getIfKnown(externalIPs)?.length !== 0;
 }

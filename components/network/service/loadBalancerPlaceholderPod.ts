@@ -105,7 +105,7 @@ function buildContainers(runtime: Runtime, script: string, env: k8s.types.input.
   return applyContainerLimits(runtime, [{ ...container, command, args: [], env, resources }]);
 }
 
-// If the Service has no address, the pod adds the Service's selector labels to itself.
+// Builds the placeholder as a bare pod, which adds the selector labels to itself if the Service has no address.
 function buildBarePodSpec(
   name: string,
   labels: object,

@@ -32,7 +32,7 @@ export function buildExternalServiceSpec(
     .filter(({ daemon }) => daemon !== "fireedge" || !isProxyOnly);
   return {
     type: expose.type,
-    // Otherwise one unready daemon would take down the ports of all the others.
+    // Route to unready pods too, so that one unready daemon doesn't take down the ports of all the others.
     publishNotReadyAddresses: true,
     selector: getClientSelector(settings),
     ports: ports.map((port) => ({
@@ -96,7 +96,7 @@ export function createServices(scope: Scope, settings: NetworkSettings): k8s.cor
   return services;
 }
 
-// Warns only when the Service is created or gets new addresses, because most load balancers don't use node addresses.
+// Warns that port 22 may cut off SSH to nodes. That is rare, so warns only for a new Service, type or external IP.
 function createNodeSshHook({ name, expose }: NetworkSettings): pulumi.ResourceHookBinding {
   const warnings = listNodeSshWarnings(expose);
   if (warnings.length === 0) return {};

@@ -66,7 +66,7 @@ function checkPortName(name: string, port: number): Violation | undefined {
 
 function checkPortRange(port: number, range: string): Violation | undefined {
   const { first, last } = parseRange(range);
-  // Follows the common convention of 30443 for 443.
+  // Suggest a node port that ends in the same digits, by the common convention of 30443 for 443.
   const example = first + (Math.trunc(port) % 1000);
   return Number.isInteger(port) && port >= first && port <= last
     ? undefined

@@ -41,7 +41,7 @@ export function checkBackupPassword(inputs: HookInputs): void {
   );
 }
 
-/** Checks a change of the generations. The stack keeps a generated password only while its number is recent. */
+/** Rejects new generations that would drop a password from the stack, which keeps only recent generations. */
 function checkGeneratedPassword({ oldInputs, newInputs }: HookInputs): void {
   const before = readGenerations(oldInputs, generations);
   const after = readGenerations(newInputs, generations);

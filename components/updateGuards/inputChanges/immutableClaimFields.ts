@@ -26,7 +26,7 @@ export function checkImmutableClaimFields({ oldInputs, newInputs }: HookInputs):
     );
     const changed = ["storageClass", "accessMode"].find((field) => {
       const [from, to] = [before, after].map((args) => valueAt(args, [field]) ?? defaults[field]);
-      // A PVC without a class gets the cluster's default, which the user may set explicitly later.
+      // The user may later set the default StorageClass explicitly, so note whether both values are explicit.
       const isExplicit = isSet(from) && isSet(to);
       // A value that is unknown in the preview is checked again in the update.
       return isSameAt([], from, to) === false && (isDeletable || isExplicit);

@@ -8,7 +8,7 @@ const keys = [
   { generations: "hostKeyGenerations", credential: "sshHostKey" },
 ] as const;
 
-// A new password can be activated at once, but the previous one must stay valid until the pod has the new one.
+// Passwords can be activated at once, unlike keys, but the old one must stay valid until the pod has the new one.
 const passwords = [
   { generations: "databasePasswordGenerations", owner: ["database", "bundled"] },
   { generations: "backupPasswordGenerations", owner: ["backup"] },

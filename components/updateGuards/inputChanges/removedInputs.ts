@@ -5,7 +5,7 @@ import { hasLastUpdateFailed, isSet } from "./inputComparisonHelpers";
 /** Rejects removing `storage.datastores`, which would detach the volume with the front-end's images. */
 export function checkDatastoresRemoval({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
   const [had, has] = [oldInputs, newInputs].map((inputs) => isSet(inputs, "storage", "datastores"));
-  // After a failed update, only the pod knows whether the images were moved to that volume.
+  // Allow the removal after a failed update, because only the pod knows whether the images were moved.
   if (!had || has || hasLastUpdateFailed(oldOutputs)) return;
   throw new GuardError(
     "DatastoresRemoved",

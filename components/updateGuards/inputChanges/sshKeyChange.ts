@@ -14,7 +14,7 @@ const property = `keyRotation.${generations}`;
 export function checkSshKeyChange(inputs: HookInputs): void {
   const { oldInputs, newInputs } = inputs;
   const [previousKey, customKey] = [oldInputs, newInputs].map(getCustomKey);
-  // A new restore brings the key that matches its database.
+  // Skip the checks for a new restore, because it supplies the SSH key that matches the restored database.
   if (valueAt(newInputs, ["restore"]) !== undefined) {
     if (valueAt(oldInputs, ["restore"]) !== undefined) rejectIneffectiveRotation(inputs);
   } else if (customKey !== undefined) checkCustomKey(customKey, inputs);
@@ -31,7 +31,7 @@ function getCustomKey(inputs: unknown): unknown {
   return valueAt(inputs, ["credentials", "sshPrivateKey"]);
 }
 
-/** A restored front-end always uses the backup's key, so the user would wrongly believe that it was rotated. */
+/** Rejects rotating the SSH key while `restore` is set, because the front-end keeps using the backup's key. */
 function rejectIneffectiveRotation({ oldInputs, newInputs }: HookInputs): void {
   const before = readGenerations(oldInputs, generations);
   const after = readGenerations(newInputs, generations);

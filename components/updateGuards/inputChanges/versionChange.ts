@@ -14,7 +14,7 @@ export function checkVersionChange({ oldInputs, newInputs, oldOutputs }: HookInp
   if (typeof from !== "string" || typeof to !== "string") return;
   if (hasLastUpdateFailed(oldOutputs) || hasOtherData(oldInputs, newInputs)) return;
   const force = valueAt(newInputs, ["restore", "force"]);
-  // An Output is still unknown here. The restore checks the version later.
+  // Skip the check for a new forced restore, or if `force` is unknown. The restore checks the version later.
   const isReplaced = isOutput(force) || (force === true && isNewRestore(oldInputs, newInputs));
   if (isReplaced) return;
   if (isOlder(to, from)) {

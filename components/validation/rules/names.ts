@@ -116,7 +116,7 @@ export function isOpenNebulaName(text: string): boolean {
 export const hostNameRule: Rule<string> = (value) => {
   if (/^[A-Za-z0-9][A-Za-z0-9._-]{0,61}[A-Za-z0-9]$/.test(value)) {
     const kind = classifySpecialAddress(value);
-    // Other hypervisors and VM consoles also connect to the name, so setting `address` doesn't help.
+    // Reject the name even if `address` is set, because other hypervisors and VM consoles also connect to it.
     return (
       kind &&
       `is ${describeAddressKind(kind)}, but the front-end and other hypervisors connect to a host by its name. Use a name or address that they can reach.`

@@ -18,16 +18,16 @@ export function createWorktree(
   fs.writeFileSync(path.join(gitDir, "HEAD"), `${commit}\n`);
   fs.writeFileSync(path.join(gitDir, "commondir"), `${shared}\n`);
   fs.writeFileSync(path.join(directory, ".git"), `gitdir: ${gitDir}\n`);
-  // git-crypt looks for its keys next to HEAD.
+  // Link git-crypt's keys into the new git directory, because git-crypt looks for them there.
   const keys = path.join(shared, "git-crypt");
   if (fs.existsSync(keys)) fs.symlinkSync(keys, path.join(gitDir, "git-crypt"), "junction");
   runGit(directory, ...configureSparseCheckout(root, gitDir), "reset", "--hard", "--quiet");
-  // Git LFS files that aren't available locally, or all without git-lfs, remain pointer files.
+  // Check out the Git LFS files that are stored locally. The rest, or all if git-lfs is missing, stay pointer files.
   const usesLfs = fs.existsSync(path.join(shared, "lfs", "objects"));
   if (usesLfs) tryOrUndefined(() => runGit(directory, "lfs", "checkout"));
   for (const [name, submoduleCommit] of listSubmodules(root, commit)) {
     const [from, to] = [path.join(root, name), path.join(directory, name)];
-    // If the user hasn't initialized a submodule, the program doesn't need it.
+    // Skip submodules that the user hasn't initialized, because the program evidently runs without them.
     if (!fs.existsSync(path.join(from, ".git"))) continue;
     if (!hasCommit(from, submoduleCommit)) {
       throw new UsageError(

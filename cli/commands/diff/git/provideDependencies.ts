@@ -85,7 +85,7 @@ export function provideDependencies(commit: CommitCheckout, projectDir: string):
       link(commit, path.join(directory, ecosystem.directories[0]), changed);
     }
   }
-  // The SDKs that `pulumi package add` generates are rarely committed.
+  // Link the working tree's `sdks` directories, because the output of `pulumi package add` is rarely committed.
   for (const directory of directories) link(commit, path.join(directory, "sdks"));
   for (const workspace of needed) build(commit, workspace);
 }
@@ -156,7 +156,7 @@ function hasSameDependencies(
   }
   const [a, b] = [fs.readFileSync(current, "utf8"), fs.readFileSync(committed, "utf8")];
   if (path.basename(file) === "requirements.txt") {
-    // A virtual environment links to the working tree's copy of local packages.
+    // Local packages must be unchanged too, because the virtual environment links to their working tree copies.
     const local = b.matchAll(/^(?:-e\s+|--editable[\s=]+)?(\.{1,2}(?:\/[^\s[#;]*)?)(?=\s|\[|$)/gm);
     return a === b && ![...local].some(([, to = ""]) => differs(path.join(file, "..", to)));
   }
@@ -164,7 +164,7 @@ function hasSameDependencies(
   return JSON.stringify(parseDependencies(a)) === JSON.stringify(parseDependencies(b));
 }
 
-// Build output is rarely committed.
+// Builds a workspace package in the checkout if its entry point is missing, as build output is rarely committed.
 function build({ root, checkoutDir, ref }: CommitCheckout, workspace: WorkspacePackage): void {
   const { name, directory, neededBy, linkedIn } = workspace;
   const link = path.join(checkoutDir, linkedIn, "node_modules", name);

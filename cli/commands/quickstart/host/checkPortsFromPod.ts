@@ -78,7 +78,8 @@ export async function checkFirewall(
 }
 
 /**
- * Listens on a port, so that a refused connection means a firewall. If the port is in use, its owner answers instead.
+ * Listens on a port, so that only a firewall can make the probe fail. If the port is already in use, the program that
+ * uses it answers the probe instead.
  */
 async function listenOn(port: number): Promise<Server> {
   const server = createServer((socket) => socket.on("error", () => undefined).end());
@@ -122,7 +123,7 @@ async function waitForBlockedPorts(api: KubeApi): Promise<string> {
     const [, closed] = /^closed:(.*)$/m.exec(await api.log(probePod)) ?? [];
     if (closed !== undefined) return closed;
     stuckPolls = diagnosePod(found)?.state === "stuck" ? stuckPolls + 1 : 0;
-    // If the pod can't start, skip the check, because `up` reports that better. Allow 30 s for a registry to recover.
+    // Skip the check if the pod can't start: `up` explains that better. First wait 30 s, as a registry may recover.
     if (phase === undefined || /Failed|Succeeded/.test(phase) || stuckPolls === 100) return "";
     await sleep(300);
   }
@@ -146,7 +147,7 @@ async function suggestFirewallRule(
     return shell`ufw allow proto tcp from ${range} to any port ${ports.join(",")}`;
   }
   if ((await query("firewall-cmd", "--state")) === "running") {
-    // firewalld discards other tools' rules when it reloads. It also filters what pods send to each other and to the internet.
+    // Trust the pod range in firewalld, which filters all pod traffic and discards other tools' rules when it reloads.
     return shell`firewall-cmd --permanent --zone=trusted --add-source=${range} && firewall-cmd --reload`;
   }
   const [chainList, portList] = [await query("nft", "list", "chains"), ports.join(",")];

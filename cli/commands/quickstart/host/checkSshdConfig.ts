@@ -95,7 +95,7 @@ function findLoginProblems(config: SshdConfig, user: string, { podRange }: SshLo
       "AuthorizedKeysFile .ssh/authorized_keys",
     ],
     [omits("allowusers"), `AllowUsers ${user}`],
-    // root and oneadmin each have a group of their name.
+    // Check AllowGroups only for root and oneadmin, whose group is known to have the same name as the user.
     [["root", "oneadmin"].includes(user) && omits("allowgroups"), `AllowGroups ${user}`],
     [
       read("denyusers").some((entry) => !entry.includes("@") && matchesUser(entry, user)),

@@ -55,7 +55,7 @@ export function readUserKeys({ home }: User): UserKeys {
 export async function ensureUserKeys({ shell }: Host, user: User): Promise<UserKeys> {
   const keys = readUserKeys(user);
   if (!keys.needsKey) return keys;
-  // The public key is derived separately, in case only the private key is left.
+  // Derive the public key in a separate step, so that it is also recreated for an existing private key.
   const script = `mkdir -p -m 700 "\${1%/*}"; [[ -e $1 ]] || ssh-keygen -q -t ed25519 -N '' -f "$1"; ssh-keygen -y -f "$1" >"$1.pub"`;
   const asUser = user.name === userInfo().username ? [] : ["sudo", "-u", user.name];
   const [command, ...args] = [...asUser, "bash", "-ec", script, "bash", keys.identityFile];

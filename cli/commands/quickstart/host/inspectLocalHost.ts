@@ -93,7 +93,7 @@ export function parseSupportedDistribution(release: string): string | undefined 
   return id === "ubuntu" && /^2[46]\.04$/.test(version) ? `Ubuntu ${version}` : undefined;
 }
 
-/** Returns true if the CPU can run VMs. On x86, /dev/kvm alone may be a leftover in a container. ARM CPUs have no flag for it. */
+/** Checks for /dev/kvm and, as that may be a leftover in a container, for the x86 CPU flag. ARM has no such flag. */
 export function hasKvm(host: Pick<Host, "exists" | "read">, architecture: Architecture): boolean {
   if (!host.exists("/dev/kvm")) return false;
   return architecture === "aarch64" || /^flags.*\b(vmx|svm)\b/m.test(host.read("/proc/cpuinfo"));
@@ -108,7 +108,7 @@ export function getMissingDiskGiB(
   read: (path: string) => Pick<StatsFs, "bavail" | "blocks" | "bsize"> = statfsSync,
 ): number {
   const { bavail, blocks, bsize } = read(directory);
-  // k3s evicts pods when less than 5% is free.
+  // Require 6 GiB plus 5% of the disk, because k3s evicts pods when less than 5% is free.
   return Math.ceil(6 + ((blocks / 20 - bavail) * bsize) / 2 ** 30);
 }
 

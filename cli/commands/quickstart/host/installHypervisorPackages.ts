@@ -42,7 +42,7 @@ export async function configureAptProxy(
   });
   const current = await host.runAsRoot("apt-config", "dump");
   if (keys.length === 0 || /^Acquire::https?::Proxy(-Auto-Detect)? "[^"]/im.test(current)) return;
-  // The URL may hold a password, so it comes from the environment, and the file is then private.
+  // The proxy URL may contain a password, so pass it in the environment, and make the file private if it has one.
   const script = `file=$1; shift; : >"$file"; chmod 644 "$file"
     for key; do
       if [[ $key == *::https::* ]]; then url=$https_proxy; else url=$http_proxy; fi

@@ -17,7 +17,7 @@ export interface NetworkRecord {
 type SaveRecord = (chosen: NetworkRecord) => Promise<void>;
 
 const dedicatedName = "opennebula";
-// libvirt redefines a network only if the UUID is the same.
+// The UUID is fixed, because libvirt redefines an existing network only if the UUID is the same.
 const dedicatedUuid = "1003cc17-1d53-4833-b111-073e1fd416ac";
 const defaultName = "default";
 
@@ -33,7 +33,7 @@ export async function startNetwork(
   saveRecord: SaveRecord,
 ): Promise<LibvirtNetwork> {
   const name = await chooseNetwork(host, previous, saveRecord);
-  // A network that was running already may not start after a reboot.
+  // Enable autostart even for a network that was already running, so that it also starts after a reboot.
   await host.runAsRoot("virsh", "net-autostart", name);
   return describeNetwork(host, name);
 }
@@ -45,7 +45,7 @@ async function chooseNetwork(
 ): Promise<string> {
   const active = await listActiveNetworks(host);
   if (previous && active.includes(previous.name)) return previous.name;
-  // OpenNebula's network may already refer to the bridge of the dedicated network.
+  // Keep the dedicated network if an earlier run chose it, because OpenNebula's network may refer to its bridge.
   const name = previous?.name === dedicatedName ? dedicatedName : defaultName;
   if (!active.includes(name)) {
     return startByName(host, name, saveRecord).catch(() => startDedicatedNetwork(host, saveRecord));
@@ -87,7 +87,7 @@ async function startDedicatedNetwork(host: Host, saveRecord: SaveRecord): Promis
   };
   await define("yes");
   return startByName(host, dedicatedName, saveRecord).catch(async () => {
-    // Another DNS server may listen on port 53 of all addresses. The VMs can use that one.
+    // Retry without libvirt's DNS: another DNS server may hold port 53 on all addresses, and can serve the VMs.
     await define("no");
     return startByName(host, dedicatedName, saveRecord);
   });

@@ -40,7 +40,7 @@ async function listForeignCloudObjects(
     return (await readInventory(connect(api, settings), settings)).foreign;
   } catch (error) {
     if (error instanceof InvalidXml) return [`objects that can't be identified (${error.message})`];
-    // If the first `up` failed before it enrolled the host, oned may never have started.
+    // Ignore the error if the host was never enrolled: the first `up` then failed, and oned may never have started.
     if (!(await isEnrolled(api, settings))) return [];
     throw new Error(
       `OpenNebula doesn't list its VMs (${getErrorMessage(error)}), so nothing was deleted. Wait until \`${commandName} status\` shows it running, then try again.`,
@@ -91,7 +91,7 @@ export async function removeVmAndHostFiles(
     throw new Error(`The cloud now also has ${formatShortList(foreign)}, so nothing was deleted.`);
   }
   if (vm !== undefined) await terminateVm(client, vm.text("ID"));
-  // OpenNebula stops a host's monitoring agent only some time after deleting the host, when the front-end may be gone.
+  // Stop the host's monitoring agent now. OpenNebula would stop it only later, when the front-end may be gone.
   await client.run("ruby", "/usr/local/lib/opennebula-kubernetes/caretaker.rb", "leave", "--keys");
   if (host !== undefined) await client.run("onehost", "delete", host.text("ID"));
 }
@@ -101,7 +101,7 @@ async function terminateVm(client: OneClient, id: string): Promise<void> {
   let reason = "";
   const isDone = await client.poll(180, async () => {
     if ((await client.show("vm", id)).text("STATE") === done) return true;
-    // oned rejects this while the VM boots or is already shutting down.
+    // Retry on the next poll if this fails: oned rejects `terminate` while the VM boots or is already shutting down.
     await client
       .run("onevm", "terminate", "--hard", id)
       .catch((error: unknown) => (reason = getErrorMessage(error)));

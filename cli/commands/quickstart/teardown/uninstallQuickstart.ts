@@ -136,7 +136,7 @@ async function reconnectHypervisor(
   if (Object.keys(changes).length > 0) await settings.writePending(changes);
   if (!settings.isPending) return;
   await waitForLock(settings.stack, context, () => settings.unlock());
-  // A stack that can't be updated must still be deletable. The next step fails if it can't reach the host.
+  // Only warn if `up` fails, so that the stack stays deletable. The next step fails if the host is unreachable.
   await runSubcommand(host, "up", "--stack", settings.stack, "--local-state", "--yes").then(
     () => settings.clearPending(),
     (error: unknown) => {

@@ -128,7 +128,7 @@ async function ensureNetwork(
   });
 }
 
-// The values that the marketplace driver gives to ARM appliances.
+// Firmware settings for ARM VMs, the same as OpenNebula's marketplace driver sets for ARM appliances.
 const armFirmware = {
   FIRMWARE: "/usr/share/AAVMF/AAVMF_CODE.fd",
   FIRMWARE_SECURE: "no",
@@ -191,7 +191,7 @@ async function secureVm(
   };
   if (Object.keys(changes).length === 0) return false;
   await client.runWithTemplate(["onevm", "updateconf", "--append", id], changes);
-  // A change of the context briefly takes the VM out of the running state.
+  // Wait, because updating the VM's CONTEXT attribute briefly takes the VM out of the running state.
   await waitUntilRunning(client, id);
   return true;
 }

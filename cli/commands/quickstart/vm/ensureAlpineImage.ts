@@ -31,7 +31,7 @@ function readArchitecture(name: string, app?: XmlElement): string | undefined {
   const match = applianceName.exec(name);
   if (match === null) return undefined;
   const declared = app?.text("TEMPLATE/ARCHITECTURE") ?? "";
-  // The marketplace driver writes "all" if the catalog doesn't say. Only the names of ARM appliances have a suffix.
+  // "all" means that the catalog gives no architecture. Then use the name's suffix, which only ARM appliances have.
   return ["", "all"].includes(declared) ? (match[2] ?? "x86_64") : declared;
 }
 
@@ -101,7 +101,7 @@ async function deleteImage(client: OneClient, image: XmlElement): Promise<void> 
     await client.run("onetemplate", "delete", template.text("ID"));
   }
   await client.run("oneimage", "delete", id);
-  // The name stays taken until the datastore driver has removed the file.
+  // Wait until the image is gone, because its name stays taken until the datastore driver has removed the file.
   await client.poll(60, async () => (await client.find("image", name)) === undefined || undefined);
 }
 
@@ -147,7 +147,7 @@ async function refreshEmptyMarketplaces(client: OneClient): Promise<void> {
     const isEnabled = market.text("STATE") === "0";
     const isEmpty = market.findAll("MARKETPLACEAPPS/ID").length === 0;
     if (market.text("MARKET_MAD") !== "one" || !isEnabled || !isEmpty) continue;
-    // One command, so that an interrupted CLI doesn't leave the marketplace disabled.
+    // Disable and enable in one exec, so that interrupting the CLI can't leave the marketplace disabled.
     const script = 'onemarket disable "$1" && onemarket enable "$1"';
     await client.run("bash", "-c", script, "bash", market.text("ID"));
   }

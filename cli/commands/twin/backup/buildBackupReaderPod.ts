@@ -119,7 +119,7 @@ function buildIdlePod(
   const env = [...getObjects(container, "env"), ...proxy];
   const idle = { ...rest, image, env, command: ["sleep", "10800"] };
   const mounts = getObjects(container, "volumeMounts");
-  // Published images download their migrators to /run.
+  // Ensure that a volume is mounted at /run, because published images download their database migrators there.
   const run = mounts.some(({ name }) => name === "run")
     ? { containers: [idle], volumes: getObjects(spec, "volumes") }
     : {

@@ -24,7 +24,7 @@ export function buildCurrentArgs(
   running: ImageRelease,
   identity: CloneIdentity,
 ): JsonObject {
-  // Older releases don't support these two services.
+  // Omit the `oneform` and `oneks` services, because the running release may be too old to support them.
   const { oneform: _form, oneks: _ks, ...services } = getObject(args, "services");
   return { ...buildCommonArgs(args, running, identity), services: { ...services, ...disabled } };
 }

@@ -163,7 +163,7 @@ export class FrontEndClone {
     predicate: (pod: JsonObject) => boolean,
   ): Promise<JsonObject> {
     return waitForPod(this.session, async () => {
-      // A busy API server occasionally fails a request.
+      // Ignore a failed request and poll again, because a busy API server occasionally fails one.
       const pod = await this.api.find(this.pod).catch(() => ({}));
       if (pod === undefined) return this.explainMissingPod();
       if (getString(pod, "metadata", "annotations", stageAnnotation) !== stage) return undefined;

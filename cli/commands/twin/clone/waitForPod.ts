@@ -3,7 +3,7 @@ import { CodedError } from "../../../../components/util";
 import type { JsonObject } from "../../../lib/util/sortAndSearchJson";
 import type { InterruptibleSession } from "../handleInterruptSignals";
 
-// Brief delays aren't reported. The timeout leaves time for a cluster to add a node, or for a registry to recover.
+// Report a blocked pod after 5 s. Give up after 300 s, enough for a new node to join or a registry to recover.
 const [quietSeconds, timeoutSeconds] = [5, 300];
 
 /** Tracks how long a pod has been blocked from starting. */

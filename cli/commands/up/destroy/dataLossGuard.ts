@@ -38,7 +38,7 @@ export async function findUnintendedLoss(
       "Run `up` first, and give a Namespace that the program declares `retainOnDelete: true`. To delete the data, set `storage: { retain: false }`."
     );
   }
-  // The pods of a front-end that isn't being destroyed count as other workloads.
+  // Exclude the front-ends that aren't being destroyed, so that their pods count as other workloads.
   const remaining = stateResources
     .filter((resource) => !deleted.includes(resource))
     .map((resource) => getObject(resource, "inputs"))
@@ -65,7 +65,7 @@ async function findSharedNamespace(
   namespaces: readonly string[],
   frontEnds: readonly string[],
 ): Promise<string | undefined> {
-  // Ignore missing list permissions. The cluster still rejects deletions that the user isn't allowed.
+  // Treat a failed list, as without permission, as empty. The cluster still rejects unauthorized deletions.
   const list: KubeApi["list"] = async (...args) => (await api?.list(...args).catch(() => [])) ?? [];
   for (const namespace of namespaces) {
     const foreign = await listUnrelatedWorkloads({ list }, namespace, frontEnds);

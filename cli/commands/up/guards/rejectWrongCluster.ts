@@ -25,7 +25,7 @@ export async function checkClusterIdentity(
   const lastCluster = (await readCluster(backend)) ?? findRecordedCluster(resources);
   const clusterId = await getClusterId(api).catch(() => undefined);
   if (lastCluster === undefined || clusterId === undefined) {
-    // For `up` and `preview`, later checks report the missing front-end in more detail.
+    // Warn only for `destroy` and `refresh`. For `up` and `preview`, later checks report the missing front-end.
     if (command !== "destroy" && command !== "refresh") return;
     log(
       `Warning: ${name} has no objects of stack "${stack}". If its front-end runs in another cluster, cancel and select that cluster. Otherwise Pulumi only removes the front-end from the state.`,
@@ -40,7 +40,7 @@ export async function checkClusterIdentity(
     );
     return;
   }
-  // The refresh removes the lost objects from the state.
+  // If the old cluster is lost, suggest `refresh`, which removes that cluster's objects from the state.
   const refresh = `run ${commandName} ${shell`refresh --stack ${stack}`} first`;
   const suffix =
     command === "destroy"

@@ -38,7 +38,7 @@ export class EngineEventCollector {
   /** Stack and component outputs that change because the program changed, although no resource does. */
   get outputs(): string[] {
     const changed = [...this.completed.values()].flatMap(listChangedOutputs);
-    // The stack may re-export a volatile output under another name, so compare values.
+    // Match volatile outputs by value, because the stack may re-export them under other names.
     const volatile = changed.filter(
       ({ type, name }) => type === componentType && volatileOutputs.has(name),
     );

@@ -108,7 +108,7 @@ export class ProgressRenderer {
   private startStep({ op, urn, type, new: state, old }: StepEventMetadata): void {
     const isRetained = op === "delete" && (old?.retainOnDelete === true || type.endsWith("Patch"));
     const verb = isRetained ? "retained" : verbs[op];
-    // The component inspects existing objects through Patch resources. Showing those would suggest a second namespace.
+    // Hide the Patch resources with which the component inspects objects: they would look like a second namespace.
     if (op === "create" && type.endsWith("Patch") && urn.includes(`${componentType}$`)) return;
     // Components do no work of their own, and default providers are an implementation detail.
     if (verb === undefined || (state ?? old)?.custom !== true || type.startsWith("pulumi:")) return;

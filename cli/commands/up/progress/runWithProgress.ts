@@ -54,7 +54,7 @@ async function runWithSummary(
     renderer.render();
     void poller?.poll();
   }, 1000);
-  // Pulumi also receives the signal, but its response is hidden with the rest of its output.
+  // Print our own message on each signal, because Pulumi's reaction to the signal is hidden with its other output.
   let signalCount = 0;
   const onSignal = (): void => {
     const message = interruptMessages[isUpdate ? "update" : "preview"][signalCount];

@@ -69,7 +69,7 @@ function findMismatch(
   }
   if (downtime === undefined || restart === undefined) return undefined;
   if (!downtime.restarted) return `${prefix} The pod kept running.`;
-  // The duration of extra work, such as a database upgrade, can't be predicted.
+  // Don't report a slow restart if it included extra work of unpredictable duration, such as a database upgrade.
   if (restart.work.length > 0 || downtime.seconds <= 2 * restart.seconds + 10) return undefined;
   return `${prefix} The restart took ${Math.round(downtime.seconds)} s instead of about ${restart.time}.`;
 }

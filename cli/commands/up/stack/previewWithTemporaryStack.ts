@@ -32,7 +32,7 @@ export async function withTemporaryStack(
     const args = ["stack", "rm", "--yes", "--preserve-config", "--stack", stack];
     const removed = await pulumi.query(args, execOptions);
     const current = read();
-    // `stack rm` fails if the stack was deployed in the meantime. That stack still needs its configuration file.
+    // Restore the file only if `stack rm` succeeded. It fails if the stack was deployed since, which needs the file.
     if (removed.code === 0 && current !== undefined && current !== before) {
       // Keep edits that the user made during the preview.
       const text = current === afterCreate ? before : removeEncryptionSalt(current);

@@ -90,7 +90,7 @@ async function replaceState(
   const name = getArchiveName(stack, new Date());
   await previous?.queryOrThrow(["stack", "rename", name]);
   try {
-    // With the old salt, Pulumi would ask for the old passphrase.
+    // Remove the old encryption salt, or Pulumi would ask for the old passphrase.
     if (file !== undefined) writeFileAtomically(file, removeEncryptionSalt(text));
     const code = await pulumi.run(["stack", "select", "--create", stack], execOptions);
     if (code !== 0) {
@@ -157,7 +157,7 @@ async function checkPassphraseLost(backend: Backend): Promise<Backend> {
         "To change the passphrase, run `pulumi stack change-secrets-provider passphrase`.",
     );
   }
-  // A corrupt file or an unreachable backend is no reason to archive the state.
+  // Don't archive the state for errors unrelated to the passphrase, such as a corrupt file or unreachable backend.
   const unrelated = results.find(
     ({ code, stderr }) => code !== 0 && !/passphrase|decrypt/i.test(stderr),
   );

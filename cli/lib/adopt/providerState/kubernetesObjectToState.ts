@@ -34,7 +34,7 @@ export function buildObjectState(declared: JsonObject, live: JsonObject): Object
     __initialApiVersion: getString(live, "apiVersion") ?? "",
     ...buildFieldManagerOutput(live),
   };
-  // Jobs also write secrets into Secrets that are declared without data.
+  // Record a Secret's live data even if the program declares none, because Jobs write data into such Secrets.
   if (getKind(live) === "Secret") outputs["data"] = toStateSecret(live["data"] ?? {});
   return { id: getProviderObjectId(live), inputs, outputs };
 }

@@ -53,7 +53,7 @@ export function mergeResources(
   const objects = new Set([...all.values()].map(getObjectKey));
   for (const resource of found) {
     const urn = getString(resource, "urn") ?? "";
-    // An interrupted update may have recorded the object under the name that the program gives it.
+    // Skip an object that the state already has under another URN, as an interrupted update may have recorded it.
     if (!all.has(urn) && objects.has(getObjectKey(resource) ?? "")) continue;
     const needsProvider = resource["provider"] === "";
     const provider = needsProvider && ensureDefaultProvider(resource, providers, configured);

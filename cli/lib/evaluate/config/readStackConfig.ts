@@ -132,7 +132,7 @@ function validateSetting(
 ): string | undefined {
   if (setting === undefined) return undefined;
   const { name, value } = setting;
-  // The engine validates only keys with a declared type.
+  // Require encryption only if the key has a declared type, because the Pulumi engine validates only such keys.
   if (secret && type !== undefined && !isEncrypted(value)) {
     const command = shell`pulumi config set --secret ${name}`;
     return `${name}: is declared as a secret, but its value isn't encrypted. Set it with "${command}".`;

@@ -124,8 +124,8 @@ function conceal(object: JsonObject, owner: string): JsonObject {
 }
 
 function reveal(object: JsonObject, owner: string): JsonObject {
-  // Replace a value that contains a placeholder entirely: the image's `prepare` command only rejects values that start
-  // with one.
+  // If a value contains a placeholder, replace the whole value with a placeholder, because the image's `prepare` command
+  // only rejects values that start with one.
   const open = (path: readonly string[], value: string): string =>
     value.includes(placeholderPrefix) ? createPlaceholder(owner, ...path) : value;
   return asObject(revealSecrets(mapSecretData(object, open)));
@@ -169,7 +169,7 @@ function generateName(
 ): string {
   const stem = getString(content, "metadata", "generateName") ?? `${request.name}-`;
   const text = JSON.stringify(sortKeysDeep(getHashedFields(content)));
-  // Names are public, so a fast hash would allow brute-forcing a weak password.
+  // Hash secret content with scrypt: the name is public, so a fast hash would allow brute-forcing a weak password.
   const hash = confidential
     ? scryptSync(text, "name of a secret", 4, { N: 2 ** 14 })
     : createHash("sha256").update(text).digest();

@@ -96,7 +96,7 @@ export function writeManifestFiles(directory: string, files: readonly ManifestFi
   }
 }
 
-// Creating a file takes ten times as long as reading one, and most files don't change.
+// Lets the caller skip unchanged files, which most are. Creating a file takes ten times as long as reading it.
 function isUpToDate(directory: string, { file, text, manifest }: ManifestFile): boolean {
   if (manifest.confidential) return false;
   const found = fs.lstatSync(path.join(directory, file), { throwIfNoEntry: false });
@@ -109,7 +109,7 @@ function isUpToDate(directory: string, { file, text, manifest }: ManifestFile): 
  */
 function mergePatches(manifests: ReadonlyMap<string, Manifest>): Map<string, Manifest> {
   const merged = new Map<string, [urn: string, manifest: Manifest]>();
-  // The declaration comes before its patches.
+  // Sort patches last, so that each is merged into the manifest that declares its object.
   const isLater = ([urn]: [string, Manifest]): number => Number(isPatch(urn));
   for (const [urn, manifest] of [...manifests].sort((a, b) => isLater(a) - isLater(b))) {
     const { content } = manifest;

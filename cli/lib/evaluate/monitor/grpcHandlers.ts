@@ -112,7 +112,7 @@ const unimplementedStatus = 12;
 
 /** Wraps a function that returns a response, returns nothing or throws as a unary gRPC handler. */
 export function createUnaryHandler(respond: (message: never) => unknown): RpcHandler {
-  // Respond without timers, which would be too slow for the 2,000 calls of 100 front-ends.
+  // Respond from a promise, because a timer per call would be too slow: 100 front-ends make 2,000 calls.
   return (message, done) => {
     Promise.resolve(message)
       .then(respond)

@@ -18,7 +18,7 @@ export async function runWithMonitorServer(
           runWithLanguageHost(command.host, launch, address),
         )
       : runProgram(command, launch, output);
-  // The server's modules load while the program starts.
+  // Import the gRPC server only after launching the program, so that the import overlaps the program's startup.
   const monitor = new MockMonitor(launch);
   const server = import("./grpcServer.js").then(({ serveMonitor }) =>
     serveMonitor(monitor, endpoint),

@@ -53,7 +53,7 @@ export class ComponentPlugin {
   }
 
   private async start(): Promise<ResourceProviderClient> {
-    // The plugin sends its logs and errors to the monitor.
+    // Pass the monitor's address to the plugin, which sends its logs and errors there.
     const address = await this.monitor();
     const [file, ...args] = this.command;
     this.service = await startPluginProcess(file, [...args, address], this.context.cwd);

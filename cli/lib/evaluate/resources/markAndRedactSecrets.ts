@@ -129,7 +129,7 @@ export function redactSecrets(text: string, secrets: Iterable<string>): string {
   const patterns = [...secrets]
     .flatMap((secret) => [secret, ...secret.split("\n")])
     .filter((part) => part.trim().length >= 4 && text.includes(part))
-    // A secret that begins with another one must be masked as a whole.
+    // Match longer secrets first, so that a secret that starts with another secret is masked completely.
     .sort((a, b) => b.length - a.length)
     .map(toPattern);
   return patterns.length === 0
@@ -137,7 +137,7 @@ export function redactSecrets(text: string, secrets: Iterable<string>): string {
     : text.replace(new RegExp(patterns.join("|"), "g"), "[secret]");
 }
 
-/** Matches a secret, but not a plain word at the start of a camelCase name: that would give "oneadmin" away in "[secret]Password". */
+/** Returns a secret's regex. Skips camelCase prefixes, as "[secret]Password" would reveal the secret "oneadmin". */
 function toPattern(secret: string): string {
   if (/^[a-z]+$/.test(secret)) return `${secret}(?![A-Z][a-z])`;
   return secret.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");

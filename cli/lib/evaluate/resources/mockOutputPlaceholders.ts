@@ -83,7 +83,7 @@ function buildKubernetesResponse(
   const name = getName(manifest.content) ?? request.name;
   const namespace = getNamespace(manifest.content) ?? "default";
   const supplied = request.inputs["metadata"] ?? null;
-  // Other objects keep an unknown UID: the component uses a Service's UID to detect whether its namespace exists.
+  // Mock a UID only for workloads, because the component infers from a known Service UID that the namespace exists.
   const hasPods = identity !== undefined && "template" in getObject(manifest.content, "spec");
   const uid: JsonObject = hasPods ? { uid: identity } : {};
   const metadata = isSecret(supplied)
@@ -145,7 +145,7 @@ function buildAddressPlaceholders(object: JsonObject, name: string): Placeholder
   return [{ text, meaning: `address that the cluster gives to ${kind} ${owner}` }];
 }
 
-// A front-end may have two Services, which must share one address.
+// Returns the name of an object's front-end, so that its two Services can share one address placeholder.
 function findFrontEndName(object: JsonObject): string | undefined {
   const labels = getObject(object, "metadata", "labels");
   return labels["app.kubernetes.io/managed-by"] === packageName
@@ -176,7 +176,7 @@ function buildProviderResponse(request: ResourceRequest, identity?: string): Moc
   };
 }
 
-// A program may pass its own generated key to the component, which validates the format.
+// Gives the placeholder of a program's own private key a key format, because the component validates that format.
 function formatOutput({ parent }: ResourceRequest, key: string, text: string): string {
   return key.startsWith("privateKey") && !parent.includes(componentType) ? wrapAsKey(text) : text;
 }

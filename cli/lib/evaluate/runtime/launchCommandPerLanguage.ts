@@ -185,7 +185,7 @@ function checkTypeScriptVersion(program: string): void {
     const manifest = requireFrom(program)("typescript/package.json") as JsonObject;
     version = getString(manifest, "version") ?? "";
   } catch {
-    // The SDK falls back to its vendored compiler.
+    // TypeScript isn't installed, which is fine: the Pulumi SDK then uses its vendored compiler.
   }
   if (Number.parseInt(version) < 7 || version === "") return;
   throw new UsageError(

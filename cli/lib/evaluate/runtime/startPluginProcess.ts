@@ -41,7 +41,7 @@ export function startPluginProcess(
     });
     child.stdout.once("data", (line: Buffer) => {
       child.stdout.pipe(createSafeOutput(process.stderr), { end: false });
-      // Only a pending call keeps this process alive, not the plugin itself.
+      // Unreference the plugin and its pipes, so that only a pending gRPC call keeps this process alive.
       child.unref();
       for (const pipe of [child.stdout, child.stderr]) if (pipe instanceof Socket) pipe.unref();
       resolve({

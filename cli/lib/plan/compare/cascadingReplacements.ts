@@ -67,7 +67,7 @@ function findCascadeReason(
     const value = inputs[input];
     if (source === undefined || value === undefined) continue;
     if (type.endsWith("Patch") && input !== "metadata") continue;
-    // Every object has a name, explicit or generated, and the name is immutable.
+    // A Kubernetes object's `metadata` always counts as immutable, because it holds the explicit or generated name.
     const isNamed = type.startsWith("kubernetes:") && input === "metadata";
     const fields = diffFields({ [input]: value }, { [input]: {} });
     const isRequested =

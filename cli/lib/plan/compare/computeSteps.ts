@@ -40,7 +40,7 @@ function computeStep(pair: ResourcePair, names: GeneratedNames): PlanStep[] {
   const diff = diffResource(before, after, names);
   const step = { ...identity, before, after, ...diff };
   if (diff.replacedBy.length > 0) {
-    // A cascading deletion happens before the update can remove the resource's protection.
+    // Removing `protect` in this update can't allow a cascading replacement, as Pulumi deletes the resource first.
     const isCascaded = names.cascade.has(before.key);
     const isProtected = isCascaded || after.lifecycle?.isProtected;
     const isRejected = before.lifecycle?.isProtected && isProtected;

@@ -76,7 +76,7 @@ const fingerprintKey = "secret-fingerprint";
 /** Returns a keyed hash that stands in for a secret. Use the same random key for both sides of a comparison. */
 export function fingerprintSecret(text: string, key: string): JsonObject {
   const placeholders = text.match(placeholderPattern) ?? [];
-  // Placeholders are compared separately, because an alias can rename them.
+  // Keep placeholders out of the hash and compare them separately, because a resource alias can rename them.
   const rest = text.replace(placeholderPattern, placeholderPrefix);
   return createSecretMark(createHmac("sha256", key).update(rest).digest("hex"), placeholders);
 }
@@ -159,7 +159,7 @@ export function getResourceKind({
 
 function getLifecycle({ custom, lifecycle = {} }: Registration, key: string): LifecycleOptions {
   const { isProtected, isRetained, trigger } = lifecycle;
-  // `activeCluster` is derived from the kubeconfig.
+  // Ignoring `kubeconfig` must also ignore `activeCluster`, which is derived from it.
   const ignored = lifecycle.ignoreChanges?.flatMap((path) =>
     path === "kubeconfig" ? [path, "activeCluster"] : path,
   );
@@ -173,7 +173,7 @@ function getComparableInputs(
   { type, inputs }: Pick<Registration, "type" | "inputs">,
   { projectDir: directory }: Evaluation,
 ): JsonObject {
-  // The provider compares clusters rather than kubeconfigs, which differ by user and token.
+  // Add the selected cluster: the provider compares clusters, not kubeconfigs, which differ by user and token.
   const isProvider = type === kubernetesProviderType;
   const cluster = isProvider
     ? findProviderCluster(asObject(revealSecrets(inputs)), directory)

@@ -37,7 +37,7 @@ function findOptionReasons(
 ): string[] {
   const { trigger, replaceWith = [], deletedWith = "" } = after.lifecycle ?? {};
   const previous = before.lifecycle?.trigger;
-  // Without a previous trigger, there is nothing to compare.
+  // `replacementTrigger` causes a replacement only if it is set both before and after, with different values.
   const isTriggered =
     previous !== undefined &&
     trigger !== undefined &&

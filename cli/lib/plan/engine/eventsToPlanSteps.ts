@@ -39,7 +39,7 @@ export function convertEngineSteps(
 }
 
 function isProgramStep({ op, type, urn }: StepEventMetadata): boolean {
-  // Pulumi creates and deletes default providers along with the resources that use them.
+  // Omit default providers, because Pulumi creates and deletes them implicitly with the resources that use them.
   const isDefault = type.startsWith("pulumi:providers:") && /::default(_[^:]*)?$/.test(urn);
   return op !== "refresh" && type !== "pulumi:pulumi:Stack" && !isDefault;
 }

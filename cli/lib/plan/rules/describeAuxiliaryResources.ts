@@ -58,7 +58,7 @@ const contentKinds = ["ConfigMap", "Secret", "Job"];
 export function describeStep(step: PlanStep): PlanItem {
   const { kind, operation, replacedBy, type, changes } = step;
   const name = `${kind} ${getObjectName(step)}`;
-  // The provider detects the failure from the live object.
+  // `replaceUnready` as the reason means that the provider found the live object in a failed state.
   if (replacedBy.some((reason) => reason.includes("pulumi.com/replaceUnready"))) {
     return createItem("ResourceChanged", `${name} has failed and runs again.`, [step]);
   }

@@ -53,7 +53,7 @@ export function describeNamespaceMove(change: FrontEndChange): PlanItem | undefi
 export function describeRejections(change: FrontEndChange): PlanItem[] {
   const [oldInputs, newInputs] = getComponentInputs(change) ?? [];
   if (oldInputs === undefined || newInputs === undefined || !change.exists) return [];
-  // Only a completed deployment has outputs. The base revision is assumed to be deployed.
+  // Fake an output, so that the guards treat the base revision as deployed: only completed deployments have outputs.
   const oldOutputs = { imageReference: "deployed" };
   return listUpdateRejections({ name: change.name, oldInputs, newInputs, oldOutputs })
     .map((message) => `The update will fail without changing anything: ${message}`)

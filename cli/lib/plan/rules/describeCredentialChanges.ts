@@ -35,7 +35,7 @@ const credentials = [
 ];
 
 export const credentialsRule: PlanRule = (change) => {
-  // The restart, restore and certificate items already cover these keys.
+  // Skip private keys whose change the restart, restore or certificate plan item already reports.
   const isCovered = (step: PlanStep): boolean =>
     (causesDowntime(change) && hasChangedInputs(change) && step.operation === "create") ||
     hasChangedInputs(change, "restore") ||
@@ -75,7 +75,7 @@ const passwordUsers = {
 };
 
 function describePasswords(change: FrontEndChange): PlanItems {
-  // The backup and restart items already cover a password that changes because of an input.
+  // Skip passwords that change because of an input, if the backup or restart plan item already reports that.
   const isCovered = (step: PlanStep): boolean =>
     hasChangedInputs(change, ...passwordUsers[getUser(step)].inputs) &&
     (causesDowntime(change) || getUser(step) === "backup");

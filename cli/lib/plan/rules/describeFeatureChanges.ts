@@ -16,7 +16,7 @@ interface Feature {
   readonly objects: RegExp;
   readonly enabled: Description;
   readonly disabled: Description;
-  /** By changed input. A key ending in "+" applies if objects are only created, "-" if any are deleted; "" is the fallback. */
+  /** Descriptions by changed input; "" is the fallback. Key suffix "+": objects only created; "-": any deleted. */
   readonly changes: Readonly<Record<string, Description>>;
   /** The transition that is destructive, if any. */
   readonly loss?: "enabled" | "disabled";
@@ -124,7 +124,7 @@ function classifyChange(change: FrontEndChange, feature: Feature, steps: readonl
   const inputs = listChangedInputs(change);
   const operations = new Set(steps.map(({ operation }) => operation));
   const sign = operations.has("delete") ? "-" : operations.has("create") ? "+" : "";
-  // A feature that stays enabled can also gain and lose objects.
+  // Check that the feature's own input changed, because a feature that stays enabled can also gain or lose objects.
   const isToggled = inputs.some((name) => feature.groups.includes(name.replace(/\.enabled$/, "")));
   if (isToggled && operations.size === 1 && sign !== "") {
     const transition = sign === "+" ? "enabled" : "disabled";

@@ -54,7 +54,7 @@ export const hypervisorsRule: PlanRule = (change) => {
   ];
   // The Job also reruns after every restart, which needs no item.
   if (restartsFrontEnd(change) || items.some(Boolean)) return items;
-  // A preview treats an address that is still unknown as changed.
+  // Say "may run" if only unknown values, such as an address, differ, because a preview counts them as changed.
   const isUnknown =
     job.changes.length > 0 && job.changes.every(({ after }) => hasPlaceholder(after));
   const verb = isUnknown ? "may run" : "runs";

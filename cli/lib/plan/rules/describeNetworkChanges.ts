@@ -20,7 +20,7 @@ export const networkRule: PlanRule = (change) =>
   ]);
 
 function describeNetworkPolicy(change: FrontEndChange, policy: PlanStep): PlanItems {
-  // The other policies follow the database, metrics and ingress features.
+  // Describe only the front-end's NetworkPolicy. The others belong to the database, metrics and ingress features.
   const component = ["spec", "podSelector", "matchLabels", "app.kubernetes.io/component"];
   const isFrontEndPolicy =
     policy.name === change.name && getInputStrings(policy, component).includes("front-end");
@@ -58,12 +58,12 @@ function hasSamePeers(policy: PlanStep, rules: string, peers: string): boolean {
 }
 
 function describeService(change: FrontEndChange, service: PlanStep): PlanItems {
-  // The headless Service only provides the pod's DNS name.
+  // Skip updates of the headless Service, because it only provides the pod's DNS name.
   const isHeadless = getInputStrings(service, ["spec", "clusterIP"]).includes("None");
   const { kind, operation } = service;
   if (kind !== "Service" || (isHeadless && operation === "update")) return [];
   const name = `Service ${getObjectName(service)}`;
-  // The other Services follow the database, metrics and ingress features.
+  // Report only core Services as created or deleted. The rest belong to the database, metrics and ingress features.
   const isCore = ["", "-headless", "-udp"].some((suffix) => service.name === change.name + suffix);
   if (operation === "create") {
     return [isCore && createItem("ServiceChanged", `${name} is created.`, [service])];
@@ -79,7 +79,7 @@ function describeService(change: FrontEndChange, service: PlanStep): PlanItems {
   return describeServiceUpdate(change, service);
 }
 
-// The inputs that determine the ports. The other services are always enabled.
+// The inputs that determine the Service's ports. OpenNebula services that aren't listed are always enabled.
 const portInputs = [
   ...["fireedge", "oneflow", "onegate", "oneform", "oneks"].map((service) => `services.${service}`),
   "monitorPort",
@@ -134,14 +134,14 @@ function formatRangesChange(service: PlanStep): string {
 function changesLoadBalancer(service: PlanStep): boolean {
   const fields = ["metadata.annotations", "spec.loadBalancerIP", "spec.externalIPs"];
   const changes = fields.flatMap((field) => getFieldChanges(service, field));
-  // Load balancers ignore Pulumi's annotations.
+  // Don't count changes to `pulumi.com/` annotations, because load balancers ignore them.
   return changes.some(({ path }) => !path.includes("[pulumi.com/"));
 }
 
 /** Describes a Service's port changes, such as "closes port 2616 (Sunstone)". UDP and TCP ports share a number. */
 function formatPortChanges(service: PlanStep): string[] {
   const changes = getFieldChanges(service, "spec.ports")
-    // The TLS rule covers target ports.
+    // Skip `targetPort` changes, which the plan rule for TLS reports.
     .filter(({ path }) => !path.endsWith(".targetPort"))
     .map(({ path, before, after }) => {
       const name = /\[([^\]]+)\]/.exec(path)?.[1] ?? "";

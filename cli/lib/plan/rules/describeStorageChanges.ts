@@ -25,7 +25,7 @@ export const storageRule: PlanRule = (change) => {
   const datastores = findStep(change, "PersistentVolumeClaim", claimSuffix.datastores);
   return [
     ...change.steps.flatMap((step) => {
-      // The item about copying the datastores covers their new PVC.
+      // Skip a newly created datastores PVC, because the plan item about copying the datastores reports it.
       const isCore = step === data || (step === datastores && step.operation !== "create");
       if (isCore) return describePvc(change, step);
       const isOther = step.kind === "PersistentVolumeClaim" && step.operation === "update";
@@ -89,7 +89,7 @@ function toWarning(code: PlanItemCode, step: PlanStep, text: string): PlanItem {
 
 function describePvc(change: FrontEndChange, pvc: PlanStep): PlanItems {
   const name = getObjectName(pvc);
-  // The item about switching volumes names both PVCs.
+  // Don't report a retained old PVC separately, because the plan item about switching volumes names both PVCs.
   const isSwitched = findPvcSwitches(findStep(change, "StatefulSet"), "data").length > 0;
   if (pvc.operation === "delete" && isObjectRetained(pvc) && isSwitched) return [];
   const text = `The front-end uses PVC ${name}. Unless that PVC exists or a volume is reserved for it, the front-end starts on an empty volume, without users, hosts or images.`;

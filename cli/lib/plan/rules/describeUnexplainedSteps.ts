@@ -37,7 +37,7 @@ export function describeRemainingSteps(
 ): PlanItems {
   const isRoutine = (step: PlanStep): boolean =>
     supportingKinds.includes(step.kind) || ["create", "update"].includes(step.operation);
-  // Routine steps follow from a changed input or release, which the restart item already names.
+  // Omit routine steps if an input or the release changed and the restart item already names that as the reason.
   const hasReason = hasChangedInputs(change) || change.releases?.[0] !== change.releases?.[1];
   const remaining =
     hasReason && causesDowntime(change)
@@ -71,7 +71,7 @@ export function describeNoEffect(change: FrontEndChange): PlanItem | undefined {
 
 function describeGroup(change: FrontEndChange, steps: readonly PlanStep[]) {
   if (steps.length === 0) return undefined;
-  // A patch has the same name as its object.
+  // Deduplicate the names, because a Patch resource has the same name as the object that it patches.
   const names = [...new Set(steps.map(formatObject))];
   const verb = names.length === 1 ? "changes" : "change";
   const text = explainChange(change, `only ${formatShortList(names)} ${verb}`);

@@ -27,7 +27,7 @@ export const recoveryRule: PlanRule = (change) => {
   if (steps.length === 0 || before === undefined || after === undefined) return [];
   const [wasEnabled, isEnabled] = [before, after].map((args) => args["recovery"] !== undefined);
   const listHosts = (args: JsonObject) => [...getFailoverModes(args).keys()].sort().join();
-  // The item about added and removed hosts covers this case.
+  // If hosts are added or removed and `recovery` isn't toggled, the plan item about those hosts is enough.
   if (wasEnabled === isEnabled && listHosts(before) !== listHosts(after)) return [];
   const isLoss = wasEnabled === true && isEnabled === false;
   const code = isLoss ? "FeatureDisabled" : "FailoverChanged";
@@ -46,7 +46,7 @@ export function describeFailoverChanges(change: FrontEndChange): string[] {
   const [before, after] = (getComponentInputs(change) ?? []).map(getFailoverModes);
   if (before === undefined || after === undefined) return [];
   const changed = [...after].filter(([host, mode]) => before.get(host) !== mode);
-  // Without `recovery`, a new host behaves like the existing ones.
+  // Report nothing if failover is disabled for all hosts before and after, even if hosts were added.
   if ([...before.values(), ...after.values()].every((mode) => mode === "disabled")) return [];
   return Object.entries(modeTexts).flatMap(([mode, format]) => {
     const names = changed.flatMap(([host, hostMode]) => (hostMode === mode ? [host] : []));

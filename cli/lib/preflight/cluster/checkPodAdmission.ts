@@ -132,7 +132,7 @@ const meshes = [
   { name: "linkerd", optOut: "annotations: { linkerd.io/inject: disabled }" },
 ];
 
-// In SSH and MySQL the server sends first, but the mesh proxy waits for the client.
+// Warns about a service mesh proxy, which waits for the client, while in SSH and MySQL the server sends first.
 function checkMeshProxy(namespace: string, pod: JsonObject): PreflightFinding | undefined {
   const containers = ["containers", "initContainers"].flatMap((key) =>
     getObjects(pod, "spec", key),

@@ -55,7 +55,7 @@ function checkLiveReplicas(replicas: readonly Replica[]): PreflightFinding[] {
   const outages = replicas.flatMap((replica) => {
     const text = describeOutage(replica);
     if (text === undefined) return [];
-    // `up` may repair a pod, but can't repair a node.
+    // Fail only if the replica's node is down, because `up` may repair a pod but can't repair a node.
     if (replica.outage?.cause === "nodeDown") return [fail(text)];
     return replicas.length < 2 ? [] : [warn(text)];
   });

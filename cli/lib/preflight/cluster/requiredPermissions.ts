@@ -50,7 +50,7 @@ function listResourcePermissions(
   return [
     // The API server authorizes `create` without the object's name.
     { ...toPermission("create"), name: undefined },
-    // Deleting a patch doesn't delete the object.
+    // Patch resources need no `delete` permission, because deleting one leaves the object in place.
     ...["get", "patch", ...(className === kind ? ["delete"] : [])].map(toPermission),
     ...kinds.flatMap(([apiVersion, kind]) =>
       ["list", "watch"].map((verb) => ({ apiVersion, kind, namespace, name: undefined, verb })),

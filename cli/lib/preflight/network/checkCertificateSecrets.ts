@@ -54,7 +54,7 @@ function listPodSecrets(statefulSet: JsonObject): TlsSecretRef[] {
 
 function listIngressSecrets(ingress: JsonObject): TlsSecretRef[] {
   const annotations = Object.keys(getObject(ingress, "metadata", "annotations"));
-  // cert-manager creates the Secret.
+  // Skip an Ingress with a cert-manager issuer annotation, because cert-manager creates its Secret.
   if (annotations.some((key) => /^cert-manager\.io\/(cluster-)?issuer$/.test(key))) return [];
   const namespace = getNamespace(ingress) ?? "default";
   return getObjects(ingress, "spec", "tls").flatMap((tls) => {

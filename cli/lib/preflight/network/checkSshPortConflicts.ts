@@ -24,7 +24,7 @@ export async function checkSshPort({ api, stack }: PreflightContext): Promise<Pr
   const nodeAddresses = (await api.list("v1", "Node")).flatMap((node) =>
     getObjects(node, "status", "addresses").map((address) => getString(address, "address")),
   );
-  // The addresses that the load balancer has assigned indicate which ones it will assign.
+  // Use the load balancer addresses of existing Services to predict the address that this Service will get.
   const assigned = hasLoadBalancer
     ? (await api.list("v1", "Service")).flatMap(getLoadBalancerAddresses)
     : [];

@@ -94,7 +94,7 @@ function parseShorthands(arg: string): Flag[] {
   const flags: Flag[] = [];
   for (let index = 1; index < arg.length; index += 1) {
     const name = shorthands[arg.charAt(index)];
-    // Pulumi rejects the whole argument, so none of its letters counts.
+    // Keep an argument with an unknown shorthand letter unsplit, because Pulumi rejects the whole argument.
     if (name === undefined) return [{ name: arg }];
     const rest = arg.slice(index + 1);
     if (rest.length > 1 && rest.startsWith("=")) return [...flags, { name, value: rest.slice(1) }];

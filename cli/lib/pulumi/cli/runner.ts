@@ -99,7 +99,7 @@ export const pulumi: PulumiCli = {
   },
 };
 
-/** Downloads by PATH value. The npm package `pulumi` downloads the CLI when it is first called. */
+/** Downloads of the Pulumi CLI, keyed by PATH value. The npm package `pulumi` downloads the CLI on its first call. */
 const downloads = new Map<string | undefined, Promise<unknown>>();
 
 /** Downloads the Pulumi CLI once, if necessary. Concurrent downloads would silently overwrite each other's files. */

@@ -73,8 +73,8 @@ export async function addPlanTotals(
   await backend.query(["stack", "tag", "set", totalsTag, sum]);
 }
 
-// An update records a front-end's new inputs first. After an interruption, the state no longer shows which of them
-// changed.
+// The tag for the inputs that an update changes. Pulumi records a front-end's new inputs first, so after an interruption
+// the state no longer shows which inputs changed.
 const unfinishedTag = "opennebula-kubernetes:unfinished";
 const maxTagBytes = 256;
 
@@ -109,7 +109,7 @@ export async function clearUnfinished(backend: Backend): Promise<void> {
   await backend.query(["stack", "tag", "rm", unfinishedTag]);
 }
 
-// If the kubeconfig's current context selects the cluster, the state doesn't identify it.
+// The tag for the stack's cluster, which the state doesn't identify if the current kubeconfig context selects it.
 const clusterTag = "opennebula-kubernetes:cluster";
 
 /** A cluster's unique ID, and its API server URL for messages. */

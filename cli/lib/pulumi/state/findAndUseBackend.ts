@@ -104,7 +104,7 @@ async function readConfiguration(
   const { pulumi, stack, execOptions } = backend;
   const result = await backend.query(["config", "--json", "--open"]);
   if (result.code === exitCodeStackNotFound) return "no stack";
-  // Other errors share this exit code, such as a stack that the user isn't allowed to read.
+  // Check the message too, because other errors, such as an unreadable stack, share the login-required exit code.
   const needsLogin = result.stderr.includes("PULUMI_ACCESS_TOKEN must be set");
   if (result.code === exitCodeLoginRequired && needsLogin) return "no login";
   if (result.code !== 0) {

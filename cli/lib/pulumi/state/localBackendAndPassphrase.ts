@@ -108,7 +108,7 @@ function generatePassphrase(file: string): void {
   try {
     writeSync(descriptor, randomBytes(32).toString("base64url"));
   } catch (error) {
-    // On a full disk, an empty file would remain, which Pulumi would read as an empty passphrase.
+    // Delete the file if writing fails, as on a full disk, because Pulumi would read it as an empty passphrase.
     rmSync(file);
     throw error;
   } finally {

@@ -60,7 +60,7 @@ export const restartRule: PlanRule = (change) => {
 
 /** Lists the client-facing services that are enabled both before and after the update. */
 function listAffectedServices(change: FrontEndChange): string[] {
-  // After an interrupted update, the component's inputs no longer differ.
+  // Fall back to the declared inputs if the component has no step, as after an interrupted update.
   const inputs = getComponentInputs(change) ?? [change.declared];
   const ifEnabled = (service: string, label: string): string[] =>
     inputs.some((args) => getValue(args, "services", service, "enabled") === false) ? [] : [label];

@@ -12,7 +12,7 @@ export function getRestartReason(change: FrontEndChange, changes: readonly Field
   const names = listChangedInputs(change).filter((name) => !nonPodGroups.includes(getGroup(name)));
   // VM backup settings affect the pod only if the pod mounts the backup volume.
   const isInPod = changes.some(({ path }) => path.includes("vm-backup"));
-  // An interrupted update may or may not have changed the replica count already.
+  // Check that `spec.replicas` really changes, because an interrupted update may have changed it already.
   const isResized = getFieldChanges(findStep(change, "StatefulSet"), "spec.replicas").length > 0;
   const isMonitored = findStep(change, "Secret", "-monitor-key") !== undefined;
   const isUnlikely = (name: string): boolean =>
@@ -30,7 +30,7 @@ export function getRestartReason(change: FrontEndChange, changes: readonly Field
 function formatOtherReason(change: FrontEndChange, changes: readonly FieldChange[]): string {
   const [before = "", after = ""] = change.releases ?? [];
   if (before !== after) return `opennebula-kubernetes changes from ${before} to ${after}`;
-  // The cause is a transform, or a release change that the comparison can't see.
+  // No input explains the restart, so name the changed fields. The cause is a transform or an undetected release.
   const isImageOnly = changes.every(({ path }) => /ontainers\[[^\]]+\]\.image$/.test(path));
   if (isImageOnly) return "the image changes";
   return `the pod spec changes (${formatShortList([...new Set(changes.map(formatPodField))])})`;
@@ -101,7 +101,7 @@ export function getComponentInputs(
   change: FrontEndChange,
 ): readonly [before: JsonObject, after: JsonObject] | undefined {
   const { before, after } = findComponentStep(change) ?? {};
-  // A state without inputs gives no information about them.
+  // Treat empty previous inputs as unknown, because the state then didn't record the component's inputs.
   const isKnown = before !== undefined && Object.keys(before.inputs).length > 0;
   return isKnown ? [before.inputs, after?.inputs ?? {}] : undefined;
 }
@@ -127,7 +127,7 @@ function getInputChanges(change: FrontEndChange): readonly FieldChange[] {
 function isDefaultValue(path: string, value: Json | undefined): boolean {
   if (value === undefined) return true;
   const fieldPath = path.replace(/\[[^\]]*\]/g, "");
-  // Only plain groups can equal their default: for other groups, being present already has an effect.
+  // Compare only `plainGroups` member by member. Any other input group has an effect just by being present.
   const isPlain = plainGroups.test(fieldPath) && isObject(value) && !isFingerprint(value);
   if (!isPlain) return isDefault(fieldPath, value);
   return Object.keys(value).every((key) => isDefaultValue(`${fieldPath}.${key}`, value[key]));
