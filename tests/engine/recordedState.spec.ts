@@ -10,7 +10,7 @@ import {
   getObjects,
   replaceDeep,
   getString,
-} from "../../cli/lib/util/sortAndSearchJson";
+} from "../../cli/lib/util/json";
 import { getTestImageConfig } from "../support/engine/engineProject";
 import { recordResourceChanges } from "../support/engine/resourceChanges";
 import { expandableStorageClass, TypicalChangeStack } from "../support/engine/typicalChangeStack";

@@ -9,7 +9,7 @@ import { toResourceRequest } from "../../cli/lib/evaluate/monitor/convertRegistr
 import {
   getResourceClass,
   type ResourceRequest,
-} from "../../cli/lib/evaluate/resources/resourceTypesAndUrns";
+} from "../../cli/lib/evaluate/resources/registrationInterfacesAndUrns";
 import { OpenNebula, type OpenNebulaArgs } from "../../index";
 import { mockResource, mockCall, type MockEnvironment } from "./pulumi/mockProviders";
 import { runUntilSettled } from "./pulumi/sdkInternals";

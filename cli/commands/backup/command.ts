@@ -5,8 +5,8 @@ import type { CommandResult, CommandContext } from "../../lib/pulumi/commandCont
 import { openStack } from "../../lib/pulumi/connectStackAndCluster";
 import { jsonOption, parseStackOptions, stackOption } from "../../lib/pulumi/parseStackOptions";
 import { toSingleLine } from "../../lib/terminal/sanitizedOutput";
+import { formatJson } from "../../lib/util/json";
 import { formatMebibytes } from "../../lib/util/messageFormatting";
-import { formatJson } from "../../lib/util/sortAndSearchJson";
 import { backUpFrontEnds, type BackupRun } from "./runBackupJobs";
 
 const spec = {

@@ -3,17 +3,17 @@ import { CodedError, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
 import { pollJob, buildJobFromCronJob } from "../../lib/frontend/createAndPollJobs";
 import { SchedulingCheck } from "../../lib/frontend/detectUnschedulableJob";
-import { parseBackupResult, getJobStatus } from "../../lib/frontend/parseBackupJobResults";
+import { parseBackupResult, getJobStatus } from "../../lib/frontend/jobStatusAndBackupResult";
 import { describeNodeOutages, findReplicas } from "../../lib/frontend/readReplicaHealth";
 import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/apiClient";
 import type { Log } from "../../lib/kubernetes/execStreams";
-import { getInstanceName, isFrontEnd } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { getInstanceName, isFrontEnd } from "../../lib/kubernetes/findFrontEndExecPod";
 import { getKind, getName, getNamespace } from "../../lib/kubernetes/objectMetadataHelpers";
 import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
 import { readLiveStack, type ObjectPair } from "../../lib/pulumi/readLiveObjects";
 import { toSingleLine } from "../../lib/terminal/sanitizedOutput";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, getValue } from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, getValue } from "../../lib/util/json";
 
 /** The result of an on-demand backup of one front-end. */
 export interface BackupRun {

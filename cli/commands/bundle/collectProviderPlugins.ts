@@ -2,13 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { toPulumiError, type ExecOptions, type PulumiCli } from "../../lib/pulumi/cli/runner";
 import { findPlugin } from "../../lib/util/findExecutablesAndPlugins";
-import {
-  type Json,
-  type JsonObject,
-  getObject,
-  getString,
-  asObject,
-} from "../../lib/util/sortAndSearchJson";
+import { type Json, type JsonObject, getObject, getString, asObject } from "../../lib/util/json";
 
 export interface Plugin {
   readonly name: string;

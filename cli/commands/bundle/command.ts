@@ -20,8 +20,8 @@ import {
   createStackCommand,
 } from "../../lib/pulumi/parseStackOptions";
 import { UsageError } from "../../lib/util/errors";
+import { formatJson } from "../../lib/util/json";
 import { formatMebibytes } from "../../lib/util/messageFormatting";
-import { formatJson } from "../../lib/util/sortAndSearchJson";
 import type { BundleManifest } from "./formatContentsAndReadme";
 import { writeBundle } from "./writeBundle";
 

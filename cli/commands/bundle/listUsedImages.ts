@@ -1,12 +1,7 @@
 import { splitNameAndTag } from "../../../components/image";
 import type { ImageBuild } from "../../lib/evaluate/resources/listImageBuilds";
 import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-} from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects, getString } from "../../lib/util/json";
 
 export interface UsedImage {
   /** The reference in the pod specs. */

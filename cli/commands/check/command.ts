@@ -19,7 +19,7 @@ import {
 import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompt";
 import { warn } from "../../lib/terminal/sanitizedOutput";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, formatJson } from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, formatJson } from "../../lib/util/json";
 import {
   getCheckExitCode,
   addStackToHints,

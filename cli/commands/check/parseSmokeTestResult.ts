@@ -1,4 +1,4 @@
-import { type JsonObject, getObjects, getString } from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString } from "../../lib/util/json";
 
 /** Outcomes of a test case as the image reports them: passed, failed and skipped. */
 const states = ["proven", "failed", "impossible"] as const;

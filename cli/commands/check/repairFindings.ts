@@ -1,12 +1,7 @@
 import type { EntrypointRunner } from "../../lib/frontend/execEntrypointCommand";
 import type { Finding, CheckResult } from "../../lib/frontend/parseConsistencyFindings";
 import { toSingleLine } from "../../lib/terminal/sanitizedOutput";
-import {
-  type JsonObject,
-  getObjects,
-  getString,
-  getStrings,
-} from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString, getStrings } from "../../lib/util/json";
 import { formatCheckFinding, formatRepairSteps } from "./formatFindings";
 
 /** The outcome of a repair, by finding ID. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { EntrypointRunner } from "../../lib/frontend/execEntrypointCommand";
 import { type CheckResult } from "../../lib/frontend/parseConsistencyFindings";
 import type { Log } from "../../lib/kubernetes/execStreams";
-import { type JsonObject, formatJson } from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, formatJson } from "../../lib/util/json";
 import { parseSmokeTestResult, filterTestCases } from "./parseSmokeTestResult";
 import { renderSmokeTestReport, summarizeSmokeTest } from "./smokeTestMarkdownReport";
 

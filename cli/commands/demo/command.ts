@@ -19,7 +19,7 @@ import type { CommandResult, CommandContext } from "../../lib/pulumi/commandCont
 import { provideFrontEndImage } from "../../lib/simulation/provideFrontEndImage";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
 import { formatList } from "../../lib/util/messageFormatting";
-import { withHeartbeat } from "../../lib/util/withTimeoutFallback";
+import { withHeartbeat } from "../../lib/util/timeoutsAndPolling";
 import {
   isCreated,
   DemoClusterStore,

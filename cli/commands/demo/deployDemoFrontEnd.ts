@@ -5,16 +5,16 @@ import { listUnrelatedWorkloads } from "../../lib/frontend/listUnrelatedWorkload
 import { readAdminPassword } from "../../lib/frontend/readAdminPassword";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
 import { diagnosePod } from "../../lib/kubernetes/diagnosePodStatus";
-import { getDeployedRelease } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { getDeployedRelease } from "../../lib/kubernetes/findFrontEndExecPod";
 import type { ImageArgs } from "../../lib/simulation/provideFrontEndImage";
 import {
   generateSshKeys,
   renderEphemeralSimulation,
 } from "../../lib/simulation/renderSimulationManifests";
 import { UsageError } from "../../lib/util/errors";
+import { type JsonObject, getObjects, getString, getValue } from "../../lib/util/json";
 import { formatShortList } from "../../lib/util/messageFormatting";
-import { type JsonObject, getObjects, getString, getValue } from "../../lib/util/sortAndSearchJson";
-import { pollUntil } from "../../lib/util/withTimeoutFallback";
+import { pollUntil } from "../../lib/util/timeoutsAndPolling";
 
 export const namespace = "opennebula-demo";
 const name = "opennebula";

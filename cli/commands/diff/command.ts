@@ -6,9 +6,9 @@ import { type StackPlan, type PlanVerdict, getVerdict } from "../../lib/plan/com
 import { renderPlanMarkdown } from "../../lib/plan/render/markdown";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
-import { compareRevisions, type CompareOptions } from "./compareRevisions";
+import { compareRevisions, type CompareOptions } from "./compareGitRevisions";
 import { isDirty, getRepositoryPath } from "./git/checkOutCommit";
-import { getGitHubThread, getGitLabThread, postComment } from "./pullRequestComment";
+import { getGitHubThread, getGitLabThread, postComment } from "./postPullRequestComment";
 import { renderPlanJson } from "./renderJson";
 import { renderPlanText } from "./renderText";
 

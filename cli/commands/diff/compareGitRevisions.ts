@@ -9,15 +9,15 @@ import { type StackSnapshot, createSnapshot } from "../../lib/plan/compare/creat
 import { type StackPlan, computePlan } from "../../lib/plan/computePlan";
 import { UsageError, getErrorMessage, tryOrUndefined } from "../../lib/util/errors";
 import { limits } from "../../lib/util/inputSizeLimits";
-import { tryParseJson, getString } from "../../lib/util/sortAndSearchJson";
+import { tryParseJson, getString } from "../../lib/util/json";
 import { readProject } from "../../lib/yaml/readPulumiProjectFile";
+import { checkOutCommit, type GitCheckout } from "./git/checkOutCommit";
 import {
   createCommandRunner,
   readCriticalFindings,
   forecastFailover,
   testUpgradeOnClone,
-} from "./checkPlanAgainstCloud";
-import { checkOutCommit, type GitCheckout } from "./git/checkOutCommit";
+} from "./runLiveChecksForPlan";
 
 /** The revisions to compare, and how to compare them. */
 export interface CompareOptions {

@@ -3,7 +3,7 @@ import { setTimeout } from "node:timers/promises";
 import type { CommentLimit } from "../../lib/plan/render/markdown";
 import { UsageError, getRequestErrorMessage } from "../../lib/util/errors";
 import { readJsonResponse, limits } from "../../lib/util/inputSizeLimits";
-import { type Json, getString, getValue } from "../../lib/util/sortAndSearchJson";
+import { type Json, getString, getValue } from "../../lib/util/json";
 
 /** The API endpoints for the comments of one pull request or merge request. */
 export interface CommentThread {

@@ -1,6 +1,6 @@
 import { type EnginePreview, type StackPlan, getVerdict } from "../../lib/plan/computePlan";
 import { formatFieldChanges, sortSteps } from "../../lib/plan/render/formatStepsAndDiffs";
-import { formatJson } from "../../lib/util/sortAndSearchJson";
+import { formatJson } from "../../lib/util/json";
 
 /** Renders the plans as JSON. Keys with unknown values are omitted. */
 export function renderPlanJson(plans: readonly StackPlan[]): string {

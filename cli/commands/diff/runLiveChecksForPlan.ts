@@ -4,8 +4,8 @@ import { componentType, packageRoot } from "../../../components/util";
 import { parseCheckResult } from "../../lib/frontend/parseConsistencyFindings";
 import type { PlanStep } from "../../lib/plan/compare/stepTypes";
 import type { StackPlan } from "../../lib/plan/computePlan";
+import { tryParseJson, getObject, getObjects, getString } from "../../lib/util/json";
 import { capitalize } from "../../lib/util/messageFormatting";
-import { tryParseJson, getObject, getObjects, getString } from "../../lib/util/sortAndSearchJson";
 
 /** Runs another command of this CLI on a stack. Returns its stdout, and the last line of its stderr. */
 export type CommandRunner = (

@@ -4,7 +4,7 @@ import {
   formatPreflightFindings,
 } from "../../lib/preflight/createAndFormatFindings";
 import { jsonOption, stackOption, createStackCommand } from "../../lib/pulumi/parseStackOptions";
-import { formatJson } from "../../lib/util/sortAndSearchJson";
+import { formatJson } from "../../lib/util/json";
 import { runPreflightChecks } from "./runChecks";
 
 const spec = {

@@ -30,9 +30,9 @@ import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { findStackBackend, openCluster } from "../../lib/pulumi/connectStackAndCluster";
 import { listDesiredObjects, type DesiredState } from "../../lib/pulumi/evaluateDesiredState";
 import type { StackOptions } from "../../lib/pulumi/parseStackOptions";
-import type { Backend } from "../../lib/pulumi/state/findAndUseBackend";
+import type { Backend } from "../../lib/pulumi/state/stackBackendClient";
 import { getErrorMessage } from "../../lib/util/errors";
-import { getObjects, getString } from "../../lib/util/sortAndSearchJson";
+import { getObjects, getString } from "../../lib/util/json";
 
 type ClusterCheck = (context: PreflightContext) => PreflightFinding[] | Promise<PreflightFinding[]>;
 

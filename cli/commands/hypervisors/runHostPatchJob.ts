@@ -1,12 +1,12 @@
 import { CodedError, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
 import { pollJob, findJobPod, buildJobFromCronJob } from "../../lib/frontend/createAndPollJobs";
+import { getJobStatus } from "../../lib/frontend/jobStatusAndBackupResult";
 import type { FrontEndPod } from "../../lib/frontend/listFrontEndPods";
-import { getJobStatus } from "../../lib/frontend/parseBackupJobResults";
 import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/apiClient";
 import type { Log } from "../../lib/kubernetes/execStreams";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, getObject, getObjects } from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects } from "../../lib/util/json";
 
 /** Patches hosts in a Job, which has the SSH credentials, and streams its log. Returns true on success. */
 export async function patchHosts(

@@ -1,8 +1,8 @@
 import { formatSunstoneLogin } from "../../lib/frontend/sunstonePortForward";
 import { jsonOption, stackOption, createStackCommand } from "../../lib/pulumi/parseStackOptions";
-import { formatJson } from "../../lib/util/sortAndSearchJson";
-import { readLoginsFromCluster } from "./readLoginsFromCluster";
-import { readLoginsFromState } from "./readLoginsFromState";
+import { formatJson } from "../../lib/util/json";
+import { readLoginsFromCluster } from "./readCredentialsFromCluster";
+import { readLoginsFromState } from "./readCredentialsFromState";
 import { verifyLogins } from "./verifyPassword";
 
 const spec = {

@@ -3,15 +3,15 @@ import { commandName } from "../../lib/args/parse";
 import { resolveLoadBalancerAddress } from "../../lib/evaluate/resources/mockOutputPlaceholders";
 import { readAdminPassword } from "../../lib/frontend/readAdminPassword";
 import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/apiClient";
-import { getLoadBalancerAddresses, isFrontEnd } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { getLoadBalancerAddresses, isFrontEnd } from "../../lib/kubernetes/findFrontEndExecPod";
 import { getName } from "../../lib/kubernetes/objectMetadataHelpers";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { type ClusterConnection, openStack } from "../../lib/pulumi/connectStackAndCluster";
 import { listFrontEndStatefulSets } from "../../lib/pulumi/evaluateDesiredState";
 import type { StackOptions } from "../../lib/pulumi/parseStackOptions";
+import type { JsonObject } from "../../lib/util/json";
 import { formatShortList } from "../../lib/util/messageFormatting";
-import type { JsonObject } from "../../lib/util/sortAndSearchJson";
-import { sunstoneDisabled, type SunstoneLogin, type StackLogins } from "./readLoginsFromState";
+import { sunstoneDisabled, type SunstoneLogin, type StackLogins } from "./readCredentialsFromState";
 
 /** Reads the logins of a stack's front-ends from the cluster, independently of the Pulumi state. */
 export async function readLoginsFromCluster(

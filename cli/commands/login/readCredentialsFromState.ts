@@ -4,7 +4,7 @@ import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { findStackBackend, openCluster } from "../../lib/pulumi/connectStackAndCluster";
 import type { StackOptions } from "../../lib/pulumi/parseStackOptions";
 import { unwrapString } from "../../lib/pulumi/state/readStackState";
-import { type JsonObject, getObjects, getString, getValue } from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString, getValue } from "../../lib/util/json";
 
 /** The Sunstone URL and credentials of a front-end. */
 export interface SunstoneLogin {

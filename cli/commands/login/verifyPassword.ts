@@ -1,9 +1,9 @@
 import { describeNodeOutages, findReplicas } from "../../lib/frontend/readReplicaHealth";
 import { type ObjectRef, ApiError } from "../../lib/kubernetes/apiClient";
 import { isReady } from "../../lib/kubernetes/diagnosePodStatus";
-import { findCommandPod } from "../../lib/kubernetes/identifyFrontEndObjects";
-import { withTimeoutFallback } from "../../lib/util/withTimeoutFallback";
-import type { LoginApi, StackLogins } from "./readLoginsFromState";
+import { findCommandPod } from "../../lib/kubernetes/findFrontEndExecPod";
+import { withTimeoutFallback } from "../../lib/util/timeoutsAndPolling";
+import type { LoginApi, StackLogins } from "./readCredentialsFromState";
 
 /** Returns warnings about replicas on failed nodes and about rejected passwords. Gives up after five seconds. */
 export async function verifyLogins({ statefulSets, connect }: StackLogins): Promise<string[]> {

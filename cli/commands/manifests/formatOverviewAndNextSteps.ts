@@ -1,10 +1,9 @@
 import { componentType, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
 import type { Evaluation } from "../../lib/evaluate/evaluateProgramOffline";
-import type { Registration } from "../../lib/evaluate/resources/resourceTypesAndUrns";
-import { isFrontEnd } from "../../lib/kubernetes/identifyFrontEndObjects";
+import type { Registration } from "../../lib/evaluate/resources/registrationInterfacesAndUrns";
+import { isFrontEnd } from "../../lib/kubernetes/findFrontEndExecPod";
 import { getKind, getName, getNamespace } from "../../lib/kubernetes/objectMetadataHelpers";
-import { formatList, formatShortList } from "../../lib/util/messageFormatting";
 import {
   isObject,
   type Json,
@@ -12,7 +11,8 @@ import {
   getObjects,
   getString,
   getValue,
-} from "../../lib/util/sortAndSearchJson";
+} from "../../lib/util/json";
+import { formatList, formatShortList } from "../../lib/util/messageFormatting";
 import { formatDirectory } from "./formatResourceTreeAndJson";
 
 /** Formats the default output of `manifests`: what would be deployed, what is missing, and the next commands. */

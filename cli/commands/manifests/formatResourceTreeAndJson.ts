@@ -5,9 +5,9 @@ import { placeholderPrefix } from "../../lib/evaluate/resources/markAndRedactSec
 import {
   getResourceClass,
   type Registration,
-} from "../../lib/evaluate/resources/resourceTypesAndUrns";
+} from "../../lib/evaluate/resources/registrationInterfacesAndUrns";
 import { getKind, getName } from "../../lib/kubernetes/objectMetadataHelpers";
-import { type Json, formatJson } from "../../lib/util/sortAndSearchJson";
+import { type Json, formatJson } from "../../lib/util/json";
 
 /** Formats the output of `manifests --verbose`. `out` is the directory of the manifests. */
 export function formatEvaluation(evaluation: Evaluation, out: string): string {

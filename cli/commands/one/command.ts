@@ -3,7 +3,7 @@ import { formatHelp } from "../../lib/args/parse";
 import { checkReplicas } from "../../lib/frontend/readReplicaHealth";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
 import { TextSink } from "../../lib/kubernetes/execStreams";
-import { findCommandPod } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { findCommandPod } from "../../lib/kubernetes/findFrontEndExecPod";
 import { getName } from "../../lib/kubernetes/objectMetadataHelpers";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/connectStackAndCluster";

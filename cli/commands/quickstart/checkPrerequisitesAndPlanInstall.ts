@@ -8,7 +8,7 @@ import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { chooseDelivery } from "../../lib/simulation/provideFrontEndImage";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
-import { type JsonObject, getString } from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, getString } from "../../lib/util/json";
 import { needsImage, selectRecipient } from "./ensureFrontEndImage";
 import { findCluster, type LocalCluster } from "./findAndAwaitCluster";
 import {
@@ -23,18 +23,18 @@ import {
 } from "./host/checkHostRequirements";
 import { inspectSshServer } from "./host/checkSshdConfig";
 import { findUser, readUserKeys, type User } from "./host/ensureUserSshKeys";
+import { isForeignNode, isManagedK3s, k3sRanges } from "./host/installAndRemoveK3s";
+import { hasPackages } from "./host/installHypervisorPackages";
+import { findForwardingWarning } from "./host/iptablesForwardRules";
 import {
   type Architecture,
   hasKvm,
   type Host,
   parseSupportedDistribution,
   getMissingDiskGiB,
-} from "./host/inspectLocalHost";
-import { isForeignNode, isManagedK3s, k3sRanges } from "./host/installAndRemoveK3s";
-import { hasPackages } from "./host/installHypervisorPackages";
-import { findForwardingWarning } from "./host/iptablesForwardRules";
+} from "./host/runAndProbeLocally";
+import { readVersion, StackSettings, readStackSettings } from "./manageStackAndConfig";
 import type { QuickstartOptions } from "./options";
-import { readVersion, StackSettings, readStackSettings } from "./stackConfigValues";
 
 /** What `quickstart` has found out before its first change. */
 export interface QuickstartPlan {

@@ -1,9 +1,9 @@
 import { hasImage, loadImage, pinImage, planDelivery } from "../../lib/images/loadIntoCluster";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { provideFrontEndImage, type ImageTarget } from "../../lib/simulation/provideFrontEndImage";
-import { type JsonObject, getString } from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, getString } from "../../lib/util/json";
 import type { LocalCluster } from "./findAndAwaitCluster";
-import type { Host } from "./host/inspectLocalHost";
+import type { Host } from "./host/runAndProbeLocally";
 
 const imageKey = "opennebula-kubernetes:image";
 

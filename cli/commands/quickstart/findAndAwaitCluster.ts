@@ -12,8 +12,8 @@ import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
 import { findStatusCondition } from "../../lib/kubernetes/objectMetadataHelpers";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
-import type { JsonObject } from "../../lib/util/sortAndSearchJson";
-import { pollUntil } from "../../lib/util/withTimeoutFallback";
+import type { JsonObject } from "../../lib/util/json";
+import { pollUntil } from "../../lib/util/timeoutsAndPolling";
 import { k3sKubeconfig } from "./host/installAndRemoveK3s";
 
 /** A cluster that has this host as a node. */

@@ -5,8 +5,8 @@ import type { KubeApi } from "../../lib/kubernetes/apiClient";
 import { getClusterId } from "../../lib/kubernetes/clusterId";
 import { toPulumiError } from "../../lib/pulumi/cli/runner";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import { type Backend, findBackend } from "../../lib/pulumi/state/findAndUseBackend";
 import { createLocalBackend } from "../../lib/pulumi/state/localBackendAndPassphrase";
+import { type Backend, findBackend } from "../../lib/pulumi/state/stackBackendClient";
 import { UsageError } from "../../lib/util/errors";
 import {
   type JsonObject,
@@ -15,7 +15,7 @@ import {
   replaceDeep,
   getString,
   getValue,
-} from "../../lib/util/sortAndSearchJson";
+} from "../../lib/util/json";
 import { readProject, readYaml } from "../../lib/yaml/readPulumiProjectFile";
 import type { LocalCluster } from "./findAndAwaitCluster";
 import { enrollmentKeyComment } from "./host/ensureUserSshKeys";

@@ -8,8 +8,8 @@ import { isLocalAddress } from "../../lib/kubernetes/findLocalNode";
 import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
 import { readLocks } from "../../lib/pulumi/state/inspectStackLocks";
 import { getErrorMessage } from "../../lib/util/errors";
-import { getString } from "../../lib/util/sortAndSearchJson";
-import { withHeartbeat, succeeds, pollUntil } from "../../lib/util/withTimeoutFallback";
+import { getString } from "../../lib/util/json";
+import { withHeartbeat, succeeds, pollUntil } from "../../lib/util/timeoutsAndPolling";
 import {
   isLocalBuild,
   needsImage,
@@ -26,9 +26,9 @@ import { installK3s } from "./host/installAndRemoveK3s";
 import { configureAptProxy, installPackages } from "./host/installHypervisorPackages";
 import { allowForwarding } from "./host/iptablesForwardRules";
 import { startNetwork } from "./host/libvirtNetwork";
-import { runSubcommand, waitForLock } from "./runSubcommand";
+import { chooseHypervisorName } from "./manageStackAndConfig";
 import type { QuickstartContext } from "./sharedStepContext";
-import { chooseHypervisorName } from "./stackConfigValues";
+import { runSubcommand, waitForLock } from "./spawnCliAndAwaitLock";
 import { ensureFirstVm } from "./vm/createFirstVm";
 import type { XmlElement } from "./vm/parseXml";
 import { OneClient } from "./vm/runOpenNebulaCommands";

@@ -1,11 +1,11 @@
 import { getPodName } from "../../../components/kubernetes";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
+import type { QuickstartPlan } from "./checkPrerequisitesAndPlanInstall";
 import type { LocalCluster } from "./findAndAwaitCluster";
-import type { Host } from "./host/inspectLocalHost";
+import type { Host } from "./host/runAndProbeLocally";
+import { StackSettings } from "./manageStackAndConfig";
 import type { QuickstartOptions } from "./options";
-import type { QuickstartPlan } from "./planInstallation";
-import { StackSettings } from "./stackConfigValues";
 import type { FirstVm } from "./vm/createFirstVm";
 
 /** State that the steps of `quickstart` share. */

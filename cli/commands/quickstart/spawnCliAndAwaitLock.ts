@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { commandName } from "../../lib/args/parse";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { type StackLock, readLocks, mayBeActive } from "../../lib/pulumi/state/inspectStackLocks";
-import type { Host } from "./host/inspectLocalHost";
+import type { Host } from "./host/runAndProbeLocally";
 
 /**
  * Runs another command of this CLI as a subprocess. If it fails, the error includes the last 20 lines of its output.

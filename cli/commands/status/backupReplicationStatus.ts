@@ -1,5 +1,5 @@
-import { formatTimeAgo } from "../../lib/util/formatTimeAgo";
-import { type JsonObject, getString } from "../../lib/util/sortAndSearchJson";
+import { formatTimeAgo } from "../../lib/util/formatTimeAgoAndDuration";
+import { type JsonObject, getString } from "../../lib/util/json";
 
 /** Status of backup replication to a secondary repository. */
 export interface BackupCopyStatus {

@@ -1,7 +1,7 @@
 import { openStack } from "../../lib/pulumi/connectStackAndCluster";
 import { jsonOption, stackOption, createStackCommand } from "../../lib/pulumi/parseStackOptions";
-import { readPlanTotals } from "../../lib/pulumi/state/deploymentRecordsInTags";
-import { formatJson } from "../../lib/util/sortAndSearchJson";
+import { readPlanTotals } from "../../lib/pulumi/state/updateHistoryInStackTags";
+import { formatJson } from "../../lib/util/json";
 import { formatStatusTable } from "./formatStatusTable";
 import { readStackStatus } from "./readStackStatus";
 

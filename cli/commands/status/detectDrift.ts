@@ -15,7 +15,7 @@ import {
   type JsonObject,
   mapObject,
   getObject,
-} from "../../lib/util/sortAndSearchJson";
+} from "../../lib/util/json";
 
 /** Drift between a live object and its desired state. */
 export interface ObjectDrift {

@@ -1,18 +1,18 @@
 import type { LastBackup, LastDatastores } from "../../../components/backup";
 import { commandName } from "../../lib/args/parse";
-import type { JobStatus } from "../../lib/frontend/parseBackupJobResults";
+import type { JobStatus } from "../../lib/frontend/jobStatusAndBackupResult";
 import { hasStrandedVms } from "../../lib/frontend/parseContainerOutput";
 import type { HostStatus } from "../../lib/frontend/readHypervisorStatus";
 import { toSingleLine } from "../../lib/terminal/sanitizedOutput";
-import { formatTimeAgo } from "../../lib/util/formatTimeAgo";
+import { formatTimeAgo } from "../../lib/util/formatTimeAgoAndDuration";
 import { formatMebibytes } from "../../lib/util/messageFormatting";
 import { formatBackupCopyStatus } from "./backupReplicationStatus";
 import { formatCertificateExpiry } from "./certificateExpiry";
 import { missingObjectMessage } from "./detectDrift";
 import { formatConsistencyStatus } from "./lastConsistencyCheck";
 import type { PodStatus } from "./podAndVolumeStatus";
+import { formatAvailability } from "./quorumAndFaultTolerance";
 import type { FrontEndStatus, StackStatus } from "./readStackStatus";
-import { formatAvailability } from "./replicaAvailability";
 import { formatTerminatingPvc } from "./terminatingPvcs";
 import { formatVmBackupStatus } from "./vmBackupStatus";
 

@@ -1,12 +1,6 @@
-import { getLoadBalancerAddresses } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { getLoadBalancerAddresses } from "../../lib/kubernetes/findFrontEndExecPod";
 import { getName } from "../../lib/kubernetes/objectMetadataHelpers";
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-  getStrings,
-} from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects, getString, getStrings } from "../../lib/util/json";
 
 export interface ServiceStatus {
   readonly name: string;

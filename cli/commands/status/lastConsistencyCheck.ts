@@ -6,9 +6,9 @@ import {
 } from "../../lib/frontend/parseConsistencyFindings";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
 import { truncateLines } from "../../lib/terminal/sanitizedOutput";
-import { formatTimeAgo } from "../../lib/util/formatTimeAgo";
+import { formatTimeAgo } from "../../lib/util/formatTimeAgoAndDuration";
+import { isObject, tryParseJson, getString } from "../../lib/util/json";
 import { formatShortList } from "../../lib/util/messageFormatting";
-import { isObject, tryParseJson, getString } from "../../lib/util/sortAndSearchJson";
 
 /** Result of the last periodic consistency check that the front-end ran. */
 export interface ConsistencyStatus extends CheckResult {

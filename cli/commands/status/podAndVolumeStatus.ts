@@ -1,10 +1,10 @@
 import type { Replica } from "../../../components/replicas";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
 import { getContainerStatuses, diagnosePod } from "../../lib/kubernetes/diagnosePodStatus";
-import { isLeaderPod } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { isLeaderPod } from "../../lib/kubernetes/findFrontEndExecPod";
 import { isTerminating, getName } from "../../lib/kubernetes/objectMetadataHelpers";
-import { type JsonObject, getString } from "../../lib/util/sortAndSearchJson";
-import { withTimeoutFallback } from "../../lib/util/withTimeoutFallback";
+import { type JsonObject, getString } from "../../lib/util/json";
+import { withTimeoutFallback } from "../../lib/util/timeoutsAndPolling";
 
 export interface PodStatus {
   readonly name: string;

@@ -9,13 +9,8 @@ import { commandName } from "../../lib/args/parse";
 import { describeBundledDatabase } from "../../lib/frontend/readReplicaHealth";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
 import { getName } from "../../lib/kubernetes/objectMetadataHelpers";
-import {
-  type JsonObject,
-  tryParseJson,
-  getString,
-  getValue,
-} from "../../lib/util/sortAndSearchJson";
-import { withTimeoutFallback } from "../../lib/util/withTimeoutFallback";
+import { type JsonObject, tryParseJson, getString, getValue } from "../../lib/util/json";
+import { withTimeoutFallback } from "../../lib/util/timeoutsAndPolling";
 
 /** Whether a front-end can write, and which failures it would survive. */
 export interface Availability {

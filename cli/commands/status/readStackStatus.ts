@@ -6,7 +6,7 @@ import {
   parseBackupResult,
   type JobStatus,
   getJobStatus,
-} from "../../lib/frontend/parseBackupJobResults";
+} from "../../lib/frontend/jobStatusAndBackupResult";
 import {
   type HypervisorStatus,
   readHypervisorStatus,
@@ -18,18 +18,18 @@ import {
   getInstanceName,
   isFrontEnd,
   getDeployedRelease,
-} from "../../lib/kubernetes/identifyFrontEndObjects";
+} from "../../lib/kubernetes/findFrontEndExecPod";
 import { getObjectKey, getKind, getNamespace } from "../../lib/kubernetes/objectMetadataHelpers";
 import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
 import { type LiveStack, readLiveStack, type ObjectPair } from "../../lib/pulumi/readLiveObjects";
-import { type JsonObject, getValue } from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, getValue } from "../../lib/util/json";
 import { type BackupCopyStatus, parseBackupCopyStatuses } from "./backupReplicationStatus";
 import { readCertificateExpiry } from "./certificateExpiry";
 import { type ObjectDrift, detectDrift } from "./detectDrift";
+import { type ServiceStatus, getServiceStatus } from "./kubernetesServiceStatus";
 import { type ConsistencyStatus, readConsistencyStatus } from "./lastConsistencyCheck";
 import { type PodStatus, readPodStatus } from "./podAndVolumeStatus";
-import { type Availability, readAvailability } from "./replicaAvailability";
-import { type ServiceStatus, getServiceStatus } from "./serviceStatus";
+import { type Availability, readAvailability } from "./quorumAndFaultTolerance";
 import { findTerminatingPvcs, type TerminatingPvcs } from "./terminatingPvcs";
 import { type VmBackupStatus, readVmBackupStatus } from "./vmBackupStatus";
 

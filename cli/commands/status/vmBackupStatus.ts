@@ -2,14 +2,8 @@ import { entrypoint } from "../../lib/frontend/execEntrypointCommand";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
 import { truncateLines } from "../../lib/terminal/sanitizedOutput";
 import { getErrorMessage } from "../../lib/util/errors";
-import { formatTimeAgo } from "../../lib/util/formatTimeAgo";
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-  getValue,
-} from "../../lib/util/sortAndSearchJson";
+import { formatTimeAgo } from "../../lib/util/formatTimeAgoAndDuration";
+import { type JsonObject, getObject, getObjects, getString, getValue } from "../../lib/util/json";
 
 export interface VmBackupEntry {
   readonly id: number;

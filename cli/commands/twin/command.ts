@@ -10,9 +10,9 @@ import {
   stackOption,
   createStackCommand,
 } from "../../lib/pulumi/parseStackOptions";
-import { writeForecasts } from "../../lib/pulumi/state/deploymentRecordsInTags";
-import type { Backend } from "../../lib/pulumi/state/findAndUseBackend";
-import { formatJson } from "../../lib/util/sortAndSearchJson";
+import type { Backend } from "../../lib/pulumi/state/stackBackendClient";
+import { writeForecasts } from "../../lib/pulumi/state/updateHistoryInStackTags";
+import { formatJson } from "../../lib/util/json";
 import { buildBackupReader } from "./backup/buildBackupReaderPod";
 import { ensureCloneImages } from "./clone/buildMissingImages";
 import type { FrontEndClone } from "./clone/runFrontEndClone";

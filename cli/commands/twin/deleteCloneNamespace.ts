@@ -1,6 +1,6 @@
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
-import { type JsonObject, getString, getObject } from "../../lib/util/sortAndSearchJson";
-import { succeeds } from "../../lib/util/withTimeoutFallback";
+import { type JsonObject, getString, getObject } from "../../lib/util/json";
+import { succeeds } from "../../lib/util/timeoutsAndPolling";
 
 const reclaimPolicy = "persistentVolumeReclaimPolicy";
 

@@ -4,12 +4,12 @@ import {
   getInstanceName,
   isFrontEnd,
   getDeployedRelease,
-} from "../../lib/kubernetes/identifyFrontEndObjects";
+} from "../../lib/kubernetes/findFrontEndExecPod";
 import { getObjectKey } from "../../lib/kubernetes/objectMetadataHelpers";
 import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
 import { readLiveStack, type ObjectPair } from "../../lib/pulumi/readLiveObjects";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, getObjects, getString } from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString } from "../../lib/util/json";
 
 /** An OpenNebula version and the container image that provides it. */
 export interface ImageRelease {

@@ -3,15 +3,13 @@ import { CodedError } from "../../../components/util";
 import { parseStartFailure } from "../../lib/frontend/parseContainerOutput";
 import type { KubeApi } from "../../lib/kubernetes/apiClient";
 import { generateSshKeys, renderSimulation } from "../../lib/simulation/renderSimulationManifests";
-import {
-  type Json,
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-} from "../../lib/util/sortAndSearchJson";
+import { type Json, type JsonObject, getObject, getObjects, getString } from "../../lib/util/json";
 import type { BackupReader } from "./backup/buildBackupReaderPod";
-import { type CloneBackup, type BackupSource, openBackupSource } from "./backup/openBackupForClone";
+import {
+  type CloneBackup,
+  type BackupSource,
+  openBackupSource,
+} from "./backup/streamBackupFromReaderPod";
 import {
   buildCurrentArgs,
   type CloneIdentity,

@@ -20,12 +20,7 @@ import {
 import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompt";
 import { toSingleLine } from "../../lib/terminal/sanitizedOutput";
 import { UsageError } from "../../lib/util/errors";
-import {
-  type JsonObject,
-  getString,
-  getStrings,
-  formatJson,
-} from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, getString, getStrings, formatJson } from "../../lib/util/json";
 import { allDeleted, type UndoRequest, parseUndoRequest } from "./options";
 import {
   type ObjectChange,
@@ -33,7 +28,7 @@ import {
   formatObjectChanges,
   formatLocalTime,
   formatObjectTitle,
-} from "./parseAndFormatChanges";
+} from "./parseAndFormatObjectChanges";
 
 const spec = {
   name: "undo",

@@ -1,10 +1,5 @@
 import { toSingleLine, truncate, truncateLines } from "../../lib/terminal/sanitizedOutput";
-import {
-  type JsonObject,
-  getObjects,
-  getString,
-  getStrings,
-} from "../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString, getStrings } from "../../lib/util/json";
 
 /** An OpenNebula object that was deleted, changed or created since a point in time. */
 export interface ObjectChange {

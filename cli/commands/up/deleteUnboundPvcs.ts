@@ -1,7 +1,7 @@
 import type { StepEventMetadata } from "@pulumi/pulumi/automation";
 import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/apiClient";
 import type { PlanStep } from "../../lib/plan/compare/stepTypes";
-import { asObject, getString } from "../../lib/util/sortAndSearchJson";
+import { asObject, getString } from "../../lib/util/json";
 
 const pvcKind = "PersistentVolumeClaim";
 

@@ -7,7 +7,6 @@ import { getSelectedStack } from "../../lib/pulumi/chooseDefaultStack";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import type { ClusterConnection } from "../../lib/pulumi/connectStackAndCluster";
-import { type Backend, findBackend } from "../../lib/pulumi/state/findAndUseBackend";
 import { readLocks, describeLocks } from "../../lib/pulumi/state/inspectStackLocks";
 import {
   loginHint,
@@ -15,13 +14,14 @@ import {
   describeMissingPassphrase,
 } from "../../lib/pulumi/state/localBackendAndPassphrase";
 import { readState } from "../../lib/pulumi/state/readStackState";
+import { type Backend, findBackend } from "../../lib/pulumi/state/stackBackendClient";
 import { UsageError } from "../../lib/util/errors";
-import type { JsonObject } from "../../lib/util/sortAndSearchJson";
-import { withTimeoutFallback } from "../../lib/util/withTimeoutFallback";
+import type { JsonObject } from "../../lib/util/json";
+import { withTimeoutFallback } from "../../lib/util/timeoutsAndPolling";
 import { readProject } from "../../lib/yaml/readPulumiProjectFile";
 import { findUnintendedLoss } from "./destroy/dataLossGuard";
 import { listDestroyTargets } from "./destroy/listResourcesToDelete";
-import { scheduleMonitoringStop, cancelMonitoringStop } from "./destroy/stopHypervisorProbes";
+import { scheduleMonitoringStop, cancelMonitoringStop } from "./destroy/stopHypervisorMonitoring";
 import { LazyDesiredState } from "./lazyDesiredState";
 import { isUpOrPreview, type UpOptions } from "./options";
 import { describeUnreadyFrontEnds } from "./plan/warnAboutUnreadyFrontEnds";

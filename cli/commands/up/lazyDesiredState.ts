@@ -1,7 +1,7 @@
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
 import { getErrorMessage } from "../../lib/util/errors";
-import { withTimeoutFallback } from "../../lib/util/withTimeoutFallback";
+import { withTimeoutFallback } from "../../lib/util/timeoutsAndPolling";
 
 /** The desired state of a stack. The program is evaluated at most once, on first use. */
 export class LazyDesiredState {

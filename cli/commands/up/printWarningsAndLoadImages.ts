@@ -3,7 +3,7 @@ import { createEntrypointRunner } from "../../lib/frontend/execEntrypointCommand
 import { parseCheckResult } from "../../lib/frontend/parseConsistencyFindings";
 import { deliverImages } from "../../lib/images/loadIntoCluster";
 import { toObjectRef, type KubeApi } from "../../lib/kubernetes/apiClient";
-import { findCommandPod, getDeployedRelease } from "../../lib/kubernetes/identifyFrontEndObjects";
+import { findCommandPod, getDeployedRelease } from "../../lib/kubernetes/findFrontEndExecPod";
 import { findUnschedulablePod } from "../../lib/preflight/cluster/checkNodeCapacity";
 import { findRejectedPods } from "../../lib/preflight/cluster/checkPodAdmission";
 import { findQuotaViolations } from "../../lib/preflight/cluster/quotas";
@@ -12,7 +12,7 @@ import { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { listFrontEndStatefulSets, type DesiredState } from "../../lib/pulumi/evaluateDesiredState";
 import { toSingleLine } from "../../lib/terminal/sanitizedOutput";
-import { withTimeoutFallback } from "../../lib/util/withTimeoutFallback";
+import { withTimeoutFallback } from "../../lib/util/timeoutsAndPolling";
 import { readProject } from "../../lib/yaml/readPulumiProjectFile";
 import type { UpContext } from "./upContextType";
 

@@ -4,12 +4,12 @@ import { checkNewStack } from "../../lib/evaluate/config/readStackConfig";
 import { getSelectedStack } from "../../lib/pulumi/chooseDefaultStack";
 import { findValue, parseCommandLine } from "../../lib/pulumi/cli/parsePulumiFlags";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import { findBackend } from "../../lib/pulumi/state/findAndUseBackend";
 import {
   loginHint,
   createLocalBackend,
   describeMissingPassphrase,
 } from "../../lib/pulumi/state/localBackendAndPassphrase";
+import { findBackend } from "../../lib/pulumi/state/stackBackendClient";
 
 const spec = {
   name: "pulumi",

@@ -4,9 +4,9 @@ import {
   addPlanTotals,
   recordRestarts,
   consumeDowntimeForecasts,
-} from "../../lib/pulumi/state/deploymentRecordsInTags";
-import { formatDuration } from "../../lib/util/formatTimeAgo";
-import { withTimeoutFallback } from "../../lib/util/withTimeoutFallback";
+} from "../../lib/pulumi/state/updateHistoryInStackTags";
+import { formatDuration } from "../../lib/util/formatTimeAgoAndDuration";
+import { withTimeoutFallback } from "../../lib/util/timeoutsAndPolling";
 import { readProject } from "../../lib/yaml/readPulumiProjectFile";
 import { getUpdateArgs } from "./buildPulumiFlags";
 import type { UpdatePlan } from "./plan/buildUpdatePlan";
@@ -19,7 +19,7 @@ import {
   getPlainRestartTimes,
 } from "./report/formatUrlsAndDowntime";
 import { describeRemainingWork } from "./report/listUnfinishedSteps";
-import { trackPendingChanges } from "./stack/trackUnfinishedChanges";
+import { trackPendingChanges } from "./stack/recordPendingChangesInTags";
 import type { UpContext } from "./upContextType";
 
 /** Awaits an optional measurement, for which a slow cluster must not hold up the update. */

@@ -1,7 +1,7 @@
 import type { ClusterConnection } from "../../lib/pulumi/connectStackAndCluster";
 import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
-import type { Backend } from "../../lib/pulumi/state/findAndUseBackend";
-import type { JsonObject } from "../../lib/util/sortAndSearchJson";
+import type { Backend } from "../../lib/pulumi/state/stackBackendClient";
+import type { JsonObject } from "../../lib/util/json";
 import type { UpOptions } from "./options";
 
 /** The stack that `up` or `preview` operates on, and what is known about it. */

@@ -7,7 +7,7 @@ import type { KubeApi } from "../../lib/kubernetes/apiClient";
 import { TextSink } from "../../lib/kubernetes/execStreams";
 import { hasLabels, sortNewestFirst } from "../../lib/kubernetes/objectMetadataHelpers";
 import { UsageError } from "../../lib/util/errors";
-import { asObject, tryParseJson, getObject, getString } from "../../lib/util/sortAndSearchJson";
+import { asObject, tryParseJson, getObject, getString } from "../../lib/util/json";
 
 /** Destinations for the stdout and stderr of a command in the pod. */
 export interface OutputStreams {

@@ -1,5 +1,5 @@
 import { formatMebibytes } from "../../lib/util/messageFormatting";
-import { withHeartbeat } from "../../lib/util/withTimeoutFallback";
+import { withHeartbeat } from "../../lib/util/timeoutsAndPolling";
 
 /** Total and received bytes of one disk. */
 interface Transfer {

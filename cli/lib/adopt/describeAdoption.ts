@@ -1,11 +1,14 @@
-import { getResourceClass, type Registration } from "../evaluate/resources/resourceTypesAndUrns";
+import {
+  getResourceClass,
+  type Registration,
+} from "../evaluate/resources/registrationInterfacesAndUrns";
 import type { KubeApi } from "../kubernetes/apiClient";
-import { findCommandPod, getDeployedRelease } from "../kubernetes/identifyFrontEndObjects";
+import { findCommandPod, getDeployedRelease } from "../kubernetes/findFrontEndExecPod";
 import { getName, getNamespace } from "../kubernetes/objectMetadataHelpers";
-import { formatTimeAgo } from "../util/formatTimeAgo";
+import { formatTimeAgo } from "../util/formatTimeAgoAndDuration";
+import { type JsonObject, getString } from "../util/json";
 import { formatList, formatShortList, formatCount } from "../util/messageFormatting";
-import { type JsonObject, getString } from "../util/sortAndSearchJson";
-import { withTimeoutFallback } from "../util/withTimeoutFallback";
+import { withTimeoutFallback } from "../util/timeoutsAndPolling";
 import { findPulumiEntry } from "./findFieldManagers";
 import type { ReconstructedState } from "./rebuildStateFromCluster";
 

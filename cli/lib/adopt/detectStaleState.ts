@@ -1,7 +1,7 @@
 import { toObjectRef, type KubeApi } from "../kubernetes/apiClient";
 import { getName } from "../kubernetes/objectMetadataHelpers";
 import { listStateFrontEnds } from "../pulumi/state/readStackState";
-import { type JsonObject, getObject, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getObject, getString } from "../util/json";
 
 /**
  * Returns true if the state is older than its front-end, as after restoring the state from a backup: the pods use

@@ -1,4 +1,4 @@
-import { type JsonObject, getObjects, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString } from "../util/json";
 
 /** The `managedFields` entries of an object itself, without those of subresources such as `status`. The newest is first. */
 function listEntries(live: JsonObject): JsonObject[] {

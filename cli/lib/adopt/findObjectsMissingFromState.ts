@@ -1,9 +1,9 @@
 import { componentType } from "../../../components/util";
-import { getInstanceName } from "../kubernetes/identifyFrontEndObjects";
+import { getInstanceName } from "../kubernetes/findFrontEndExecPod";
 import { getName } from "../kubernetes/objectMetadataHelpers";
 import type { DesiredState } from "../pulumi/evaluateDesiredState";
 import { listStateFrontEnds } from "../pulumi/state/readStackState";
-import { type JsonObject, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getString } from "../util/json";
 
 /**
  * Returns the declared objects, in state format, of previously deployed front-ends whose StatefulSet is no longer in

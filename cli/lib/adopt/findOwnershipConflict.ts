@@ -2,9 +2,9 @@ import { packageName, shell } from "../../../components/util";
 import { getName, getNamespace } from "../kubernetes/objectMetadataHelpers";
 import { parseJsonOutput } from "../pulumi/cli/runner";
 import { isArchiveOf } from "../pulumi/state/archivedStackNames";
-import { Backend } from "../pulumi/state/findAndUseBackend";
 import { listBackendCandidates } from "../pulumi/state/localBackendAndPassphrase";
-import { type JsonObject, getObjects, getString, getValue } from "../util/sortAndSearchJson";
+import { Backend } from "../pulumi/state/stackBackendClient";
+import { type JsonObject, getObjects, getString, getValue } from "../util/json";
 import { findPulumiEntry } from "./findFieldManagers";
 
 /** Returns the reason why this stack can't adopt a live front-end, or undefined if it can. */

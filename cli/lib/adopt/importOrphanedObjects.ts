@@ -1,10 +1,13 @@
 import { getRetainedPasswordsName } from "../../../components/backup";
 import { componentType } from "../../../components/util";
-import { type Registration, buildResourceUrn } from "../evaluate/resources/resourceTypesAndUrns";
+import {
+  type Registration,
+  buildResourceUrn,
+} from "../evaluate/resources/registrationInterfacesAndUrns";
 import { toObjectRef } from "../kubernetes/apiClient";
-import { getInstanceName } from "../kubernetes/identifyFrontEndObjects";
+import { getInstanceName } from "../kubernetes/findFrontEndExecPod";
 import { getKind, getName, getObjectKey } from "../kubernetes/objectMetadataHelpers";
-import type { JsonObject } from "../util/sortAndSearchJson";
+import type { JsonObject } from "../util/json";
 import { findPulumiEntry } from "./findFieldManagers";
 import { buildObjectState, toProviderReference } from "./providerState";
 

@@ -1,11 +1,11 @@
 import { packageName } from "../../../components/util";
 import { toObjectRef, type KubeApi } from "../kubernetes/apiClient";
-import { getInstanceName } from "../kubernetes/identifyFrontEndObjects";
+import { getInstanceName } from "../kubernetes/findFrontEndExecPod";
 import { getKind, getName } from "../kubernetes/objectMetadataHelpers";
 import type { CommandContext } from "../pulumi/commandContext";
-import type { Backend } from "../pulumi/state/findAndUseBackend";
+import type { Backend } from "../pulumi/state/stackBackendClient";
+import { type JsonObject, getObject, getObjects, getString } from "../util/json";
 import { formatList } from "../util/messageFormatting";
-import { type JsonObject, getObject, getObjects, getString } from "../util/sortAndSearchJson";
 import { findPulumiEntry } from "./findFieldManagers";
 import { findOwningStack } from "./findOwnershipConflict";
 import { buildInterruptedState, importResources } from "./providerState";

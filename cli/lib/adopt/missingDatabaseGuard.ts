@@ -4,7 +4,7 @@ import { listOtherClaims } from "../../../components/updateGuards";
 import { componentType } from "../../../components/util";
 import { commandName } from "../args/parse";
 import { toObjectRef, type KubeApi } from "../kubernetes/apiClient";
-import { getInstanceName, isFrontEnd } from "../kubernetes/identifyFrontEndObjects";
+import { getInstanceName, isFrontEnd } from "../kubernetes/findFrontEndExecPod";
 import {
   getKind,
   getName,
@@ -14,7 +14,7 @@ import {
 } from "../kubernetes/objectMetadataHelpers";
 import { describeTerminatingPvc } from "../kubernetes/terminatingPvcRescueHint";
 import { UsageError } from "../util/errors";
-import { type JsonObject, getObject, getString, getValue } from "../util/sortAndSearchJson";
+import { type JsonObject, getObject, getString, getValue } from "../util/json";
 
 type Cluster = Pick<KubeApi, "find" | "list">;
 

@@ -1,9 +1,9 @@
 import { packageName } from "../../../components/util";
 import { toObjectRef, type KubeApi } from "../kubernetes/apiClient";
-import { getInstanceName } from "../kubernetes/identifyFrontEndObjects";
+import { getInstanceName } from "../kubernetes/findFrontEndExecPod";
 import type { DesiredState } from "../pulumi/evaluateDesiredState";
 import { UsageError } from "../util/errors";
-import { type JsonObject, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getString } from "../util/json";
 
 /**
  * Rejects managing an existing namespace that this stack didn't create, since `destroy` would delete it with all its

@@ -1,13 +1,13 @@
 import { componentType } from "../../../components/util";
 import { revealSecrets } from "../evaluate/resources/markAndRedactSecrets";
 import { hasPlaceholder } from "../evaluate/resources/mockOutputPlaceholders";
-import type { Registration } from "../evaluate/resources/resourceTypesAndUrns";
+import type { Registration } from "../evaluate/resources/registrationInterfacesAndUrns";
 import { toObjectRef, type KubeApi } from "../kubernetes/apiClient";
-import { isFrontEnd, getDeployedRelease } from "../kubernetes/identifyFrontEndObjects";
+import { isFrontEnd, getDeployedRelease } from "../kubernetes/findFrontEndExecPod";
 import { getName } from "../kubernetes/objectMetadataHelpers";
 import type { DesiredState } from "../pulumi/evaluateDesiredState";
 import { readLiveStack } from "../pulumi/readLiveObjects";
-import { asObject, type JsonObject } from "../util/sortAndSearchJson";
+import { asObject, type JsonObject } from "../util/json";
 import { buildOrphanStates } from "./importOrphanedObjects";
 import {
   buildGeneratedState,

@@ -3,7 +3,7 @@ import { devNull } from "node:os";
 import * as path from "node:path";
 import { warn } from "../terminal/sanitizedOutput";
 import { getErrorMessage, UsageError } from "../util/errors";
-import { collectStrings, type Json, mapObject, type JsonObject } from "../util/sortAndSearchJson";
+import { collectStrings, type Json, mapObject, type JsonObject } from "../util/json";
 import { readProject, type Project } from "../yaml/readPulumiProjectFile";
 import type { ConfigType } from "./config/projectConfigDeclarations";
 import { parseRequiredSetting, readStackConfig, type StackConfig } from "./config/readStackConfig";
@@ -19,7 +19,7 @@ import {
   collectConfigSecrets,
 } from "./resources/markAndRedactSecrets";
 import { type Placeholder, findPlaceholders } from "./resources/mockOutputPlaceholders";
-import type { Registration } from "./resources/resourceTypesAndUrns";
+import type { Registration } from "./resources/registrationInterfacesAndUrns";
 import {
   buildProgramCommand,
   type ProgramLaunch,

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { type ObjectRef, type KubeApi, ApiError } from "../kubernetes/apiClient";
 import { getLabel, getName, getNamespace } from "../kubernetes/objectMetadataHelpers";
-import { asObject, type JsonObject, getObject, getString } from "../util/sortAndSearchJson";
+import { asObject, type JsonObject, getObject, getString } from "../util/json";
 
 const secondsPerDay = 24 * 3600;
 

@@ -1,7 +1,7 @@
 import { findStrandedVolume } from "../../../components/replicas";
 import type { ObjectRef, KubeApi } from "../kubernetes/apiClient";
 import { isReady, getStartBlocker, diagnosePod } from "../kubernetes/diagnosePodStatus";
-import { type JsonObject, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getString } from "../util/json";
 import { findJobPod } from "./createAndPollJobs";
 
 // Long enough to provision a volume. The backup watchdog uses the same timeout.

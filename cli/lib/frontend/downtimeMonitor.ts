@@ -1,10 +1,10 @@
 import { setTimeout } from "node:timers/promises";
 import type { KubeApi } from "../kubernetes/apiClient";
 import { isReady } from "../kubernetes/diagnosePodStatus";
-import { getInstanceName, isLeaderPod } from "../kubernetes/identifyFrontEndObjects";
+import { getInstanceName, isLeaderPod } from "../kubernetes/findFrontEndExecPod";
 import { getObjectKey, isTerminating, getName } from "../kubernetes/objectMetadataHelpers";
 import { listStateFrontEnds } from "../pulumi/state/readStackState";
-import { type JsonObject, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getString } from "../util/json";
 
 /** The effect of an update on a front-end's availability. */
 export interface Downtime {

@@ -3,7 +3,7 @@ import { commandName } from "../args/parse";
 import type { KubeApi } from "../kubernetes/apiClient";
 import { type Log, TextSink } from "../kubernetes/execStreams";
 import { UsageError } from "../util/errors";
-import type { JsonObject } from "../util/sortAndSearchJson";
+import type { JsonObject } from "../util/json";
 import type { FrontEndPod } from "./listFrontEndPods";
 import {
   parseFailureReason,

@@ -1,5 +1,5 @@
 import { type LastBackup, parseLastBackup } from "../../../components/backup";
-import { type JsonObject, getObject, getObjects, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects, getString } from "../util/json";
 
 export interface JobStatus {
   readonly state: "done" | "failed" | "running";

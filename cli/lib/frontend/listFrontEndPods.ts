@@ -1,5 +1,5 @@
 import type { ObjectRef, KubeApi } from "../kubernetes/apiClient";
-import { findCommandPod } from "../kubernetes/identifyFrontEndObjects";
+import { findCommandPod } from "../kubernetes/findFrontEndExecPod";
 import { getObjectKey } from "../kubernetes/objectMetadataHelpers";
 import { listFrontEndStatefulSets, type DesiredState } from "../pulumi/evaluateDesiredState";
 

@@ -1,8 +1,8 @@
 import { getDataClaimName } from "../../../components/kubernetes";
 import type { KubeApi } from "../kubernetes/apiClient";
-import { getInstanceName } from "../kubernetes/identifyFrontEndObjects";
+import { getInstanceName } from "../kubernetes/findFrontEndExecPod";
 import { getName, getNamespace } from "../kubernetes/objectMetadataHelpers";
-import { type JsonObject, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getString } from "../util/json";
 
 // System namespaces that exist in a new cluster.
 const systemNamespace = /^(kube-.*|kubernetes-dashboard|local-path-storage)$/;

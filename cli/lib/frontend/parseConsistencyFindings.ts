@@ -1,4 +1,4 @@
-import { type JsonObject, getObjects, getString, getStrings } from "../util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString, getStrings } from "../util/json";
 
 /** Severities of consistency check findings, most severe first. */
 export const severities = ["danger", "wrong", "lost", "waste"] as const;

@@ -1,6 +1,6 @@
 // Parsers for the output of the front-end image. No other module may depend on the wording of its messages.
 // The CLI also works with images of earlier releases, so extend a pattern instead of replacing it.
-import { asObject, isObject, tryParseJson, type JsonObject } from "../util/sortAndSearchJson";
+import { asObject, isObject, tryParseJson, type JsonObject } from "../util/json";
 
 const patterns = {
   causeReference: /, for the reason above/,

@@ -4,7 +4,7 @@ import { commandName } from "../args/parse";
 import { type KubeApi, ApiError } from "../kubernetes/apiClient";
 import { getNamespace } from "../kubernetes/objectMetadataHelpers";
 import { getErrorMessage } from "../util/errors";
-import { type JsonObject, getObjects, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString } from "../util/json";
 
 /** Reads oneadmin's password from the credentials Secret that the front-end's pods mount. */
 export async function readAdminPassword(api: KubeApi, statefulSet: JsonObject): Promise<string> {

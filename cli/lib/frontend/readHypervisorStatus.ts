@@ -1,7 +1,7 @@
 import { type HypervisorState, parseHypervisorStates } from "../../../components/hypervisors";
 import type { ObjectRef, KubeApi } from "../kubernetes/apiClient";
 import { getErrorMessage } from "../util/errors";
-import { type JsonObject, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getString } from "../util/json";
 import { buildInlineRubyCommand } from "./inlineRubyScript";
 
 /** A host's state in OpenNebula, including pending package updates. */

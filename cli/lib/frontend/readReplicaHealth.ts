@@ -3,7 +3,7 @@ import { CodedError } from "../../../components/util";
 import { type ObjectRef, type KubeApi, ApiError } from "../kubernetes/apiClient";
 import { getObjectKey } from "../kubernetes/objectMetadataHelpers";
 import { toSingleLine } from "../terminal/sanitizedOutput";
-import { type JsonObject, getValue } from "../util/sortAndSearchJson";
+import { type JsonObject, getValue } from "../util/json";
 
 type Reader = Pick<KubeApi, "find" | "list">;
 

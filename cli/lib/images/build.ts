@@ -4,7 +4,7 @@ import {
   secretArguments,
 } from "../evaluate/resources/listImageBuilds";
 import type { ProcessRunner } from "../pulumi/cli/subprocess";
-import { withHeartbeat } from "../util/withTimeoutFallback";
+import { withHeartbeat } from "../util/timeoutsAndPolling";
 
 /** Builds one of a stack's images with the same options as `up`, in the project directory. */
 export async function buildImage(

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { tryParseJson, getString } from "../util/sortAndSearchJson";
+import { tryParseJson, getString } from "../util/json";
 
 export interface RegistryCredentials {
   readonly username: string;

@@ -8,8 +8,8 @@ import type { ProcessRunner } from "../pulumi/cli/subprocess";
 import type { CommandContext } from "../pulumi/commandContext";
 import { getErrorMessage } from "../util/errors";
 import { findExecutable } from "../util/findExecutablesAndPlugins";
-import { type JsonObject, getObjects, getString, getStrings } from "../util/sortAndSearchJson";
-import { withHeartbeat, succeeds } from "../util/withTimeoutFallback";
+import { type JsonObject, getObjects, getString, getStrings } from "../util/json";
+import { withHeartbeat, succeeds } from "../util/timeoutsAndPolling";
 import { buildImage } from "./build";
 
 type Target = Pick<KubeContext, "kubeconfig" | "context">;

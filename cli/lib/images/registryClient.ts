@@ -1,7 +1,7 @@
 import { splitNameAndTag } from "../../../components/image";
 import { getRequestErrorMessage } from "../util/errors";
 import { readJsonResponse } from "../util/inputSizeLimits";
-import { type JsonObject, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getString } from "../util/json";
 import type { RegistryCredentials } from "./dockerCredentials";
 
 export interface ImageReference {

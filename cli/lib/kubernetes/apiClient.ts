@@ -7,7 +7,7 @@ import {
   loadKubeconfigInto,
 } from "../../../components/kubeClient";
 import { limits } from "../util/inputSizeLimits";
-import { type JsonObject, getString, getValue } from "../util/sortAndSearchJson";
+import { type JsonObject, getString, getValue } from "../util/json";
 import {
   collectPages,
   ApiError,

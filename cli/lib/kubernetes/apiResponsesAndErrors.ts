@@ -4,7 +4,7 @@ import { CodedError } from "../../../components/util";
 import { commandName } from "../args/parse";
 import { getErrorMessage } from "../util/errors";
 import { limits } from "../util/inputSizeLimits";
-import { tryParseJson, type JsonObject, getString } from "../util/sortAndSearchJson";
+import { tryParseJson, type JsonObject, getString } from "../util/json";
 
 /** A failed API request. `code` is the HTTP status, or 0 if there is none, as after a connection error. */
 export class ApiError extends Error {

@@ -1,5 +1,5 @@
 import { CodedError } from "../../../components/util";
-import { getString } from "../util/sortAndSearchJson";
+import { getString } from "../util/json";
 import type { KubeApi } from "./apiClient";
 
 /** Returns the UID of the `kube-system` namespace, which serves as the cluster ID. */

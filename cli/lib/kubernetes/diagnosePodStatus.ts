@@ -1,11 +1,5 @@
 import { readImageJson } from "../../../components/util";
-import {
-  type Json,
-  type JsonObject,
-  getObjects,
-  getString,
-  getValue,
-} from "../util/sortAndSearchJson";
+import { type Json, type JsonObject, getObjects, getString, getValue } from "../util/json";
 import { findStatusCondition } from "./objectMetadataHelpers";
 
 /** Returns the statuses of a pod's init containers and containers, in start order. */

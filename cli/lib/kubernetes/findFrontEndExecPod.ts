@@ -1,8 +1,8 @@
 import { leaderLabel, getPodName } from "../../../components/kubernetes";
 import { rankCommandPods } from "../../../components/replicas";
 import { CodedError } from "../../../components/util";
-import { type JsonObject, getObjects, getString, getValue } from "../util/sortAndSearchJson";
-import { withTimeoutFallback } from "../util/withTimeoutFallback";
+import { type JsonObject, getObjects, getString, getValue } from "../util/json";
+import { withTimeoutFallback } from "../util/timeoutsAndPolling";
 import type { ObjectRef, KubeApi } from "./apiClient";
 import { getLabel, getObjectKey, hasLabels, getKind, getName } from "./objectMetadataHelpers";
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { hostname, networkInterfaces } from "node:os";
-import { type JsonObject, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getString } from "../util/json";
 import { findNodeByLocalAddress } from "./nodeAddresses";
 import { getName } from "./objectMetadataHelpers";
 

@@ -1,5 +1,5 @@
 import { findClusterEntry, readProviderKubeconfig } from "../../../components/kubeClient";
-import { asObject, type Json, type JsonObject } from "../util/sortAndSearchJson";
+import { asObject, type Json, type JsonObject } from "../util/json";
 
 /** Pulumi type token of the Kubernetes provider. */
 export const kubernetesProviderType = "pulumi:providers:kubernetes";

@@ -1,5 +1,5 @@
 import { networkInterfaces } from "node:os";
-import { type JsonObject, getObjects, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString } from "../util/json";
 
 /** Returns a node's InternalIP address, if it has one. */
 export function getNodeAddress(node: JsonObject): string | undefined {

@@ -1,4 +1,4 @@
-import { type JsonObject, getObjects, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString } from "../util/json";
 
 export function getKind(object: JsonObject): string {
   return getString(object, "kind") ?? "";

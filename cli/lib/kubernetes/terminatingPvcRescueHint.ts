@@ -1,7 +1,7 @@
 import { shell } from "../../../components/util";
 import { commandName } from "../args/parse";
-import { type JsonObject, getString } from "../util/sortAndSearchJson";
-import { getInstanceName } from "./identifyFrontEndObjects";
+import { type JsonObject, getString } from "../util/json";
+import { getInstanceName } from "./findFrontEndExecPod";
 import { isTerminating, getName, getNamespace } from "./objectMetadataHelpers";
 
 /**

@@ -6,19 +6,19 @@ import type { PlanStep } from "./compare/stepTypes";
 import { groupByFrontEnd, type FrontEndChange } from "./groupStepsByFrontEnd";
 import { mergeRestartItems, type PlanRule, type PlanItem, createItem, sortItems } from "./planItem";
 import {
-  imageBuildRule,
-  placeholderRule,
-  describeStep,
-  preflightPodRule,
-} from "./rules/describeAuxiliaryResources";
-import {
   lifecycleRule,
   describeNamespaceMove,
   describeProtected,
   describeRejections,
-} from "./rules/describeCreationAndDeletion";
+} from "./rules/describeCreationDeletionAndRejections";
 import { credentialsRule } from "./rules/describeCredentialChanges";
 import { featuresRule } from "./rules/describeFeatureChanges";
+import {
+  imageBuildRule,
+  placeholderRule,
+  describeStep,
+  preflightPodRule,
+} from "./rules/describeGenericAndHelperResources";
 import { hypervisorsRule } from "./rules/describeHypervisorChanges";
 import { addressRule, networkRule } from "./rules/describeNetworkChanges";
 import { describeRenames, describeRetention } from "./rules/describeRenamesAndRetention";

@@ -1,5 +1,5 @@
 import { componentType } from "../../../components/util";
-import { type JsonObject, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getString } from "../util/json";
 import type { StackSnapshot } from "./compare/createRedactedSnapshot";
 import type { FieldChange } from "./compare/diffFields";
 import { isWithinField } from "./compare/findReplacementReasons";

@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 import { shell } from "../../../components/util";
 import type { ImageBuild } from "../evaluate/resources/listImageBuilds";
 import { getErrorMessage } from "../util/errors";
-import { isObject, getObject, getString, getValue } from "../util/sortAndSearchJson";
+import { isObject, getObject, getString, getValue } from "../util/json";
 import { pass, fail, type PreflightFinding } from "./createAndFormatFindings";
 
 export interface DockerCheck {

@@ -4,8 +4,8 @@ import {
   type ExecOptions,
   type PulumiCli,
 } from "../pulumi/cli/runner";
-import type { Backend } from "../pulumi/state/findAndUseBackend";
 import { loginHint } from "../pulumi/state/localBackendAndPassphrase";
+import type { Backend } from "../pulumi/state/stackBackendClient";
 import { getErrorMessage } from "../util/errors";
 import { pass, fail, warn, type PreflightFinding } from "./createAndFormatFindings";
 

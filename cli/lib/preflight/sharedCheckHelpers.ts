@@ -1,7 +1,7 @@
 import type { KubeApi } from "../kubernetes/apiClient";
 import { getName, findStatusCondition } from "../kubernetes/objectMetadataHelpers";
 import type { DesiredState } from "../pulumi/evaluateDesiredState";
-import { type JsonObject, getObject, getString, getValue } from "../util/sortAndSearchJson";
+import { type JsonObject, getObject, getString, getValue } from "../util/json";
 
 /** A stack's desired state, and a client for its cluster. */
 export interface PreflightContext {

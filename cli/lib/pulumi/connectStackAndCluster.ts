@@ -12,7 +12,7 @@ import { PulumiUnavailableError, type ExecOptions } from "./cli/runner";
 import type { CommandContext } from "./commandContext";
 import type { DesiredState } from "./evaluateDesiredState";
 import type { StackOptions } from "./parseStackOptions";
-import { type Backend, readProviderSettings, findBackend } from "./state/findAndUseBackend";
+import { type Backend, readProviderSettings, findBackend } from "./state/stackBackendClient";
 import { findLastCluster, checkStackCluster } from "./wrongClusterGuard";
 
 export interface ClusterConnection {

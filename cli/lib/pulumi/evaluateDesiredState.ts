@@ -4,10 +4,10 @@ import { type Evaluation, evaluateProgram } from "../evaluate/evaluateProgramOff
 import type { ImageBuild } from "../evaluate/resources/listImageBuilds";
 import { maskSecrets, revealSecrets } from "../evaluate/resources/markAndRedactSecrets";
 import { hasPlaceholder } from "../evaluate/resources/mockOutputPlaceholders";
-import type { Registration } from "../evaluate/resources/resourceTypesAndUrns";
-import { isFrontEnd } from "../kubernetes/identifyFrontEndObjects";
+import type { Registration } from "../evaluate/resources/registrationInterfacesAndUrns";
+import { isFrontEnd } from "../kubernetes/findFrontEndExecPod";
 import { getKind, getName } from "../kubernetes/objectMetadataHelpers";
-import { asObject, type JsonObject, mapObject, getString } from "../util/sortAndSearchJson";
+import { asObject, type JsonObject, mapObject, getString } from "../util/json";
 import type { StackOptions } from "./chooseDefaultStack";
 
 /** A Kubernetes resource that the stack's program declares. */

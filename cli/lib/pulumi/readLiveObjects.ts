@@ -1,7 +1,7 @@
 import { type ObjectRef, toObjectRef, type KubeApi } from "../kubernetes/apiClient";
-import { getInstanceName } from "../kubernetes/identifyFrontEndObjects";
+import { getInstanceName } from "../kubernetes/findFrontEndExecPod";
 import { getName, sortNewestFirst } from "../kubernetes/objectMetadataHelpers";
-import { type JsonObject, getString, getValue } from "../util/sortAndSearchJson";
+import { type JsonObject, getString, getValue } from "../util/json";
 import { type DesiredResource, isAutoName } from "./evaluateDesiredState";
 
 /** A desired object and its live counterpart. */

@@ -2,11 +2,11 @@ import { shell } from "../../../components/util";
 import { commandName } from "../args/parse";
 import { toObjectRef, type KubeApi } from "../kubernetes/apiClient";
 import { getClusterId } from "../kubernetes/clusterId";
-import { isFrontEnd } from "../kubernetes/identifyFrontEndObjects";
+import { isFrontEnd } from "../kubernetes/findFrontEndExecPod";
 import { UsageError } from "../util/errors";
-import { getObject, getObjects, getString } from "../util/sortAndSearchJson";
-import { type KnownCluster, readCluster } from "./state/deploymentRecordsInTags";
-import type { Backend } from "./state/findAndUseBackend";
+import { getObject, getObjects, getString } from "../util/json";
+import type { Backend } from "./state/stackBackendClient";
+import { type KnownCluster, readCluster } from "./state/updateHistoryInStackTags";
 
 /** Returns the cluster that the stack was last deployed to, or undefined if that is unknown. */
 export function findLastCluster(backend: Promise<Backend | undefined>) {

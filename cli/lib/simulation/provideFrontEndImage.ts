@@ -10,7 +10,7 @@ import { listArchitectures } from "../preflight/cluster/matchPodsToNodes";
 import { ProcessRunner } from "../pulumi/cli/subprocess";
 import type { CommandContext } from "../pulumi/commandContext";
 import { UsageError } from "../util/errors";
-import type { JsonObject } from "../util/sortAndSearchJson";
+import type { JsonObject } from "../util/json";
 import { withFrontEndImageBuild } from "./renderSimulationManifests";
 
 /** The image of a front-end, and the nodes that can run it. */

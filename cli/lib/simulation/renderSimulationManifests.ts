@@ -12,7 +12,7 @@ import {
 } from "../evaluate/evaluateProgramOffline";
 import type { ImageBuild } from "../evaluate/resources/listImageBuilds";
 import { getKind } from "../kubernetes/objectMetadataHelpers";
-import { type JsonObject, getObject, getObjects, getString } from "../util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects, getString } from "../util/json";
 
 const project = "opennebula-simulation";
 

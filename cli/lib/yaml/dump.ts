@@ -1,4 +1,4 @@
-import type { Json } from "../util/sortAndSearchJson";
+import type { Json } from "../util/json";
 import { dump } from "./jsYaml";
 
 /** Serializes a value to deterministic YAML that has the same meaning in YAML 1.1 and 1.2. */

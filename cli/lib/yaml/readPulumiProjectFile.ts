@@ -3,9 +3,9 @@ import * as path from "node:path";
 import { decodeTextFile, parseConfigYaml } from "../../../components/yaml";
 import { UsageError } from "../util/errors";
 import { checkAliasExpansion, readSettingsFile } from "../util/inputSizeLimits";
-import { isObject, getObject, getString, type JsonObject } from "../util/sortAndSearchJson";
+import { isObject, getObject, getString, type JsonObject } from "../util/json";
 import { checkGoYamlCompatibility } from "./checkGoYamlCompatibility";
-import { checkYamlText, getYamlHint, formatYamlError } from "./errorHints";
+import { checkYamlText, getYamlHint, formatYamlError } from "./detectAndExplainYamlMistakes";
 
 const projectFiles = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
 

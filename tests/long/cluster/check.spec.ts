@@ -1,10 +1,5 @@
 import { expect } from "chai";
-import {
-  isObject,
-  type JsonObject,
-  getObjects,
-  getString,
-} from "../../../cli/lib/util/sortAndSearchJson";
+import { isObject, type JsonObject, getObjects, getString } from "../../../cli/lib/util/json";
 import { eventually } from "../../support/image/docker";
 import { kubectl, forceDeletePod, runJob } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";

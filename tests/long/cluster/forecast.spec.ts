@@ -4,7 +4,7 @@ import type { ImageRelease } from "../../../cli/commands/twin/listFrontEndsToTes
 import { testUpgrade } from "../../../cli/commands/twin/testUpgradeOnClone";
 import { monitorDowntime } from "../../../cli/lib/frontend/downtimeMonitor";
 import { KubeApi } from "../../../cli/lib/kubernetes/apiClient";
-import type { JsonObject } from "../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../cli/lib/util/json";
 import { resolveKubeContext } from "../../../components/kubeClient/resolveKubeconfigContext";
 import { callAsOneadmin, type RpcValue } from "../../image/support/xmlRpc";
 import { prepareCloneContext } from "../../support/cluster/cloneContext";

@@ -1,10 +1,5 @@
 import { expect } from "chai";
-import {
-  isObject,
-  type JsonObject,
-  getObjects,
-  getString,
-} from "../../../cli/lib/util/sortAndSearchJson";
+import { isObject, type JsonObject, getObjects, getString } from "../../../cli/lib/util/json";
 import type { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import { eventually } from "../../support/image/docker";
 import { kubectl } from "../../support/kubernetes/kubectl";

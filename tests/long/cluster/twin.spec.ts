@@ -4,7 +4,7 @@ import { buildVerificationReader } from "../../../cli/commands/twin/backup/build
 import {
   type BackupSource,
   openBackupSource,
-} from "../../../cli/commands/twin/backup/openBackupForClone";
+} from "../../../cli/commands/twin/backup/streamBackupFromReaderPod";
 import { buildCurrentArgs } from "../../../cli/commands/twin/clone/buildCloneComponentArgs";
 import {
   buildIsolationContainer,

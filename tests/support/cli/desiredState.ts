@@ -7,12 +7,7 @@ import {
   type DesiredState,
   evaluateDesiredState,
 } from "../../../cli/lib/pulumi/evaluateDesiredState";
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-} from "../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects, getString } from "../../../cli/lib/util/json";
 import type { OpenNebulaArgs } from "../../../index";
 import { supportedKinds } from "../kubernetes/fakeApiServer";
 import { projectRoot } from "../projectFiles";

@@ -4,7 +4,7 @@ import type {
   StepEventMetadata,
   StepEventStateMetadata,
 } from "@pulumi/pulumi/automation";
-import type { JsonObject } from "../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../cli/lib/util/json";
 import { componentType } from "../../../components/util";
 
 /** An engine step for one resource. */

@@ -7,7 +7,7 @@ import type {
   ObserveOptions,
 } from "../../../cli/lib/pulumi/cli/runner";
 import { hasPassphrase } from "../../../cli/lib/pulumi/state/localBackendAndPassphrase";
-import { type JsonObject, getObjects } from "../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, getObjects } from "../../../cli/lib/util/json";
 import { buildStepStartEvent } from "./engineEvents";
 
 /** A stack in the fake backend. */

@@ -1,6 +1,6 @@
 import { getKind } from "../../../cli/lib/kubernetes/objectMetadataHelpers";
 import type { DesiredState } from "../../../cli/lib/pulumi/evaluateDesiredState";
-import { type JsonObject, mapObject, getObject } from "../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, mapObject, getObject } from "../../../cli/lib/util/json";
 import { sampleKeys } from "../util/sampleKeys";
 
 /** The UID of every live object. */

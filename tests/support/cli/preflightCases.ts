@@ -5,7 +5,7 @@ import {
   formatPreflightFindings,
 } from "../../../cli/lib/preflight/createAndFormatFindings";
 import type { PreflightContext } from "../../../cli/lib/preflight/sharedCheckHelpers";
-import type { JsonObject } from "../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../cli/lib/util/json";
 import {
   type FakeApiServer,
   useFakeApiServer,

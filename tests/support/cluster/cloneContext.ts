@@ -1,6 +1,6 @@
 import type { ImageRelease, UpgradeTarget } from "../../../cli/commands/twin/listFrontEndsToTest";
 import { KubeApi } from "../../../cli/lib/kubernetes/apiClient";
-import { type Json, type JsonObject, getObject } from "../../../cli/lib/util/sortAndSearchJson";
+import { type Json, type JsonObject, getObject } from "../../../cli/lib/util/json";
 import { resolveKubeContext } from "../../../components/kubeClient/resolveKubeconfigContext";
 import { findKubeObject, runJob } from "../kubernetes/kubectl";
 import type { TestFrontEnd } from "./testFrontEnd";

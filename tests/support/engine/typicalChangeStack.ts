@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { dump, load } from "js-yaml";
-import { evaluateSnapshot } from "../../../cli/commands/diff/compareRevisions";
+import { evaluateSnapshot } from "../../../cli/commands/diff/compareGitRevisions";
 import type { StackSnapshot } from "../../../cli/lib/plan/compare/createRedactedSnapshot";
-import { isObject } from "../../../cli/lib/util/sortAndSearchJson";
+import { isObject } from "../../../cli/lib/util/json";
 import { packageName } from "../../../components/util";
 import type { Storage } from "../../../index";
 import { kubectl, createStorageClasses } from "../kubernetes/kubectl";

@@ -7,7 +7,7 @@ import {
   getObject,
   getString,
   getValue,
-} from "../../../cli/lib/util/sortAndSearchJson";
+} from "../../../cli/lib/util/json";
 import { buildKubeconfig, CliHarness } from "../cli/cliHarness";
 import { FakeHttpServer } from "../servers/fakeHttpServer";
 

@@ -5,7 +5,7 @@ import {
   getObjects,
   getString,
   getValue,
-} from "../../../cli/lib/util/sortAndSearchJson";
+} from "../../../cli/lib/util/json";
 import { FakeApiServer } from "./fakeApiServer";
 
 export const uidRangeAnnotation = "openshift.io/sa.scc.uid-range";

@@ -1,5 +1,5 @@
 import { getName } from "../../../cli/lib/kubernetes/objectMetadataHelpers";
-import { type JsonObject, getObject } from "../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, getObject } from "../../../cli/lib/util/json";
 import { readReplicas, type Replica } from "../../../components/replicas";
 import type { ObjectReader } from "../../../components/replicas/podAndNodeHelpers";
 import { buildKubeObject } from "../cli/desiredState";

@@ -2,7 +2,7 @@ import type {
   SnapshotResource,
   StackSnapshot,
 } from "../../../cli/lib/plan/compare/createRedactedSnapshot";
-import type { JsonObject } from "../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../cli/lib/util/json";
 import { componentType } from "../../../components/util";
 
 /** Builds a snapshot resource. `key` is "TYPE::NAME", preceded by the types of its parents, each followed by "$". */

@@ -3,7 +3,7 @@ import type { EvaluationContext } from "../../../cli/lib/evaluate/monitor/mockRe
 import type {
   Registration,
   ResourceRequest,
-} from "../../../cli/lib/evaluate/resources/resourceTypesAndUrns";
+} from "../../../cli/lib/evaluate/resources/registrationInterfacesAndUrns";
 
 /** Builds an evaluation context with defaults. */
 export function buildEvaluationContext(

@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../cli/lib/util/json";
 import { readFixture } from "../projectFiles";
 
 /** An object in the cluster, and its entry in Pulumi's state. */

@@ -6,7 +6,7 @@ import {
   type Json,
   type JsonObject,
   replaceDeep,
-} from "../../../cli/lib/util/sortAndSearchJson";
+} from "../../../cli/lib/util/json";
 
 export { isObject, type Json, type JsonObject };
 

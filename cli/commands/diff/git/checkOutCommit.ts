@@ -2,12 +2,12 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { getErrorMessage, UsageError, tryOrUndefined } from "../../../lib/util/errors";
+import { isObject } from "../../../lib/util/json";
 import { runGit } from "../../../lib/util/runGit";
-import { isObject } from "../../../lib/util/sortAndSearchJson";
 import { load } from "../../../lib/yaml/jsYaml";
 import { readProject } from "../../../lib/yaml/readPulumiProjectFile";
 import { createWorktree } from "./createWorktree";
-import { provideDependencies } from "./provideDependencies";
+import { provideDependencies } from "./linkOrInstallDependencies";
 
 /** A temporary checkout of the project at another commit. */
 export interface GitCheckout {

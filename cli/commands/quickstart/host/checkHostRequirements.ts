@@ -9,16 +9,11 @@ import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
 import { findClass } from "../../../lib/preflight/sharedCheckHelpers";
 import { getFailureReason } from "../../../lib/pulumi/cli/subprocess";
 import { getErrorMessage } from "../../../lib/util/errors";
-import {
-  tryParseJson,
-  type JsonObject,
-  getObjects,
-  getString,
-} from "../../../lib/util/sortAndSearchJson";
+import { tryParseJson, type JsonObject, getObjects, getString } from "../../../lib/util/json";
 import type { LocalCluster } from "../findAndAwaitCluster";
 import type { QuickstartOptions } from "../options";
-import type { Host } from "./inspectLocalHost";
 import { k3sInstaller, k3sRanges } from "./installAndRemoveK3s";
+import type { Host } from "./runAndProbeLocally";
 
 // Each check returns a list of messages, which is empty if the check passes. None of them changes the host.
 

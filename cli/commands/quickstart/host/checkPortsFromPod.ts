@@ -7,16 +7,16 @@ import { diagnosePod } from "../../../lib/kubernetes/diagnosePodStatus";
 import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
 import { getName } from "../../../lib/kubernetes/objectMetadataHelpers";
 import { UsageError } from "../../../lib/util/errors";
-import { formatList } from "../../../lib/util/messageFormatting";
 import {
   type JsonObject,
   getObjects,
   getString,
   getStrings,
   getValue,
-} from "../../../lib/util/sortAndSearchJson";
+} from "../../../lib/util/json";
+import { formatList } from "../../../lib/util/messageFormatting";
 import type { LocalCluster } from "../findAndAwaitCluster";
-import type { Host } from "./inspectLocalHost";
+import type { Host } from "./runAndProbeLocally";
 
 const probePod: ObjectRef = {
   apiVersion: "v1",

@@ -1,5 +1,5 @@
 import { getErrorMessage } from "../../../lib/util/errors";
-import type { Host } from "./inspectLocalHost";
+import type { Host } from "./runAndProbeLocally";
 
 /** The SSH server through which the front-end logs in to this host. */
 export interface SshServer {

@@ -1,4 +1,4 @@
-import type { Host } from "./inspectLocalHost";
+import type { Host } from "./runAndProbeLocally";
 
 const rootKeysFile = "/root/.ssh/authorized_keys";
 

@@ -2,12 +2,12 @@ import { isIP } from "node:net";
 import { isLocalAddress } from "../../../lib/kubernetes/findLocalNode";
 import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
 import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
-import { getString } from "../../../lib/util/sortAndSearchJson";
+import { getString } from "../../../lib/util/json";
 import { type LocalCluster, waitForCluster } from "../findAndAwaitCluster";
-import type { StackSettings } from "../stackConfigValues";
+import type { StackSettings } from "../manageStackAndConfig";
 import { describeStaleAddress } from "./checkHostRequirements";
-import type { Host } from "./inspectLocalHost";
 import { isManagedK3s } from "./installAndRemoveK3s";
+import type { Host } from "./runAndProbeLocally";
 
 /** Restarts k3s if its node has an address that this host no longer has. Returns the cluster with the current address. */
 export async function refreshNodeAddress(

@@ -1,7 +1,7 @@
 import { hasLabels } from "../../../lib/kubernetes/objectMetadataHelpers";
 import { getFailureReason } from "../../../lib/pulumi/cli/subprocess";
-import type { JsonObject } from "../../../lib/util/sortAndSearchJson";
-import type { Host } from "./inspectLocalHost";
+import type { JsonObject } from "../../../lib/util/json";
+import type { Host } from "./runAndProbeLocally";
 
 /** Path of the kubeconfig that k3s writes. */
 export const k3sKubeconfig = "/etc/rancher/k3s/k3s.yaml";

@@ -1,7 +1,7 @@
 import { buildPackageInstallScript } from "../../../../components/hypervisors";
 import { officialPackages } from "../../../../components/image";
-import type { StackSettings } from "../stackConfigValues";
-import type { Host } from "./inspectLocalHost";
+import type { StackSettings } from "../manageStackAndConfig";
+import type { Host } from "./runAndProbeLocally";
 
 const aptProxyFile = "/etc/apt/apt.conf.d/90opennebula-quickstart-proxy";
 

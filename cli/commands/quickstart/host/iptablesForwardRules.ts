@@ -1,4 +1,4 @@
-import type { Host } from "./inspectLocalHost";
+import type { Host } from "./runAndProbeLocally";
 
 const unitName = "opennebula-quickstart-forward.service";
 const unitFile = `/etc/systemd/system/${unitName}`;

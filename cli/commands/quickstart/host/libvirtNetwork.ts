@@ -1,5 +1,5 @@
 import { shell } from "../../../../components/util";
-import type { Host } from "./inspectLocalHost";
+import type { Host } from "./runAndProbeLocally";
 
 export interface LibvirtNetwork {
   readonly bridge: string;

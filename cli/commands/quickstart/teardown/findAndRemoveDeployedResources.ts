@@ -6,9 +6,9 @@ import { listUnrelatedWorkloads } from "../../../lib/frontend/listUnrelatedWorkl
 import { type ObjectRef, toObjectRef, type KubeApi } from "../../../lib/kubernetes/apiClient";
 import { getName } from "../../../lib/kubernetes/objectMetadataHelpers";
 import { getErrorMessage } from "../../../lib/util/errors";
+import { type JsonObject, getString, getValue } from "../../../lib/util/json";
 import { formatShortList } from "../../../lib/util/messageFormatting";
-import { type JsonObject, getString, getValue } from "../../../lib/util/sortAndSearchJson";
-import type { StackSettings } from "../stackConfigValues";
+import type { StackSettings } from "../manageStackAndConfig";
 import { vmName } from "../vm/createFirstVm";
 import { imageNames } from "../vm/ensureAlpineImage";
 import { InvalidXml, type XmlElement } from "../vm/parseXml";

@@ -11,13 +11,13 @@ import { formatList, formatShortList } from "../../../lib/util/messageFormatting
 import { findCluster, type LocalCluster } from "../findAndAwaitCluster";
 import { removeAuthorizedKey } from "../host/editRootAuthorizedKeys";
 import { planHypervisorUpdate, refreshNodeAddress } from "../host/handleHostAddressChange";
-import type { Host } from "../host/inspectLocalHost";
 import { isManagedK3s, removeK3s } from "../host/installAndRemoveK3s";
 import { removeAptProxy } from "../host/installHypervisorPackages";
 import { removeForwarding } from "../host/iptablesForwardRules";
 import { stopNetwork } from "../host/libvirtNetwork";
-import { runSubcommand, waitForLock } from "../runSubcommand";
-import { StackSettings } from "../stackConfigValues";
+import type { Host } from "../host/runAndProbeLocally";
+import { StackSettings } from "../manageStackAndConfig";
+import { runSubcommand, waitForLock } from "../spawnCliAndAwaitLock";
 import {
   removeVmAndHostFiles,
   isEnrolled,
@@ -28,7 +28,7 @@ import {
   releaseVolumes,
   removeVolumes,
   waitForNamespaceDeletion,
-} from "./removeCloudResources";
+} from "./findAndRemoveDeployedResources";
 
 /** Deletes what `quickstart` created, and nothing that was added since. Returns the summary to print. */
 export async function tearDown(

@@ -2,8 +2,8 @@ import { randomBytes } from "node:crypto";
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
 import { getErrorMessage } from "../../../lib/util/errors";
-import type { Architecture } from "../host/inspectLocalHost";
 import type { LibvirtNetwork } from "../host/libvirtNetwork";
+import type { Architecture } from "../host/runAndProbeLocally";
 import { ensureImage, imageNames, removeIncompatibleImage, type Upload } from "./ensureAlpineImage";
 import type { XmlElement } from "./parseXml";
 import {

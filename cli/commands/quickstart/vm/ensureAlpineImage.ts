@@ -1,6 +1,6 @@
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import type { Architecture } from "../host/inspectLocalHost";
+import type { Architecture } from "../host/runAndProbeLocally";
 import type { XmlElement } from "./parseXml";
 import { oneadminUserId, type OneClient } from "./runOpenNebulaCommands";
 

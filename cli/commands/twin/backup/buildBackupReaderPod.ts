@@ -8,7 +8,7 @@ import {
 } from "../../../lib/kubernetes/objectMetadataHelpers";
 import { parseJsonOutput } from "../../../lib/pulumi/cli/runner";
 import type { StackOptions } from "../../../lib/pulumi/parseStackOptions";
-import type { Backend } from "../../../lib/pulumi/state/findAndUseBackend";
+import type { Backend } from "../../../lib/pulumi/state/stackBackendClient";
 import {
   type JsonObject,
   mapObject,
@@ -16,7 +16,7 @@ import {
   getObjects,
   replaceDeep,
   getString,
-} from "../../../lib/util/sortAndSearchJson";
+} from "../../../lib/util/json";
 import { backupReaderLabel } from "../clone/buildCloneManifests";
 import type { UpgradeTarget } from "../listFrontEndsToTest";
 

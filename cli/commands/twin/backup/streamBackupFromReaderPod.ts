@@ -13,12 +13,7 @@ import {
   isContainerRunning,
 } from "../../../lib/kubernetes/diagnosePodStatus";
 import { TextSink } from "../../../lib/kubernetes/execStreams";
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-} from "../../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
 import { waitForPod } from "../clone/waitForPod";
 import type { InterruptibleSession } from "../handleInterruptSignals";
 import type { BackupReader } from "./buildBackupReaderPod";

@@ -1,9 +1,4 @@
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-} from "../../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
 import type { ImageRelease, UpgradeTarget } from "../listFrontEndsToTest";
 
 /** The namespace of a clone, and credentials generated only for that clone. */

@@ -1,5 +1,5 @@
 import { buildDatabaseInitSql } from "../../../../components/database";
-import { isFrontEnd } from "../../../lib/kubernetes/identifyFrontEndObjects";
+import { isFrontEnd } from "../../../lib/kubernetes/findFrontEndExecPod";
 import { getLabel, getKind } from "../../../lib/kubernetes/objectMetadataHelpers";
 import { withPodSpec } from "../../../lib/simulation/renderSimulationManifests";
 import {
@@ -8,7 +8,7 @@ import {
   getObjects,
   replaceDeep,
   getString,
-} from "../../../lib/util/sortAndSearchJson";
+} from "../../../lib/util/json";
 
 /** Label on a clone's namespace. Its value is the namespace of the original front-end. */
 export const cloneLabel = "opennebula-kubernetes/twin-of";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { KubeApi } from "../../../lib/kubernetes/apiClient";
-import { type JsonObject, getObjects, getString } from "../../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString } from "../../../lib/util/json";
 import type { UpgradeTarget } from "../listFrontEndsToTest";
 
 /** SHA-256 digests of the driver files that an OpenNebula version ships, by path. */

@@ -14,8 +14,8 @@ import {
 } from "../../../lib/kubernetes/diagnosePodStatus";
 import { TextSink } from "../../../lib/kubernetes/execStreams";
 import { UsageError } from "../../../lib/util/errors";
-import { type JsonObject, getString } from "../../../lib/util/sortAndSearchJson";
-import type { CloneBackup, BackupSource } from "../backup/openBackupForClone";
+import { type JsonObject, getString } from "../../../lib/util/json";
+import type { CloneBackup, BackupSource } from "../backup/streamBackupFromReaderPod";
 import { deleteCloneNamespace } from "../deleteCloneNamespace";
 import { raceInterrupt, type InterruptibleSession } from "../handleInterruptSignals";
 import type { ImageRelease, UpgradeTarget } from "../listFrontEndsToTest";

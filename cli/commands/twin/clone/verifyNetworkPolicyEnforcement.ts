@@ -7,7 +7,7 @@ import {
   isContainerRunning,
 } from "../../../lib/kubernetes/diagnosePodStatus";
 import { TextSink } from "../../../lib/kubernetes/execStreams";
-import { type JsonObject, getString } from "../../../lib/util/sortAndSearchJson";
+import { type JsonObject, getString } from "../../../lib/util/json";
 import type { InterruptibleSession } from "../handleInterruptSignals";
 import type { ImageRelease } from "../listFrontEndsToTest";
 import { buildPolicy } from "./buildCloneManifests";

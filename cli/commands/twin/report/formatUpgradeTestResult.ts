@@ -1,5 +1,5 @@
 import { formatList, formatShortList, formatCount } from "../../../lib/util/messageFormatting";
-import type { CloneBackup } from "../backup/openBackupForClone";
+import type { CloneBackup } from "../backup/streamBackupFromReaderPod";
 import type { DatabaseUpgrade } from "./parseDatabaseUpgradeLog";
 
 /** Comparison of the OpenNebula objects of one kind before and after an upgrade. */

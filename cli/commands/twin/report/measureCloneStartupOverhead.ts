@@ -1,6 +1,6 @@
 import { findLogPhase } from "../../../lib/frontend/parseContainerOutput";
 import { getContainerStartTime } from "../../../lib/kubernetes/diagnosePodStatus";
-import type { JsonObject } from "../../../lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../lib/util/json";
 import type { CloneStage } from "../clone/buildCloneManifests";
 
 /**

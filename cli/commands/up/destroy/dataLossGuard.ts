@@ -1,12 +1,12 @@
 import { componentType } from "../../../../components/util";
 import { listUnrelatedWorkloads } from "../../../lib/frontend/listUnrelatedWorkloads";
 import type { KubeApi } from "../../../lib/kubernetes/apiClient";
-import { isFrontEnd } from "../../../lib/kubernetes/identifyFrontEndObjects";
+import { isFrontEnd } from "../../../lib/kubernetes/findFrontEndExecPod";
 import { getName } from "../../../lib/kubernetes/objectMetadataHelpers";
+import { getObject, getString, getValue } from "../../../lib/util/json";
 import { formatShortList } from "../../../lib/util/messageFormatting";
-import { getObject, getString, getValue } from "../../../lib/util/sortAndSearchJson";
 import type { UpContext } from "../upContextType";
-import { getVolumeOutcome } from "./reportRetainedVolumes";
+import { getVolumeOutcome } from "./predictVolumeDeletion";
 
 /**
  * Returns why `destroy` must be rejected, if it would lose data unintentionally. `destroy` follows the state of the

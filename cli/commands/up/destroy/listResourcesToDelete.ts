@@ -1,9 +1,4 @@
-import {
-  type JsonObject,
-  getObject,
-  getString,
-  getStrings,
-} from "../../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObject, getString, getStrings } from "../../../lib/util/json";
 import type { UpOptions } from "../options";
 
 /** Returns the resources that `destroy` deletes, taking --target, --exclude and --exclude-protected into account. */

@@ -1,5 +1,5 @@
+import { type JsonObject, getString } from "../../../lib/util/json";
 import { formatList } from "../../../lib/util/messageFormatting";
-import { type JsonObject, getString } from "../../../lib/util/sortAndSearchJson";
 
 /** A PersistentVolumeClaim in a stack's state. */
 interface Pvc {

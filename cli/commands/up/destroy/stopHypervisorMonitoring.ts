@@ -1,13 +1,8 @@
 import { componentType } from "../../../../components/util";
 import type { KubeApi } from "../../../lib/kubernetes/apiClient";
-import { findCommandPod, isFrontEnd } from "../../../lib/kubernetes/identifyFrontEndObjects";
+import { findCommandPod, isFrontEnd } from "../../../lib/kubernetes/findFrontEndExecPod";
+import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
 import { formatShortList } from "../../../lib/util/messageFormatting";
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-} from "../../../lib/util/sortAndSearchJson";
 
 const scheduleCommand = [
   "ruby",

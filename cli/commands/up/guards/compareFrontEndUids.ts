@@ -1,9 +1,9 @@
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
 import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/apiClient";
-import { isFrontEnd } from "../../../lib/kubernetes/identifyFrontEndObjects";
+import { isFrontEnd } from "../../../lib/kubernetes/findFrontEndExecPod";
 import { getKind, getName, getNamespace } from "../../../lib/kubernetes/objectMetadataHelpers";
-import { type JsonObject, getObject, getString } from "../../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObject, getString } from "../../../lib/util/json";
 import type { UpOptions } from "../options";
 
 /** A Kubernetes object in the state. */

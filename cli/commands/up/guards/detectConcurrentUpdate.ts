@@ -1,5 +1,5 @@
 import { readState } from "../../../lib/pulumi/state/readStackState";
-import type { JsonObject } from "../../../lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../lib/util/json";
 import type { UpContext } from "../upContextType";
 
 /**

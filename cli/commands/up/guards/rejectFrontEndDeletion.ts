@@ -1,11 +1,11 @@
 import { componentType, shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
 import { toObjectRef } from "../../../lib/kubernetes/apiClient";
-import { isFrontEnd } from "../../../lib/kubernetes/identifyFrontEndObjects";
+import { isFrontEnd } from "../../../lib/kubernetes/findFrontEndExecPod";
 import { getName } from "../../../lib/kubernetes/objectMetadataHelpers";
 import type { PlanStep } from "../../../lib/plan/compare/stepTypes";
+import { getObject, getString } from "../../../lib/util/json";
 import { formatList } from "../../../lib/util/messageFormatting";
-import { getObject, getString } from "../../../lib/util/sortAndSearchJson";
 import type { UpdatePlan } from "../plan/buildUpdatePlan";
 import type { UpContext } from "../upContextType";
 

@@ -4,10 +4,10 @@ import { commandName } from "../../../lib/args/parse";
 import { getClusterId } from "../../../lib/kubernetes/clusterId";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
 import type { ClusterConnection } from "../../../lib/pulumi/connectStackAndCluster";
-import { readCluster } from "../../../lib/pulumi/state/deploymentRecordsInTags";
-import type { Backend } from "../../../lib/pulumi/state/findAndUseBackend";
+import type { Backend } from "../../../lib/pulumi/state/stackBackendClient";
+import { readCluster } from "../../../lib/pulumi/state/updateHistoryInStackTags";
 import { UsageError } from "../../../lib/util/errors";
-import { getString, type JsonObject } from "../../../lib/util/sortAndSearchJson";
+import { getString, type JsonObject } from "../../../lib/util/json";
 import type { UpOptions } from "../options";
 
 /**

@@ -4,9 +4,9 @@ import { type PlanSection, buildPlanSections } from "../../../lib/plan/computePl
 import { convertEngineSteps } from "../../../lib/plan/engine/eventsToPlanSteps";
 import { groupByFrontEnd, formatObject } from "../../../lib/plan/groupStepsByFrontEnd";
 import { formatStepTitle } from "../../../lib/plan/render/formatStepsAndDiffs";
-import { isObjectRetained } from "../../../lib/plan/rules/describeAuxiliaryResources";
-import { listChangedInputs } from "../../../lib/plan/rules/restart/findInputsCausingRestart";
-import type { ChangedInputs } from "../../../lib/pulumi/state/deploymentRecordsInTags";
+import { isObjectRetained } from "../../../lib/plan/rules/describeGenericAndHelperResources";
+import { listChangedInputs } from "../../../lib/plan/rules/restart/changedInputsAndRestartReason";
+import type { ChangedInputs } from "../../../lib/pulumi/state/updateHistoryInStackTags";
 import { toSingleLine } from "../../../lib/terminal/sanitizedOutput";
 import { formatList } from "../../../lib/util/messageFormatting";
 import type { EngineEventCollector } from "../progress/collectEngineEvents";

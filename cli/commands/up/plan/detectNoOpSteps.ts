@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { StepEventMetadata } from "@pulumi/pulumi/automation";
 import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/apiClient";
-import { asObject, isObject, type Json } from "../../../lib/util/sortAndSearchJson";
+import { asObject, isObject, type Json } from "../../../lib/util/json";
 
 /**
  * Returns true if the steps would only write values that the cluster already has. Right after a change, the provider

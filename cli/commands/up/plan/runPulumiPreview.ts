@@ -1,8 +1,8 @@
 import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
 import type { DesiredState } from "../../../lib/pulumi/evaluateDesiredState";
-import { readUnfinished, readRestarts } from "../../../lib/pulumi/state/deploymentRecordsInTags";
-import { withTimeoutFallback } from "../../../lib/util/withTimeoutFallback";
+import { readUnfinished, readRestarts } from "../../../lib/pulumi/state/updateHistoryInStackTags";
+import { withTimeoutFallback } from "../../../lib/util/timeoutsAndPolling";
 import { readProject } from "../../../lib/yaml/readPulumiProjectFile";
 import { getPreviewArgs } from "../buildPulumiFlags";
 import { listUnboundPvcs } from "../deleteUnboundPvcs";

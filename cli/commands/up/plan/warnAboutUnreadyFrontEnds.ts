@@ -4,7 +4,7 @@ import { isReady, diagnosePod } from "../../../lib/kubernetes/diagnosePodStatus"
 import { getName, getNamespace } from "../../../lib/kubernetes/objectMetadataHelpers";
 import { listStateFrontEnds } from "../../../lib/pulumi/state/readStackState";
 import { toSingleLine } from "../../../lib/terminal/sanitizedOutput";
-import type { JsonObject } from "../../../lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../lib/util/json";
 
 /**
  * Describes each front-end that is already down before the update, because the plan's downtime estimate then means

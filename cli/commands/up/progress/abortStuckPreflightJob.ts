@@ -1,7 +1,7 @@
 import { isPermanentStartError } from "../../../../components/preflight";
 import type { KubeApi } from "../../../lib/kubernetes/apiClient";
 import { hasLabels } from "../../../lib/kubernetes/objectMetadataHelpers";
-import { type JsonObject, getObjects, getString } from "../../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString } from "../../../lib/util/json";
 import type { AwaitedJob } from "./collectEngineEvents";
 
 /**

@@ -6,7 +6,7 @@ import type {
 } from "@pulumi/pulumi/automation";
 import { guardTypePrefix } from "../../../../components/updateGuards";
 import { componentType } from "../../../../components/util";
-import { asObject, type Json, getString, getValue } from "../../../lib/util/sortAndSearchJson";
+import { asObject, type Json, getString, getValue } from "../../../lib/util/json";
 
 /** Collects the engine events of a preview or an update. */
 export class EngineEventCollector {

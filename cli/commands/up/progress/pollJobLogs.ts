@@ -3,7 +3,7 @@ import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/apiClient";
 import { hasLabels, sortNewestFirst } from "../../../lib/kubernetes/objectMetadataHelpers";
 import { truncate, escapeControlCharacters } from "../../../lib/terminal/sanitizedOutput";
-import { type JsonObject, getObjects, getString } from "../../../lib/util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString } from "../../../lib/util/json";
 import { abortIfStuck } from "./abortStuckPreflightJob";
 import { type AwaitedJob, AwaitedJobs } from "./collectEngineEvents";
 

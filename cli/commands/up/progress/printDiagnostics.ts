@@ -1,6 +1,6 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { shell } from "../../../../components/util";
-import { simplifyRow } from "./augmentPulumiOutput";
+import { simplifyRow } from "./injectJobLogsIntoOutput";
 import { simplifyError } from "./simplifyProviderErrors";
 
 /** Prints diagnostics from the program, the providers and the engine, without duplicates. */

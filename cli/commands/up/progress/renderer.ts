@@ -7,7 +7,7 @@ import {
   escapeControlCharacters,
   type Terminal,
 } from "../../../lib/terminal/sanitizedOutput";
-import { formatDuration } from "../../../lib/util/formatTimeAgo";
+import { formatDuration } from "../../../lib/util/formatTimeAgoAndDuration";
 import { formatList } from "../../../lib/util/messageFormatting";
 import type { JobLogListener } from "./pollJobLogs";
 import { DiagnosticPrinter } from "./printDiagnostics";

@@ -4,8 +4,8 @@ import type { ObserveResult, ExecOptions } from "../../../lib/pulumi/cli/runner"
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
 import { parseLocks, describeLocks } from "../../../lib/pulumi/state/inspectStackLocks";
 import type { DisplayMode } from "../buildPulumiFlags";
-import { NativeProgress, getRowFormatter } from "./augmentPulumiOutput";
 import type { EngineEventCollector } from "./collectEngineEvents";
+import { NativeProgress, getRowFormatter } from "./injectJobLogsIntoOutput";
 import { JobLogPoller } from "./pollJobLogs";
 import { ProgressRenderer } from "./renderer";
 

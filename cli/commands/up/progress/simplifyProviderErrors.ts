@@ -1,4 +1,4 @@
-import { simplifyRow } from "./augmentPulumiOutput";
+import { simplifyRow } from "./injectJobLogsIntoOutput";
 
 // Boilerplate that the provider puts before the reason for a failure. Our output already names the resource.
 const prefixes: readonly RegExp[] = [

@@ -1,15 +1,10 @@
 import { componentType } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
 import type { Downtime } from "../../../lib/frontend/downtimeMonitor";
-import type { DowntimeSeconds } from "../../../lib/pulumi/state/deploymentRecordsInTags";
+import type { DowntimeSeconds } from "../../../lib/pulumi/state/updateHistoryInStackTags";
 import { toSingleLine } from "../../../lib/terminal/sanitizedOutput";
+import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
 import { formatShortList } from "../../../lib/util/messageFormatting";
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-} from "../../../lib/util/sortAndSearchJson";
 import type { UpdatePlan } from "../plan/buildUpdatePlan";
 import type { EngineEventCollector } from "../progress/collectEngineEvents";
 

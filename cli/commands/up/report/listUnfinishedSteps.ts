@@ -1,7 +1,7 @@
 import { componentType } from "../../../../components/util";
 import { getResourceKey } from "../../../lib/plan/compare/urnToResourceKey";
 import { formatObject } from "../../../lib/plan/groupStepsByFrontEnd";
-import { formatDuration } from "../../../lib/util/formatTimeAgo";
+import { formatDuration } from "../../../lib/util/formatTimeAgoAndDuration";
 import { formatShortList } from "../../../lib/util/messageFormatting";
 import type { UpdatePlan } from "../plan/buildUpdatePlan";
 import type { EngineEventCollector } from "../progress/collectEngineEvents";

@@ -6,13 +6,13 @@ import {
   type ProviderSettings,
 } from "../../../../components/kubeClient";
 import { componentType } from "../../../../components/util";
-import { isFrontEnd } from "../../../lib/kubernetes/identifyFrontEndObjects";
+import { isFrontEnd } from "../../../lib/kubernetes/findFrontEndExecPod";
 import type { StateProvider, StackState } from "../../../lib/pulumi/state/readStackState";
 import { getErrorMessage, tryOrUndefined } from "../../../lib/util/errors";
+import { getObject } from "../../../lib/util/json";
 import { formatList } from "../../../lib/util/messageFormatting";
-import { getObject } from "../../../lib/util/sortAndSearchJson";
 import { listDestroyTargets } from "../destroy/listResourcesToDelete";
-import { describeVolumeOutcome } from "../destroy/reportRetainedVolumes";
+import { describeVolumeOutcome } from "../destroy/predictVolumeDeletion";
 import { isUpOrPreview, type UpOptions } from "../options";
 
 const actions: Readonly<Record<UpOptions["command"], (clusters: string) => string>> = {

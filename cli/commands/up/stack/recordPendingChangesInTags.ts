@@ -4,10 +4,10 @@ import {
   recordCluster,
   recordUnfinished,
   readUnfinished,
-} from "../../../lib/pulumi/state/deploymentRecordsInTags";
+} from "../../../lib/pulumi/state/updateHistoryInStackTags";
 import { warn } from "../../../lib/terminal/sanitizedOutput";
 import { getErrorMessage } from "../../../lib/util/errors";
-import { withTimeoutFallback } from "../../../lib/util/withTimeoutFallback";
+import { withTimeoutFallback } from "../../../lib/util/timeoutsAndPolling";
 import { readProject } from "../../../lib/yaml/readPulumiProjectFile";
 import { type UpdatePlan, buildUpdatePlan } from "../plan/buildUpdatePlan";
 import type { EngineEventCollector } from "../progress/collectEngineEvents";

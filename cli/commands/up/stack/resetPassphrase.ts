@@ -13,7 +13,6 @@ import {
 } from "../../../lib/pulumi/cli/runner";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
 import { getArchiveName } from "../../../lib/pulumi/state/archivedStackNames";
-import { Backend, findBackend } from "../../../lib/pulumi/state/findAndUseBackend";
 import {
   hasPassphrase,
   isLocalBackend,
@@ -21,16 +20,12 @@ import {
   withGeneratedPassphrase,
   withPassphrase,
 } from "../../../lib/pulumi/state/localBackendAndPassphrase";
+import { Backend, findBackend } from "../../../lib/pulumi/state/stackBackendClient";
 import { confirm } from "../../../lib/terminal/prompt";
 import { writeFileAtomically } from "../../../lib/util/atomicWrite";
 import { UsageError } from "../../../lib/util/errors";
+import { isObject, type Json, type JsonObject, getObject } from "../../../lib/util/json";
 import { formatList } from "../../../lib/util/messageFormatting";
-import {
-  isObject,
-  type Json,
-  type JsonObject,
-  getObject,
-} from "../../../lib/util/sortAndSearchJson";
 import { readProject, readYaml } from "../../../lib/yaml/readPulumiProjectFile";
 import type { UpOptions } from "../options";
 import { canPrompt, promptSecret, promptConfigSecrets } from "../plan/promptConfirmationAndSecrets";

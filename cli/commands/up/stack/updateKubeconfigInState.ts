@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { findClusterEntry, type ProviderSettings } from "../../../../components/kubeClient";
 import { loadKubeconfig } from "../../../../components/yaml";
 import { toStateSecret } from "../../../lib/adopt/providerState/wrapSecretsForImport";
-import type { Backend } from "../../../lib/pulumi/state/findAndUseBackend";
+import type { Backend } from "../../../lib/pulumi/state/stackBackendClient";
 import { UsageError, tryOrUndefined } from "../../../lib/util/errors";
 import {
   asObject,
@@ -11,7 +11,7 @@ import {
   getObject,
   getObjects,
   getString,
-} from "../../../lib/util/sortAndSearchJson";
+} from "../../../lib/util/json";
 import type { UpOptions } from "../options";
 import type { OperationTarget } from "./loadStateAndConnect";
 

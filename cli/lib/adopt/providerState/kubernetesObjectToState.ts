@@ -8,7 +8,7 @@ import {
   mapObject,
   getObject,
   getString,
-} from "../../util/sortAndSearchJson";
+} from "../../util/json";
 import { findPulumiManager } from "../findFieldManagers";
 import { toStateSecret } from "./wrapSecretsForImport";
 

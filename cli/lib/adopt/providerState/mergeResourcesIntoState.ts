@@ -2,10 +2,10 @@ import { randomUUID } from "node:crypto";
 import type { ProviderSettings } from "../../../../components/kubeClient";
 import { packageName } from "../../../../components/util";
 import { kubernetesProviderType } from "../../kubernetes/findProviderCluster";
-import type { Backend } from "../../pulumi/state/findAndUseBackend";
 import { getProviderReference } from "../../pulumi/state/readStackState";
+import type { Backend } from "../../pulumi/state/stackBackendClient";
 import { UsageError } from "../../util/errors";
-import { type JsonObject, getString } from "../../util/sortAndSearchJson";
+import { type JsonObject, getString } from "../../util/json";
 import { toStateSecret } from "./wrapSecretsForImport";
 
 /** Major versions of the providers whose state layout this adapter reproduces. */

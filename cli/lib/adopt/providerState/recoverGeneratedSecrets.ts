@@ -4,7 +4,7 @@ import {
   placeholderPrefix,
   revealSecrets,
 } from "../../evaluate/resources/markAndRedactSecrets";
-import type { Registration } from "../../evaluate/resources/resourceTypesAndUrns";
+import type { Registration } from "../../evaluate/resources/registrationInterfacesAndUrns";
 import {
   asObject,
   isObject,
@@ -12,7 +12,7 @@ import {
   type JsonObject,
   mapObject,
   getObject,
-} from "../../util/sortAndSearchJson";
+} from "../../util/json";
 import { toStateSecret } from "./wrapSecretsForImport";
 
 /** Generated values found in live Secrets, keyed by the placeholder that represents each during evaluation. */

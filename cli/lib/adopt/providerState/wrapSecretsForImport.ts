@@ -1,6 +1,6 @@
 import { isSecret, revealSecrets } from "../../evaluate/resources/markAndRedactSecrets";
 import { signatureKey, signatures } from "../../evaluate/resources/wireFormatSignatures";
-import { type Json, type JsonObject, replaceDeep } from "../../util/sortAndSearchJson";
+import { type Json, type JsonObject, replaceDeep } from "../../util/json";
 
 /** Wraps a value as a plaintext secret for `pulumi stack import`, which encrypts it. */
 export function toStateSecret(value: Json): JsonObject {

@@ -1,4 +1,4 @@
-import { isObject, getString, type Json, type JsonObject } from "../../util/sortAndSearchJson";
+import { isObject, getString, type Json, type JsonObject } from "../../util/json";
 import type { Project } from "../../yaml/readPulumiProjectFile";
 
 /** Declared type of a configuration key. `items` is the element type of an array. */

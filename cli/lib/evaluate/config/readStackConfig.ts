@@ -10,7 +10,7 @@ import {
   getObject,
   type Json,
   type JsonObject,
-} from "../../util/sortAndSearchJson";
+} from "../../util/json";
 import { type Project, readProject, readYaml } from "../../yaml/readPulumiProjectFile";
 import { createSettingPlaceholder } from "../resources/markAndRedactSecrets";
 import {

@@ -2,7 +2,7 @@ import { findUnknownConfigKeys } from "../../../../components/util";
 import { decodeTextFile } from "../../../../components/yaml";
 import { UsageError } from "../../util/errors";
 import { readSettingsFile } from "../../util/inputSizeLimits";
-import { isObject, type JsonObject } from "../../util/sortAndSearchJson";
+import { isObject, type JsonObject } from "../../util/json";
 
 /** Top-level keys that Pulumi reads in a stack configuration file. */
 const pulumiKeys = /^(config|environment|secretsprovider|encryptedkey|encryptionsalt)$/;

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { getKind } from "../../kubernetes/objectMetadataHelpers";
-import { type JsonObject, getObject, getObjects, getString } from "../../util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects, getString } from "../../util/json";
 import { toYaml } from "../../yaml/dump";
 import { readYaml } from "../../yaml/readPulumiProjectFile";
 import type { ManifestFile } from "./writeManifestFiles";

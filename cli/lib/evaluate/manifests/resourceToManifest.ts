@@ -10,7 +10,7 @@ import {
   getString,
   getValue,
   type JsonObject,
-} from "../../util/sortAndSearchJson";
+} from "../../util/json";
 import { listImmutableFields } from "../resources/fieldsForcingReplacement";
 import {
   concealSecrets,
@@ -20,7 +20,7 @@ import {
   placeholderPrefix,
   revealSecrets,
 } from "../resources/markAndRedactSecrets";
-import type { ResourceRequest } from "../resources/resourceTypesAndUrns";
+import type { ResourceRequest } from "../resources/registrationInterfacesAndUrns";
 
 /** A Kubernetes object as it would be applied. */
 export interface Manifest {

@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { hasLabels, getKind, getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { UsageError } from "../../util/errors";
-import { isObject, getString, type Json, type JsonObject } from "../../util/sortAndSearchJson";
+import { isObject, getString, type Json, type JsonObject } from "../../util/json";
 import { toYaml } from "../../yaml/dump";
 import { finalizeManifest, type Manifest } from "./resourceToManifest";
 

@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { isAtLeast } from "../../../../components/util";
 import { UsageError, tryOrUndefined } from "../../util/errors";
-import { tryParseJson, getString } from "../../util/sortAndSearchJson";
+import { tryParseJson, getString } from "../../util/json";
 import type { Project } from "../../yaml/readPulumiProjectFile";
 
 /** Oldest supported version of `@pulumi/pulumi`. All later 3.x versions are supported. */

@@ -4,7 +4,7 @@ import {
   TransformRequest,
   TransformResourceOptions,
 } from "@pulumi/pulumi/proto/resource_pb";
-import type { ResourceAlias, ResourceRequest } from "../resources/resourceTypesAndUrns";
+import type { ResourceAlias, ResourceRequest } from "../resources/registrationInterfacesAndUrns";
 import { fromStruct } from "./protoStruct";
 
 /** Converts a registration to the request that transforms receive, which has the same options under other names. */

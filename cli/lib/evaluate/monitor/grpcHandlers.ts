@@ -4,7 +4,7 @@ import * as resource from "@pulumi/pulumi/proto/resource_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { Struct, Value } from "google-protobuf/google/protobuf/struct_pb";
 import { getErrorMessage } from "../../util/errors";
-import type { JsonObject } from "../../util/sortAndSearchJson";
+import type { JsonObject } from "../../util/json";
 import { toResourceRequest } from "./convertRegistrationRequests";
 import type { MockMonitor } from "./mockResourceMonitor";
 import { fromStruct, toStruct } from "./protoStruct";

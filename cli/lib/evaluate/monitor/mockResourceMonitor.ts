@@ -7,7 +7,7 @@ import {
   getString,
   type Json,
   type JsonObject,
-} from "../../util/sortAndSearchJson";
+} from "../../util/json";
 import { loadAll } from "../../yaml/jsYaml";
 import type { Project } from "../../yaml/readPulumiProjectFile";
 import { renderManifest, type Manifest } from "../manifests/resourceToManifest";
@@ -30,7 +30,7 @@ import {
   type ResourceResult,
   type Registration,
   type ResourceRequest,
-} from "../resources/resourceTypesAndUrns";
+} from "../resources/registrationInterfacesAndUrns";
 import { unknownValue, unwrapOutputValues } from "../resources/wireFormatSignatures";
 import { invokeGetPublicKey } from "./tlsGetPublicKey";
 

@@ -1,5 +1,5 @@
 import { Struct } from "google-protobuf/google/protobuf/struct_pb";
-import type { JsonObject } from "../../util/sortAndSearchJson";
+import type { JsonObject } from "../../util/json";
 
 export function fromStruct(message: Struct | undefined): JsonObject {
   return message?.toJavaScript() ?? {};

@@ -4,7 +4,7 @@ import { ResourceProviderClient } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { ConstructRequest, type ConstructResponse } from "@pulumi/pulumi/proto/provider_pb";
 import type { RegisterResourceRequest, TransformRequest } from "@pulumi/pulumi/proto/resource_pb";
 import { packageName, packageRoot } from "../../../../components/util";
-import type { ResourceResult, ResourceRequest } from "../resources/resourceTypesAndUrns";
+import type { ResourceResult, ResourceRequest } from "../resources/registrationInterfacesAndUrns";
 import { type PluginProcess, startPluginProcess } from "../runtime/startPluginProcess";
 import { getTransformOptions, toTransformRequest } from "./convertRegistrationRequests";
 import type { EvaluationContext } from "./mockResourceMonitor";

@@ -1,4 +1,4 @@
-import { getString, type JsonObject } from "../../util/sortAndSearchJson";
+import { getString, type JsonObject } from "../../util/json";
 import { placeholderPrefix, createPlaceholder } from "../resources/markAndRedactSecrets";
 
 /**

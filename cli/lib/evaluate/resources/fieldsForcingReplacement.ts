@@ -1,13 +1,7 @@
 import { createHmac } from "node:crypto";
-import {
-  asObject,
-  type JsonObject,
-  sortKeysDeep,
-  getString,
-  getValue,
-} from "../../util/sortAndSearchJson";
+import { asObject, type JsonObject, sortKeysDeep, getString, getValue } from "../../util/json";
 import { revealSecrets } from "./markAndRedactSecrets";
-import type { Registration } from "./resourceTypesAndUrns";
+import type { Registration } from "./registrationInterfacesAndUrns";
 
 const contentFields = ["data", "binaryData", "stringData"];
 

@@ -7,9 +7,9 @@ import {
   getObjects,
   getString,
   getStrings,
-} from "../../util/sortAndSearchJson";
+} from "../../util/json";
 import { maskSecrets, placeholderPrefix, revealSecrets } from "./markAndRedactSecrets";
-import type { Registration } from "./resourceTypesAndUrns";
+import type { Registration } from "./registrationInterfacesAndUrns";
 
 /** Replaces the value of a secret build argument in `ImageBuild.args`. */
 export const maskedArgument = "[secret]";

@@ -6,7 +6,7 @@ import {
   type JsonObject,
   replaceDeep,
   getValue,
-} from "../../util/sortAndSearchJson";
+} from "../../util/json";
 import { signatureKey, signatures } from "./wireFormatSignatures";
 
 /** Prefix of every placeholder. The image's `prepare` command rejects secrets that start with it. */

@@ -8,7 +8,7 @@ import {
   getString,
   type Json,
   type JsonObject,
-} from "../../util/sortAndSearchJson";
+} from "../../util/json";
 import { type Manifest } from "../manifests/resourceToManifest";
 import {
   isSecret,
@@ -18,7 +18,7 @@ import {
   placeholderPattern,
   wrapAsKey,
 } from "./markAndRedactSecrets";
-import { getResourceClass, type ResourceRequest } from "./resourceTypesAndUrns";
+import { getResourceClass, type ResourceRequest } from "./registrationInterfacesAndUrns";
 
 /** A string that replaces a value known only after deployment, with a description of that value. */
 export interface Placeholder {

@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from "../../util/sortAndSearchJson";
+import type { Json, JsonObject } from "../../util/json";
 
 /** A previous identity of a resource: its URN, or the parts of the URN that differed. */
 export type ResourceAlias =

@@ -6,7 +6,7 @@ import {
   type JsonObject,
   replaceDeep,
   getValue,
-} from "../../util/sortAndSearchJson";
+} from "../../util/json";
 
 /** Pulumi's wire sentinel for a value that is unknown until the update. */
 export const unknownValue = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";

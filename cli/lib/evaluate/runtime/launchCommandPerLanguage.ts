@@ -5,7 +5,7 @@ import { packageRoot } from "../../../../components/util";
 import { UsageError } from "../../util/errors";
 import { findExecutable } from "../../util/findExecutablesAndPlugins";
 import { limits, formatSizeLimit } from "../../util/inputSizeLimits";
-import { getString, type Json, type JsonObject } from "../../util/sortAndSearchJson";
+import { getString, type Json, type JsonObject } from "../../util/json";
 import type { Project } from "../../yaml/readPulumiProjectFile";
 import { findSdkRunner } from "../monitor/checkPulumiSdkCompatibility";
 import type { EvaluationContext } from "../monitor/mockResourceMonitor";

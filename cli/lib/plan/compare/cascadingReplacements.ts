@@ -1,4 +1,4 @@
-import { getString } from "../../util/sortAndSearchJson";
+import { getString } from "../../util/json";
 import { type SnapshotResource, getResourceKind } from "./createRedactedSnapshot";
 import { diffFields } from "./diffFields";
 import { findReplaceOnChanges, findReplacingPaths } from "./findReplacementReasons";

@@ -15,7 +15,7 @@ import {
   type LifecycleOptions,
   getProviderUrn,
   type Registration,
-} from "../../evaluate/resources/resourceTypesAndUrns";
+} from "../../evaluate/resources/registrationInterfacesAndUrns";
 import { findProviderCluster, kubernetesProviderType } from "../../kubernetes/findProviderCluster";
 import { getName } from "../../kubernetes/objectMetadataHelpers";
 import {
@@ -25,7 +25,7 @@ import {
   mapObject,
   replaceDeep,
   getString,
-} from "../../util/sortAndSearchJson";
+} from "../../util/json";
 import { toReadableValue } from "./simplifyReferencesAndAssets";
 import { getResourceKey } from "./urnToResourceKey";
 

@@ -1,4 +1,4 @@
-import { isObject, type Json, tryParseJson, type JsonObject } from "../../util/sortAndSearchJson";
+import { isObject, type Json, tryParseJson, type JsonObject } from "../../util/json";
 import { isFingerprint } from "./createRedactedSnapshot";
 
 /** A field that differs. `before` or `after` is undefined if the field is absent on that side. */

@@ -4,7 +4,7 @@ import {
 } from "../../evaluate/resources/fieldsForcingReplacement";
 import { hasPlaceholder } from "../../evaluate/resources/mockOutputPlaceholders";
 import { kubernetesProviderType } from "../../kubernetes/findProviderCluster";
-import { isObject, type Json, type JsonObject } from "../../util/sortAndSearchJson";
+import { isObject, type Json, type JsonObject } from "../../util/json";
 import { type SnapshotResource, isFingerprint } from "./createRedactedSnapshot";
 import { type FieldChange, diffFields, splitPropertyPath } from "./diffFields";
 

@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, mapObject } from "../../util/sortAndSearchJson";
+import { isObject, type Json, type JsonObject, mapObject } from "../../util/json";
 import { splitPropertyPath } from "./diffFields";
 
 /** Applies `ignoreChanges`: restores the previous values at `paths`, such as `spec.ports[*].nodePort`. */

@@ -3,7 +3,7 @@ import {
   placeholderPattern,
 } from "../../evaluate/resources/markAndRedactSecrets";
 import { identitySuffix } from "../../evaluate/resources/mockOutputPlaceholders";
-import { asObject, type JsonObject, replaceDeep, getStrings } from "../../util/sortAndSearchJson";
+import { asObject, type JsonObject, replaceDeep, getStrings } from "../../util/json";
 import { type SnapshotResource, isFingerprint } from "./createRedactedSnapshot";
 import { type FieldChange, diffFields } from "./diffFields";
 import { applyIgnoreChanges } from "./ignoreChanges";

@@ -4,7 +4,7 @@ import {
   signatures,
   unknownValue,
 } from "../../evaluate/resources/wireFormatSignatures";
-import { isObject, mapObject, type Json } from "../../util/sortAndSearchJson";
+import { isObject, mapObject, type Json } from "../../util/json";
 
 /** Converts a resource reference to its URN, and an asset or archive to its source. Secrets stay marked. */
 export function toReadableValue(value: Json): Json {

@@ -1,4 +1,4 @@
-import { getResourceClass } from "../../evaluate/resources/resourceTypesAndUrns";
+import { getResourceClass } from "../../evaluate/resources/registrationInterfacesAndUrns";
 
 /** Returns a URN without its stack and project, such as "a:b:C$d:e:F::one", which is the same in every stack. */
 export function getResourceKey(urn: string): string {

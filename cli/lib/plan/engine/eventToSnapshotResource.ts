@@ -9,7 +9,7 @@ import {
   getString,
   type Json,
   type JsonObject,
-} from "../../util/sortAndSearchJson";
+} from "../../util/json";
 import { type SnapshotResource, createSecretMark } from "../compare/createRedactedSnapshot";
 import { splitPropertyPath } from "../compare/diffFields";
 import { toReadableValue } from "../compare/simplifyReferencesAndAssets";

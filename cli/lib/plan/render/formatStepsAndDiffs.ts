@@ -1,5 +1,5 @@
 import { toSingleLine, truncate } from "../../terminal/sanitizedOutput";
-import { someDeep, type Json } from "../../util/sortAndSearchJson";
+import { someDeep, type Json } from "../../util/json";
 import { isFingerprint } from "../compare/createRedactedSnapshot";
 import type { FieldChange } from "../compare/diffFields";
 import type { PlanStep } from "../compare/stepTypes";

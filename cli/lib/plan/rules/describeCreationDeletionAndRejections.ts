@@ -9,8 +9,8 @@ import {
   formatObject,
 } from "../groupStepsByFrontEnd";
 import { type PlanRule, type PlanItem, createItem } from "../planItem";
+import { getComponentInputs, hasChangedInputs } from "./restart/changedInputsAndRestartReason";
 import { explainChange } from "./restart/detectPodRestart";
-import { getComponentInputs, hasChangedInputs } from "./restart/findInputsCausingRestart";
 
 /** Reports a front-end that is created or deleted. */
 export const lifecycleRule: PlanRule = ({ name, existed, exists, steps }) => {

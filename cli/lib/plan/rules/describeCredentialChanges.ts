@@ -2,8 +2,8 @@ import type { StepOperation, PlanStep } from "../compare/stepTypes";
 import { getFieldChanges, type FrontEndChange, findStep } from "../groupStepsByFrontEnd";
 import { type PlanRule, type PlanItem, type PlanItems, createItem } from "../planItem";
 import { isTlsKey } from "./describeTlsChanges";
+import { listChangedInputs, hasChangedInputs } from "./restart/changedInputsAndRestartReason";
 import { causesDowntime } from "./restart/detectPodRestart";
-import { listChangedInputs, hasChangedInputs } from "./restart/findInputsCausingRestart";
 
 /** The path of the oneadmin password in the credentials Secret. */
 export const passwordField = "stringData.oneadmin-password";

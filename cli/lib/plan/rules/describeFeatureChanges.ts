@@ -1,8 +1,8 @@
 import type { PlanStep } from "../compare/stepTypes";
 import type { FrontEndChange } from "../groupStepsByFrontEnd";
 import { type PlanRule, type PlanItem, createItem } from "../planItem";
+import { listChangedInputs, hasChangedInputs } from "./restart/changedInputsAndRestartReason";
 import { explainChange } from "./restart/detectPodRestart";
-import { listChangedInputs, hasChangedInputs } from "./restart/findInputsCausingRestart";
 
 type Description = readonly [summary: string, ...details: string[]];
 

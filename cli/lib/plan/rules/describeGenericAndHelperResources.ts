@@ -8,7 +8,7 @@ import {
   getInputStrings,
 } from "../groupStepsByFrontEnd";
 import { type PlanRule, type PlanItem, createItem } from "../planItem";
-import { hasChangedInputs } from "./restart/findInputsCausingRestart";
+import { hasChangedInputs } from "./restart/changedInputsAndRestartReason";
 
 export const imageBuildRule: PlanRule = ({ steps, existed }) =>
   steps

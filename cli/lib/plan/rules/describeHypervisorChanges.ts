@@ -1,7 +1,7 @@
 import { compareVersions } from "../../../../components/validation";
 import { hasPlaceholder } from "../../evaluate/resources/mockOutputPlaceholders";
+import { tryParseJson, getObjects, getString, getValue } from "../../util/json";
 import { formatList, formatShortList } from "../../util/messageFormatting";
-import { tryParseJson, getObjects, getString, getValue } from "../../util/sortAndSearchJson";
 import type { PlanStep } from "../compare/stepTypes";
 import {
   getFieldChanges,
@@ -11,8 +11,8 @@ import {
 } from "../groupStepsByFrontEnd";
 import { formatSentences, type PlanRule, type PlanItem, createItem } from "../planItem";
 import { describeFailoverChanges, findRecoverySteps } from "./describeVmFailoverChanges";
+import { getComponentInputs, hasChangedInputs } from "./restart/changedInputsAndRestartReason";
 import { explainChange, restartsFrontEnd } from "./restart/detectPodRestart";
-import { getComponentInputs, hasChangedInputs } from "./restart/findInputsCausingRestart";
 
 const configPath = "data[hypervisors.json]";
 const settingsDigest = "spec.template.spec.containers[hypervisors].env[OPENNEBULA_SETTINGS_DIGEST]";

@@ -1,6 +1,6 @@
 import { isIPv4 } from "node:net";
+import { getObjects, getValue } from "../../util/json";
 import { formatList, quoteValue } from "../../util/messageFormatting";
-import { getObjects, getValue } from "../../util/sortAndSearchJson";
 import type { PlanStep } from "../compare/stepTypes";
 import {
   getFieldChanges,
@@ -9,8 +9,8 @@ import {
   getInputStrings,
 } from "../groupStepsByFrontEnd";
 import { type PlanRule, createItem, type PlanItem, type PlanItems } from "../planItem";
+import { listChangedInputs } from "./restart/changedInputsAndRestartReason";
 import { explainChange } from "./restart/detectPodRestart";
-import { listChangedInputs } from "./restart/findInputsCausingRestart";
 
 /** Reports changes to the front-end's addresses, and to the clients that can connect. */
 export const networkRule: PlanRule = (change) =>

@@ -16,7 +16,7 @@ import {
   type PlanItems,
   createItem,
 } from "../planItem";
-import { isObjectRetained } from "./describeAuxiliaryResources";
+import { isObjectRetained } from "./describeGenericAndHelperResources";
 import { explainChange, restartsDatabase } from "./restart/detectPodRestart";
 
 export const storageRule: PlanRule = (change) => {

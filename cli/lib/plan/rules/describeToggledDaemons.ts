@@ -1,9 +1,9 @@
+import { getValue } from "../../util/json";
 import { formatList } from "../../util/messageFormatting";
-import { getValue } from "../../util/sortAndSearchJson";
 import { findStep } from "../groupStepsByFrontEnd";
 import { type PlanRule, createItem } from "../planItem";
+import { getComponentInputs } from "./restart/changedInputsAndRestartReason";
 import { explainChange } from "./restart/detectPodRestart";
-import { getComponentInputs } from "./restart/findInputsCausingRestart";
 
 /** The services that can be disabled, by their key in the `services` input. */
 const optionalServices = [

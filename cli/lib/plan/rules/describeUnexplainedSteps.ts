@@ -3,13 +3,13 @@ import { formatList, formatShortList, formatCount } from "../../util/messageForm
 import type { PlanStep } from "../compare/stepTypes";
 import { type FrontEndChange, formatObject } from "../groupStepsByFrontEnd";
 import { type PlanItem, type PlanItems, createItem } from "../planItem";
-import { isObjectRetained, describeStep } from "./describeAuxiliaryResources";
-import { explainChange, causesDowntime } from "./restart/detectPodRestart";
+import { isObjectRetained, describeStep } from "./describeGenericAndHelperResources";
 import {
   formatChangedInputs,
   hasChangedInputs,
   listEditedInputs,
-} from "./restart/findInputsCausingRestart";
+} from "./restart/changedInputsAndRestartReason";
+import { explainChange, causesDowntime } from "./restart/detectPodRestart";
 
 // Kinds that only support other objects, which have plan items of their own.
 const supportingKinds = [

@@ -1,14 +1,14 @@
+import { isObject, type JsonObject, getObjects, getString } from "../../util/json";
 import { formatShortList } from "../../util/messageFormatting";
-import { isObject, type JsonObject, getObjects, getString } from "../../util/sortAndSearchJson";
 import type { PlanStep } from "../compare/stepTypes";
 import type { FrontEndChange } from "../groupStepsByFrontEnd";
 import { formatSentences, type PlanRule, createItem } from "../planItem";
-import { getNoRestartNote } from "./restart/detectPodRestart";
 import {
   getComponentInputs,
   findChangedInputs,
   formatReason,
-} from "./restart/findInputsCausingRestart";
+} from "./restart/changedInputsAndRestartReason";
+import { getNoRestartNote } from "./restart/detectPodRestart";
 
 /** What happens to a hypervisor's VMs if the hypervisor fails, as far as the inputs show. */
 type FailoverMode = "automatic" | "unfenced" | "singleHost" | "disabled";

@@ -1,7 +1,7 @@
 import { getPodSecurityLevel } from "../../../../components/kubernetes";
 import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
-import { type JsonObject, getObject } from "../../util/sortAndSearchJson";
+import { type JsonObject, getObject } from "../../util/json";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
 import { type PreflightContext, usesHostNetwork } from "../sharedCheckHelpers";
 import { checkBarePodAdmission, checkPodAdmission } from "./checkPodAdmission";

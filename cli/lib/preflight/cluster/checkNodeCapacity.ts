@@ -1,8 +1,8 @@
 import type { KubeApi } from "../../kubernetes/apiClient";
 import { getKind, getName, isTerminating } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
+import { type JsonObject, getObjects, getString } from "../../util/json";
 import { formatList, formatMebibytes } from "../../util/messageFormatting";
-import { type JsonObject, getObjects, getString } from "../../util/sortAndSearchJson";
 import { pass, warn, type PreflightFinding } from "../createAndFormatFindings";
 import type { PreflightContext } from "../sharedCheckHelpers";
 import { ownsPod, listDesiredPods, type DesiredPod } from "./listDesiredPods";

@@ -2,7 +2,7 @@ import { type KubeApi, ApiError } from "../../kubernetes/apiClient";
 import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects, type DesiredState } from "../../pulumi/evaluateDesiredState";
 import { getErrorMessage } from "../../util/errors";
-import { type JsonObject, getObject, getObjects, getString } from "../../util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects, getString } from "../../util/json";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
 import { usesHostNetwork } from "../sharedCheckHelpers";
 import { checkSccAccess, describeSccRejection } from "./openShiftScc";

@@ -10,14 +10,8 @@ import { ApiError } from "../../kubernetes/apiClient";
 import { isReady } from "../../kubernetes/diagnosePodStatus";
 import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listFrontEndStatefulSets, listDesiredObjects } from "../../pulumi/evaluateDesiredState";
+import { type JsonObject, getObject, getObjects, getString, getValue } from "../../util/json";
 import { formatShortList } from "../../util/messageFormatting";
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-  getValue,
-} from "../../util/sortAndSearchJson";
 import { fail, type PreflightFinding, pass, warn } from "../createAndFormatFindings";
 import type { PreflightContext } from "../sharedCheckHelpers";
 import { matchesNodeSelection, toleratesTaints } from "./matchPodsToNodes";

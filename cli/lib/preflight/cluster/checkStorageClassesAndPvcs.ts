@@ -3,7 +3,7 @@ import { type ObjectRef, toObjectRef, type KubeApi } from "../../kubernetes/apiC
 import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { describeTerminatingPvc } from "../../kubernetes/terminatingPvcRescueHint";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
-import { type JsonObject, getObject, getObjects, getString } from "../../util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects, getString } from "../../util/json";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
 import { findClass, type PreflightContext } from "../sharedCheckHelpers";
 

@@ -7,7 +7,7 @@ import {
   getObjects,
   getString,
   getValue,
-} from "../../util/sortAndSearchJson";
+} from "../../util/json";
 
 /** A pod that a stack's workload will create. */
 export interface DesiredPod {

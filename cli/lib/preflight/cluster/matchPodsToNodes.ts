@@ -7,7 +7,7 @@ import {
   getString,
   getStrings,
   getValue,
-} from "../../util/sortAndSearchJson";
+} from "../../util/json";
 
 /** Resource quantities by name: CPU in cores, memory in bytes, and other resources as counts. */
 export type ResourceAmounts = Readonly<Record<string, number>>;

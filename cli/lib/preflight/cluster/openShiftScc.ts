@@ -1,5 +1,5 @@
 import type { KubeApi } from "../../kubernetes/apiClient";
-import type { JsonObject } from "../../util/sortAndSearchJson";
+import type { JsonObject } from "../../util/json";
 import { usesHostNetwork } from "../sharedCheckHelpers";
 
 const group = "security.openshift.io";

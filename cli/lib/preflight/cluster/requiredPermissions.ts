@@ -1,7 +1,7 @@
 import type { ResourceAccess } from "../../kubernetes/apiClient";
 import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import type { DesiredResource, DesiredState } from "../../pulumi/evaluateDesiredState";
-import { getObjects, getString, getStrings } from "../../util/sortAndSearchJson";
+import { getObjects, getString, getStrings } from "../../util/json";
 
 /** An RBAC permission that `up` needs. */
 export interface RequiredPermission {

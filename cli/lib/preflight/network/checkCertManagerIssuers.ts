@@ -1,13 +1,7 @@
 import type { KubeApi } from "../../kubernetes/apiClient";
 import { getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
-import {
-  type JsonObject,
-  getObject,
-  getString,
-  getStrings,
-  getValue,
-} from "../../util/sortAndSearchJson";
+import { type JsonObject, getObject, getString, getStrings, getValue } from "../../util/json";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
 import { readCondition, type PreflightContext } from "../sharedCheckHelpers";
 

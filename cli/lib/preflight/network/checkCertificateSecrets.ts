@@ -3,13 +3,7 @@ import { type KubeApi, ApiError } from "../../kubernetes/apiClient";
 import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
 import { tryOrUndefined } from "../../util/errors";
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-  getStrings,
-} from "../../util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects, getString, getStrings } from "../../util/json";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
 import type { PreflightContext } from "../sharedCheckHelpers";
 

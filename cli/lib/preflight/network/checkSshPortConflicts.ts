@@ -1,7 +1,7 @@
-import { getLoadBalancerAddresses } from "../../kubernetes/identifyFrontEndObjects";
+import { getLoadBalancerAddresses } from "../../kubernetes/findFrontEndExecPod";
 import { getName } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
-import { getObjects, getString, getStrings } from "../../util/sortAndSearchJson";
+import { getObjects, getString, getStrings } from "../../util/json";
 import { warn, type PreflightFinding } from "../createAndFormatFindings";
 import { type PreflightContext, usesHostNetwork } from "../sharedCheckHelpers";
 import { isLoadBalancer } from "./loadBalancer";

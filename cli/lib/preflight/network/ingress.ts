@@ -1,7 +1,7 @@
 import type { KubeApi } from "../../kubernetes/apiClient";
 import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
-import { type JsonObject, getObjects, getString } from "../../util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString } from "../../util/json";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
 import { findClass, readCondition, type PreflightContext } from "../sharedCheckHelpers";
 

@@ -1,7 +1,7 @@
-import { getLoadBalancerAddresses } from "../../kubernetes/identifyFrontEndObjects";
+import { getLoadBalancerAddresses } from "../../kubernetes/findFrontEndExecPod";
 import { getName } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
-import { type JsonObject, getObjects, getString } from "../../util/sortAndSearchJson";
+import { type JsonObject, getObjects, getString } from "../../util/json";
 import { pass, warn, type PreflightFinding } from "../createAndFormatFindings";
 import type { PreflightContext } from "../sharedCheckHelpers";
 

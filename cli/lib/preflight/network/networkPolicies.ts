@@ -1,13 +1,7 @@
 import type { KubeApi } from "../../kubernetes/apiClient";
 import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects, type DesiredState } from "../../pulumi/evaluateDesiredState";
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  getStrings,
-  getValue,
-} from "../../util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects, getStrings, getValue } from "../../util/json";
 import { matchesLabelSelector } from "../cluster/matchPodsToNodes";
 import { fail, type PreflightFinding, pass } from "../createAndFormatFindings";
 import { type PreflightContext, usesHostNetwork } from "../sharedCheckHelpers";

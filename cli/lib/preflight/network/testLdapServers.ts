@@ -1,6 +1,6 @@
 import { getPodName } from "../../../../components/kubernetes";
 import { buildInlineRubyCommand } from "../../frontend/inlineRubyScript";
-import { findCommandPod } from "../../kubernetes/identifyFrontEndObjects";
+import { findCommandPod } from "../../kubernetes/findFrontEndExecPod";
 import { getName } from "../../kubernetes/objectMetadataHelpers";
 import { listFrontEndStatefulSets } from "../../pulumi/evaluateDesiredState";
 import { getErrorMessage } from "../../util/errors";

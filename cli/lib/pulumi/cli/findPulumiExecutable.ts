@@ -2,7 +2,7 @@ import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
 import { preferInstalledCommands, isExecutable } from "../../util/findExecutablesAndPlugins";
-import { tryParseJson, getString } from "../../util/sortAndSearchJson";
+import { tryParseJson, getString } from "../../util/json";
 
 /** How to start the Pulumi CLI. */
 export interface Executable {

@@ -12,7 +12,7 @@ import { createInterface } from "node:readline";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { compareVersions } from "../../../../components/util";
 import { warn } from "../../terminal/sanitizedOutput";
-import type { Json } from "../../util/sortAndSearchJson";
+import type { Json } from "../../util/json";
 import { findPulumi } from "./findPulumiExecutable";
 import { forwardSignals } from "./forwardSignals";
 import { findValue, parseCommandLine } from "./parsePulumiFlags";

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, sep } from "node:path";
 import { commandName } from "../../args/parse";
-import { tryParseJson, getString, getValue } from "../../util/sortAndSearchJson";
+import { tryParseJson, getString, getValue } from "../../util/json";
 
 /** The process that holds a lock on a stack's state, as recorded by Pulumi. */
 export interface StackLock {

@@ -1,5 +1,5 @@
 import { type ProviderSettings, collectProviderSettings } from "../../../../components/kubeClient";
-import { isFrontEnd } from "../../kubernetes/identifyFrontEndObjects";
+import { isFrontEnd } from "../../kubernetes/findFrontEndExecPod";
 import {
   type Json,
   type JsonObject,
@@ -7,8 +7,8 @@ import {
   getString,
   getValue,
   getObject,
-} from "../../util/sortAndSearchJson";
-import type { Backend } from "./findAndUseBackend";
+} from "../../util/json";
+import type { Backend } from "./stackBackendClient";
 
 /** A Kubernetes provider that has objects in a stack's state. */
 export interface StateProvider {

@@ -1,11 +1,5 @@
 import type { ProviderSettings } from "../../../../components/kubeClient";
-import {
-  asObject,
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-} from "../../util/sortAndSearchJson";
+import { asObject, type JsonObject, getObject, getObjects, getString } from "../../util/json";
 import { readProject } from "../../yaml/readPulumiProjectFile";
 import { omitAgentVariables } from "../cli/prefetchPulumiQueries";
 import { readEscVariables, secretPlaceholder } from "../cli/readEscVariables";

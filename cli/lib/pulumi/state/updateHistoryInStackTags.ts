@@ -1,5 +1,5 @@
 import type { ProcessResult } from "../cli/runner";
-import type { Backend } from "./findAndUseBackend";
+import type { Backend } from "./stackBackendClient";
 
 /** The number of plan items in all of a stack's updates, and how many of them matched the update. */
 export interface PlanTotals {

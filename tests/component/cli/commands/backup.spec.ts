@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { runBackup } from "../../../../cli/commands/backup/command";
-import { isFrontEnd } from "../../../../cli/lib/kubernetes/identifyFrontEndObjects";
+import { isFrontEnd } from "../../../../cli/lib/kubernetes/findFrontEndExecPod";
 import type { CommandResult } from "../../../../cli/lib/pulumi/commandContext";
 import type { DesiredState } from "../../../../cli/lib/pulumi/evaluateDesiredState";
-import { getObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import { getObject } from "../../../../cli/lib/util/json";
 import { getFrontEndDesiredState } from "../../../support/cli/desiredState";
 import { useCliWithFakeCluster } from "../../../support/kubernetes/fakeApiServer";
 

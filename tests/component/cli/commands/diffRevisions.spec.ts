@@ -4,7 +4,7 @@ import { expect } from "chai";
 import {
   compareRevisions,
   type CompareOptions,
-} from "../../../../cli/commands/diff/compareRevisions";
+} from "../../../../cli/commands/diff/compareGitRevisions";
 import { renderPlanJson } from "../../../../cli/commands/diff/renderJson";
 import { renderPlanText } from "../../../../cli/commands/diff/renderText";
 import type { StackPlan } from "../../../../cli/lib/plan/computePlan";

@@ -4,12 +4,7 @@ import { getProviderObjectId } from "../../../../cli/lib/adopt/providerState/kub
 import { getKind, getName } from "../../../../cli/lib/kubernetes/objectMetadataHelpers";
 import type { CommandResult } from "../../../../cli/lib/pulumi/commandContext";
 import type { DesiredState } from "../../../../cli/lib/pulumi/evaluateDesiredState";
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-} from "../../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects, getString } from "../../../../cli/lib/util/json";
 import {
   getFrontEndDesiredState,
   evaluateFrontEnd,

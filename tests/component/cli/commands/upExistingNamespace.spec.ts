@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { up } from "../../../../cli/commands/up/command";
 import type { DesiredState } from "../../../../cli/lib/pulumi/evaluateDesiredState";
-import type { JsonObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../cli/lib/util/json";
 import { evaluateFrontEnd } from "../../../support/cli/desiredState";
 import { useCliWithFakeCluster } from "../../../support/kubernetes/fakeApiServer";
 

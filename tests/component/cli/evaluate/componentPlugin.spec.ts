@@ -5,8 +5,8 @@ import { serveMonitor } from "../../../../cli/lib/evaluate/monitor/grpcServer";
 import { MockMonitor } from "../../../../cli/lib/evaluate/monitor/mockResourceMonitor";
 import { toStruct } from "../../../../cli/lib/evaluate/monitor/protoStruct";
 import { ComponentPlugin } from "../../../../cli/lib/evaluate/monitor/runComponentProviderPlugin";
-import type { ResourceResult } from "../../../../cli/lib/evaluate/resources/resourceTypesAndUrns";
-import type { JsonObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import type { ResourceResult } from "../../../../cli/lib/evaluate/resources/registrationInterfacesAndUrns";
+import type { JsonObject } from "../../../../cli/lib/util/json";
 import { componentType } from "../../../../components/util";
 import {
   buildResourceRequest,

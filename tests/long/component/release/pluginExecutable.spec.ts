@@ -8,7 +8,7 @@ import { serveMonitor } from "../../../../cli/lib/evaluate/monitor/grpcServer";
 import { MockMonitor } from "../../../../cli/lib/evaluate/monitor/mockResourceMonitor";
 import { toStruct } from "../../../../cli/lib/evaluate/monitor/protoStruct";
 import { ComponentPlugin } from "../../../../cli/lib/evaluate/monitor/runComponentProviderPlugin";
-import type { JsonObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../cli/lib/util/json";
 import { componentType } from "../../../../components/util";
 import { pack, writeExecutable } from "../../../../scripts/release/pluginExecutable";
 import { projectRoot } from "../../../support/projectFiles";

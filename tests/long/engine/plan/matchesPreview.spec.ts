@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { getResourceClass } from "../../../../cli/lib/evaluate/resources/resourceTypesAndUrns";
+import { getResourceClass } from "../../../../cli/lib/evaluate/resources/registrationInterfacesAndUrns";
 import type { StackSnapshot } from "../../../../cli/lib/plan/compare/createRedactedSnapshot";
 import { computePlan } from "../../../../cli/lib/plan/computePlan";
 import { getTestImageConfig } from "../../../support/engine/engineProject";

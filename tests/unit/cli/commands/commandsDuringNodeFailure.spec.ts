@@ -1,19 +1,19 @@
 import { expect } from "chai";
 import { backUpFrontEnds } from "../../../../cli/commands/backup/runBackupJobs";
-import { readStackStatus } from "../../../../cli/commands/status/readStackStatus";
 import {
   formatAvailability,
   readAvailability,
-} from "../../../../cli/commands/status/replicaAvailability";
+} from "../../../../cli/commands/status/quorumAndFaultTolerance";
+import { readStackStatus } from "../../../../cli/commands/status/readStackStatus";
 import { SchedulingCheck } from "../../../../cli/lib/frontend/detectUnschedulableJob";
 import {
   checkReplicas,
   readStatefulSetReplicas,
 } from "../../../../cli/lib/frontend/readReplicaHealth";
-import { findCommandPod } from "../../../../cli/lib/kubernetes/identifyFrontEndObjects";
+import { findCommandPod } from "../../../../cli/lib/kubernetes/findFrontEndExecPod";
 import { getName } from "../../../../cli/lib/kubernetes/objectMetadataHelpers";
 import { checkAvailability } from "../../../../cli/lib/preflight/cluster/checkReplicaAvailability";
-import { type JsonObject, getObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, getObject } from "../../../../cli/lib/util/json";
 import {
   buildFrontEndStatefulSet,
   buildKubeObject,

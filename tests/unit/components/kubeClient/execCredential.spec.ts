@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { expect } from "chai";
 import { KubeApi } from "../../../../cli/lib/kubernetes/apiClient";
-import { type JsonObject, getObject, getValue } from "../../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, getObject, getValue } from "../../../../cli/lib/util/json";
 import { resolveKubeContext } from "../../../../components/kubeClient/resolveKubeconfigContext";
 import { FakeApiServer } from "../../../support/kubernetes/fakeApiServer";
 import { expectRejection } from "../../../support/mocha/errors";

@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import { connect } from "node:net";
 import { expect } from "chai";
 import { KubeApi } from "../../../../cli/lib/kubernetes/apiClient";
-import type { JsonObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../cli/lib/util/json";
 import { getProxyUrl } from "../../../../components/kubeClient/httpProxyFromEnvironment";
 import { buildKubeconfig } from "../../../support/cli/cliHarness";
 import { useFakeApiServer } from "../../../support/kubernetes/fakeApiServer";

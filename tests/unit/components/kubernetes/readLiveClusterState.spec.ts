@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { getObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import { getObject } from "../../../../cli/lib/util/json";
 import {
   resolveClaimTemplates,
   findLive,

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { type JsonObject, getObject, getObjects } from "../../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, getObject, getObjects } from "../../../../cli/lib/util/json";
 import { Cluster } from "../../../../components/kubernetes/liveState/clusterClient";
 import { transferFields } from "../../../../components/kubernetes/transferFieldOwnership";
 import { providerRecords } from "../../../support/pulumi/providerRecords";

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../cli/lib/util/json";
 import {
   describeCriticalDomains,
   describeOutage,

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../cli/lib/util/json";
 import type { RolloutState } from "../../../../components/replicas/controlStatefulSetRollout";
 import { guardRestart } from "../../../../components/replicas/quorumRolloutGuard";
 import { RolloutSupervisor } from "../../../../components/replicas/replaceUnavailableReplicas";

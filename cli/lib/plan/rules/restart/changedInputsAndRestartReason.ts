@@ -1,7 +1,7 @@
 import { componentType } from "../../../../../components/util";
 import { isDefault } from "../../../../../components/validation";
+import { isObject, type Json, type JsonObject } from "../../../util/json";
 import { formatShortList } from "../../../util/messageFormatting";
-import { isObject, type Json, type JsonObject } from "../../../util/sortAndSearchJson";
 import { isFingerprint } from "../../compare/createRedactedSnapshot";
 import type { FieldChange } from "../../compare/diffFields";
 import type { PlanStep } from "../../compare/stepTypes";

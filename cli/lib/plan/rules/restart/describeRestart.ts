@@ -1,7 +1,7 @@
 import { restoreContainerName } from "../../../../../components/backup";
 import { compareVersions } from "../../../../../components/validation";
+import { getValue } from "../../../util/json";
 import { formatList } from "../../../util/messageFormatting";
-import { getValue } from "../../../util/sortAndSearchJson";
 import type { PlanStep } from "../../compare/stepTypes";
 import {
   getFieldChanges,
@@ -10,15 +10,15 @@ import {
   getInputStrings,
 } from "../../groupStepsByFrontEnd";
 import { createRestartItem, type RestartForecast, type PlanRule, createItem } from "../../planItem";
-import { findPlaceholderSteps, findPreflightSteps } from "../describeAuxiliaryResources";
 import { passwordField } from "../describeCredentialChanges";
-import { restartsFrontEnd, podTemplatePath } from "./detectPodRestart";
+import { findPlaceholderSteps, findPreflightSteps } from "../describeGenericAndHelperResources";
 import {
   getComponentInputs,
   getRestartReason,
   findChangedInputs,
   formatReason,
-} from "./findInputsCausingRestart";
+} from "./changedInputsAndRestartReason";
+import { restartsFrontEnd, podTemplatePath } from "./detectPodRestart";
 
 // Typical time from deleting a pod until its replacement is ready. The preflight pod has already pulled the image.
 const defaultRestartSeconds = 20;

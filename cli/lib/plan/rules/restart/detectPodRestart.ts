@@ -1,6 +1,6 @@
 import { getFieldChanges, type FrontEndChange, findStep } from "../../groupStepsByFrontEnd";
 import { type Explanation, formatSentences } from "../../planItem";
-import { formatReason, findChangedInputs } from "./findInputsCausingRestart";
+import { formatReason, findChangedInputs } from "./changedInputsAndRestartReason";
 
 /** The StatefulSet field whose changes restart the pods. */
 export const podTemplatePath = "spec.template";

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { backUpFrontEnds, type BackupRun } from "../../../../../cli/commands/backup/runBackupJobs";
 import { buildJobFromCronJob } from "../../../../../cli/lib/frontend/createAndPollJobs";
 import { getName } from "../../../../../cli/lib/kubernetes/objectMetadataHelpers";
-import { type JsonObject, getObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, getObject } from "../../../../../cli/lib/util/json";
 import { buildKubeObject, createDesiredState } from "../../../../support/cli/desiredState";
 import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 import { expectRejection } from "../../../../support/mocha/errors";

@@ -3,7 +3,7 @@ import { expect } from "chai";
 import { runBundle } from "../../../../../cli/commands/bundle/command";
 import { listUsedImages } from "../../../../../cli/commands/bundle/listUsedImages";
 import { type CommandResult, toErrorResult } from "../../../../../cli/lib/pulumi/commandContext";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import {
   buildImageBuild,
   buildFrontEndStatefulSet,

@@ -12,7 +12,7 @@ import {
   type Severity,
 } from "../../../../../cli/lib/frontend/parseConsistencyFindings";
 import type { KubeApi } from "../../../../../cli/lib/kubernetes/apiClient";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { expectRejection } from "../../../../support/mocha/errors";
 
 const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "one" };

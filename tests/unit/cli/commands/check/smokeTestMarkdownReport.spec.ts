@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { runSmokeTest } from "../../../../../cli/commands/check/runSmokeTest";
 import { parseCheckResult } from "../../../../../cli/lib/frontend/parseConsistencyFindings";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { createTempDir } from "../../../../support/util/tempDir";
 
 const consistent = { machines: 12, hypervisors: 2, findings: [], notCompared: [] };

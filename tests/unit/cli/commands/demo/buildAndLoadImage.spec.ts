@@ -8,7 +8,7 @@ import {
 import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodeAddresses";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
 import { provideFrontEndImage } from "../../../../../cli/lib/simulation/provideFrontEndImage";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { createFakeContainerTools } from "../../../../support/cli/fakeContainerTools";
 import { createInProcessRunner } from "../../../../support/pulumi/evaluateInProcess";
 

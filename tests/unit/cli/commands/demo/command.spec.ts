@@ -13,7 +13,7 @@ import {
   getObject,
   getObjects,
   getString,
-} from "../../../../../cli/lib/util/sortAndSearchJson";
+} from "../../../../../cli/lib/util/json";
 import { buildKubeconfig } from "../../../../support/cli/cliHarness";
 import { useCliWithFakeCluster } from "../../../../support/kubernetes/fakeApiServer";
 import { createInProcessRunner } from "../../../../support/pulumi/evaluateInProcess";

@@ -3,7 +3,7 @@ import {
   getGitHubThread,
   getGitLabThread,
   postComment,
-} from "../../../../../cli/commands/diff/pullRequestComment";
+} from "../../../../../cli/commands/diff/postPullRequestComment";
 import { getCommentMarker } from "../../../../../cli/lib/plan/render/markdown";
 import { getRequestErrorMessage } from "../../../../../cli/lib/util/errors";
 import { expectError, expectRejection } from "../../../../support/mocha/errors";

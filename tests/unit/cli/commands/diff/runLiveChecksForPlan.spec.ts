@@ -1,15 +1,15 @@
 import { expect } from "chai";
+import { renderPlanJson } from "../../../../../cli/commands/diff/renderJson";
+import { renderPlanText } from "../../../../../cli/commands/diff/renderText";
 import {
   type CommandRunner,
   readCriticalFindings,
   forecastFailover,
   testUpgradeOnClone,
-} from "../../../../../cli/commands/diff/checkPlanAgainstCloud";
-import { renderPlanJson } from "../../../../../cli/commands/diff/renderJson";
-import { renderPlanText } from "../../../../../cli/commands/diff/renderText";
+} from "../../../../../cli/commands/diff/runLiveChecksForPlan";
 import { type StackPlan, computePlan } from "../../../../../cli/lib/plan/computePlan";
 import { renderPlanMarkdown } from "../../../../../cli/lib/plan/render/markdown";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { frontEndResource, buildStackSnapshot } from "../../../../support/plan/snapshotBuilders";
 
 /** Returns the plan for a change to a front-end's inputs. */

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { patchHosts } from "../../../../../cli/commands/hypervisors/runHostPatchJob";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 import { expectRejection } from "../../../../support/mocha/errors";
 import { getAt } from "../../../../support/util/jsonPath";

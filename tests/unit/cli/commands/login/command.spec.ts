@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { runLogin } from "../../../../../cli/commands/login/command";
 import { verifyLogins } from "../../../../../cli/commands/login/verifyPassword";
 import { ApiError } from "../../../../../cli/lib/kubernetes/apiClient";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../components/util";
 import {
   buildFrontEndStatefulSet,

@@ -3,13 +3,13 @@ import { type AddressInfo, createServer } from "node:net";
 import { expect } from "chai";
 import { findCluster } from "../../../../../cli/commands/quickstart/findAndAwaitCluster";
 import { planHypervisorUpdate } from "../../../../../cli/commands/quickstart/host/handleHostAddressChange";
-import { isListening } from "../../../../../cli/commands/quickstart/host/inspectLocalHost";
 import { isForeignNode } from "../../../../../cli/commands/quickstart/host/installAndRemoveK3s";
+import { isListening } from "../../../../../cli/commands/quickstart/host/runAndProbeLocally";
 import {
   chooseHypervisorName,
   readVersion,
   StackSettings,
-} from "../../../../../cli/commands/quickstart/stackConfigValues";
+} from "../../../../../cli/commands/quickstart/manageStackAndConfig";
 import { findLocalNode } from "../../../../../cli/lib/kubernetes/findLocalNode";
 import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodeAddresses";
 import { useCliWithFakeCluster } from "../../../../support/kubernetes/fakeApiServer";

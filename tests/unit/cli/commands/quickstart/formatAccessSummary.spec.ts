@@ -9,7 +9,7 @@ import {
   ensureUserKeys,
   readUserKeys,
 } from "../../../../../cli/commands/quickstart/host/ensureUserSshKeys";
-import { Host } from "../../../../../cli/commands/quickstart/host/inspectLocalHost";
+import { Host } from "../../../../../cli/commands/quickstart/host/runAndProbeLocally";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
 import { skipWithout } from "../../../../support/mocha/skip";
 import { useTempDir } from "../../../../support/util/tempDir";

@@ -10,19 +10,19 @@ import {
   hasAuthorizedKey,
 } from "../../../../../cli/commands/quickstart/host/editRootAuthorizedKeys";
 import {
-  Host,
-  getMissingDiskGiB,
-} from "../../../../../cli/commands/quickstart/host/inspectLocalHost";
-import {
   type NetworkRecord,
   stopNetwork,
   findFreeSubnet,
   parseNetworkXml,
   startNetwork,
 } from "../../../../../cli/commands/quickstart/host/libvirtNetwork";
-import { waitForLock } from "../../../../../cli/commands/quickstart/runSubcommand";
-import { StackSettings } from "../../../../../cli/commands/quickstart/stackConfigValues";
-import { waitForNamespaceDeletion } from "../../../../../cli/commands/quickstart/teardown/removeCloudResources";
+import {
+  Host,
+  getMissingDiskGiB,
+} from "../../../../../cli/commands/quickstart/host/runAndProbeLocally";
+import { StackSettings } from "../../../../../cli/commands/quickstart/manageStackAndConfig";
+import { waitForLock } from "../../../../../cli/commands/quickstart/spawnCliAndAwaitLock";
+import { waitForNamespaceDeletion } from "../../../../../cli/commands/quickstart/teardown/findAndRemoveDeployedResources";
 import { removeMonitoringProbes } from "../../../../../cli/commands/quickstart/teardown/uninstallQuickstart";
 import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodeAddresses";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";

@@ -3,7 +3,7 @@ import {
   readCertificateExpiry,
   formatCertificateExpiry,
 } from "../../../../../cli/commands/status/certificateExpiry";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/cli/desiredState";
 import { skipWithout } from "../../../../support/mocha/skip";
 import { TestCa } from "../../../../support/util/testCa";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { detectDrift } from "../../../../../cli/commands/status/detectDrift";
 import { readLiveStack } from "../../../../../cli/lib/pulumi/readLiveObjects";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { buildKubeObject, buildDesiredResource } from "../../../../support/cli/desiredState";
 import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { parseBackupCopyStatuses } from "../../../../../cli/commands/status/backupReplicationStatus";
 import { formatStatusTable } from "../../../../../cli/commands/status/formatStatusTable";
 import type { FrontEndStatus } from "../../../../../cli/commands/status/readStackStatus";
-import { formatTimeAgo } from "../../../../../cli/lib/util/formatTimeAgo";
+import { formatTimeAgo } from "../../../../../cli/lib/util/formatTimeAgoAndDuration";
 
 const now = Date.parse("2026-01-02T03:04:05Z");
 const minuteAgo = "2026-01-02T03:03:05Z";

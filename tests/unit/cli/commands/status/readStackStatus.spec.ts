@@ -1,14 +1,14 @@
 import { expect } from "chai";
+import { getServiceStatus } from "../../../../../cli/commands/status/kubernetesServiceStatus";
 import { getPodStatus } from "../../../../../cli/commands/status/podAndVolumeStatus";
-import { getServiceStatus } from "../../../../../cli/commands/status/serviceStatus";
 import { findTerminatingPvcs } from "../../../../../cli/commands/status/terminatingPvcs";
 import {
   parseBackupResult,
   getJobStatus,
-} from "../../../../../cli/lib/frontend/parseBackupJobResults";
+} from "../../../../../cli/lib/frontend/jobStatusAndBackupResult";
 import { readHypervisorStatus } from "../../../../../cli/lib/frontend/readHypervisorStatus";
-import { isFrontEnd } from "../../../../../cli/lib/kubernetes/identifyFrontEndObjects";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { isFrontEnd } from "../../../../../cli/lib/kubernetes/findFrontEndExecPod";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/cli/desiredState";
 import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 

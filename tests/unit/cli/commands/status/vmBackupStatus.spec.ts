@@ -3,7 +3,7 @@ import {
   formatVmBackupStatus,
   parseVmBackupStatus,
 } from "../../../../../cli/commands/status/vmBackupStatus";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 
 const now = 1_700_000_000;
 const web = { id: 1, name: "web", state: "active", backup: now - 7200, failed: false };

@@ -3,8 +3,8 @@ import { parseUndoRequest } from "../../../../../cli/commands/undo/options";
 import {
   parseObjectChanges,
   formatObjectChanges,
-} from "../../../../../cli/commands/undo/parseAndFormatChanges";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+} from "../../../../../cli/commands/undo/parseAndFormatObjectChanges";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { expectError } from "../../../../support/mocha/errors";
 
 const now = new Date(2026, 11, 23, 15, 0);

@@ -6,12 +6,8 @@ import { findUnintendedLoss } from "../../../../../cli/commands/up/destroy/dataL
 import { detectConcurrentUpdate } from "../../../../../cli/commands/up/guards/detectConcurrentUpdate";
 import { getKind } from "../../../../../cli/lib/kubernetes/objectMetadataHelpers";
 import type { DesiredState } from "../../../../../cli/lib/pulumi/evaluateDesiredState";
-import { Backend } from "../../../../../cli/lib/pulumi/state/findAndUseBackend";
-import {
-  type JsonObject,
-  getObjects,
-  getString,
-} from "../../../../../cli/lib/util/sortAndSearchJson";
+import { Backend } from "../../../../../cli/lib/pulumi/state/stackBackendClient";
+import { type JsonObject, getObjects, getString } from "../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../components/util";
 import {
   buildFrontEndStatefulSet,

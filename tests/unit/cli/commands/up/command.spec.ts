@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { buildKubeconfig, CliHarness } from "../../../../support/cli/cliHarness";
 import type { FakeStack } from "../../../../support/cli/fakePulumiCli";
 

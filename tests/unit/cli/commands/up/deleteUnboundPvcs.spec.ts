@@ -5,7 +5,7 @@ import {
 } from "../../../../../cli/commands/up/deleteUnboundPvcs";
 import type { KubeApi } from "../../../../../cli/lib/kubernetes/apiClient";
 import type { StepOperation, PlanStep } from "../../../../../cli/lib/plan/compare/stepTypes";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { checkDataRemoval } from "../../../../../components/updateGuards/inputChanges/dataRemoval";
 
 const type = "kubernetes:core/v1:PersistentVolumeClaimPatch";

@@ -6,7 +6,7 @@ import {
 } from "../../../../../cli/commands/up/printWarningsAndLoadImages";
 import type { ObjectRef } from "../../../../../cli/lib/kubernetes/apiClient";
 import type { ExecStreams } from "../../../../../cli/lib/kubernetes/execStreams";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { CliHarness } from "../../../../support/cli/cliHarness";
 import {
   buildImageBuild,

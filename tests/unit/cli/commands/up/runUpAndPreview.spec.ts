@@ -1,6 +1,6 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../components/util";
 import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/cli/desiredState";
 import {

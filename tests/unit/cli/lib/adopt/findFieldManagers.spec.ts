@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { findPulumiEntry } from "../../../../../cli/lib/adopt/findFieldManagers";
 import { buildObjectState } from "../../../../../cli/lib/adopt/providerState/kubernetesObjectToState";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { providerRecords } from "../../../../support/pulumi/providerRecords";
 
 describe("adoption of objects recorded from the real Kubernetes provider", () => {

@@ -1,11 +1,7 @@
 import { expect } from "chai";
 import { importPendingCreates } from "../../../../../cli/lib/adopt/importPendingCreates";
-import { Backend } from "../../../../../cli/lib/pulumi/state/findAndUseBackend";
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-} from "../../../../../cli/lib/util/sortAndSearchJson";
+import { Backend } from "../../../../../cli/lib/pulumi/state/stackBackendClient";
+import { type JsonObject, getObject, getObjects } from "../../../../../cli/lib/util/json";
 import { buildKubeObject } from "../../../../support/cli/desiredState";
 import { FakePulumiCli, type FakeStack } from "../../../../support/cli/fakePulumiCli";
 import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { checkDatabaseExists } from "../../../../../cli/lib/adopt/missingDatabaseGuard";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 import { expectRejection } from "../../../../support/mocha/errors";
 

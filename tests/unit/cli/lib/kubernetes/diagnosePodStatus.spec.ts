@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { getStartBlocker, diagnosePod } from "../../../../../cli/lib/kubernetes/diagnosePodStatus";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { unreadyPods } from "../../../../support/kubernetes/unreadyPods";
 
 const buildPod = (status: object): JsonObject =>

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { dump } from "js-yaml";
 import { findProviderCluster } from "../../../../../cli/lib/kubernetes/findProviderCluster";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { useTempDir } from "../../../../support/util/tempDir";
 
 const config: JsonObject = {

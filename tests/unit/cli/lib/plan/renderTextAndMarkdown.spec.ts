@@ -10,7 +10,7 @@ import {
   formatStepTitle,
 } from "../../../../../cli/lib/plan/render/formatStepsAndDiffs";
 import { getCommentMarker, renderPlanMarkdown } from "../../../../../cli/lib/plan/render/markdown";
-import type { Json } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { Json } from "../../../../../cli/lib/util/json";
 import {
   buildSingleItemPlan,
   emptyPlan,

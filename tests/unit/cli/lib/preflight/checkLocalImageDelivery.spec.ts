@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { checkImageDelivery } from "../../../../../cli/lib/preflight/checkLocalImageDelivery";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { buildImageBuild, buildKubeObject } from "../../../../support/cli/desiredState";
 import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 

@@ -8,7 +8,7 @@ import {
   formatPreflightFindings,
 } from "../../../../../cli/lib/preflight/createAndFormatFindings";
 import { PulumiUnavailableError } from "../../../../../cli/lib/pulumi/cli/runner";
-import { Backend } from "../../../../../cli/lib/pulumi/state/findAndUseBackend";
+import { Backend } from "../../../../../cli/lib/pulumi/state/stackBackendClient";
 import { FakePulumiCli } from "../../../../support/cli/fakePulumiCli";
 
 const execOptions = { cwd: "/", env: {} };

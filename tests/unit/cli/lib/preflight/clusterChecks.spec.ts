@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { checkKubernetesVersion } from "../../../../../cli/commands/doctor/runChecks";
-import { getLoadBalancerAddresses } from "../../../../../cli/lib/kubernetes/identifyFrontEndObjects";
+import { getLoadBalancerAddresses } from "../../../../../cli/lib/kubernetes/findFrontEndExecPod";
 import { checkNamespaces } from "../../../../../cli/lib/preflight/cluster/checkNamespaces";
 import { checkStorage } from "../../../../../cli/lib/preflight/cluster/checkStorageClassesAndPvcs";
 import { checkPermissions } from "../../../../../cli/lib/preflight/cluster/rbac";
@@ -17,7 +17,7 @@ import {
   checkSysctl,
 } from "../../../../../cli/lib/preflight/network/checkSshPortConflicts";
 import { checkLoadBalancer } from "../../../../../cli/lib/preflight/network/loadBalancer";
-import { type JsonObject, getString } from "../../../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, getString } from "../../../../../cli/lib/util/json";
 import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/cli/desiredState";
 import {
   describePreflightCheck,

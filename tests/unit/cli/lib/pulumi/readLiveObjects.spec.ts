@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { getInstanceName } from "../../../../../cli/lib/kubernetes/identifyFrontEndObjects";
+import { getInstanceName } from "../../../../../cli/lib/kubernetes/findFrontEndExecPod";
 import { getName } from "../../../../../cli/lib/kubernetes/objectMetadataHelpers";
 import type { DesiredResource } from "../../../../../cli/lib/pulumi/evaluateDesiredState";
 import { readLiveStack, type LiveStack } from "../../../../../cli/lib/pulumi/readLiveObjects";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { buildKubeObject, buildDesiredResource } from "../../../../support/cli/desiredState";
 import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
 

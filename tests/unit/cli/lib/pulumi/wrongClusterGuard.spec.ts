@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { openStack } from "../../../../../cli/lib/pulumi/connectStackAndCluster";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import {
   buildFrontEndStatefulSet,
   buildKubeObject,

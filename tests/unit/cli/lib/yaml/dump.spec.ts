@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import fc from "fast-check";
 import { CORE_SCHEMA, load, YAML11_SCHEMA } from "js-yaml";
-import type { Json } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { Json } from "../../../../../cli/lib/util/json";
 import { toYaml } from "../../../../../cli/lib/yaml/dump";
 
 /** Arbitrary manifest values. Floats are excluded, since YAML formats them differently. */

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const [noFindings, criticalFinding] = [

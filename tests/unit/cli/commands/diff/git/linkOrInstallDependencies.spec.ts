@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect } from "chai";
-import { provideDependencies } from "../../../../../../cli/commands/diff/git/provideDependencies";
+import { provideDependencies } from "../../../../../../cli/commands/diff/git/linkOrInstallDependencies";
 import { expectError } from "../../../../../support/mocha/errors";
 import { useTempDir } from "../../../../../support/util/tempDir";
 

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { expect } from "chai";
+import { createPlan } from "../../../../../../cli/commands/quickstart/checkPrerequisitesAndPlanInstall";
 import { needsImage } from "../../../../../../cli/commands/quickstart/ensureFrontEndImage";
 import {
   checkK3sRequirements,
@@ -10,17 +11,16 @@ import {
   readHostNetwork,
 } from "../../../../../../cli/commands/quickstart/host/checkHostRequirements";
 import { inspectSshServer } from "../../../../../../cli/commands/quickstart/host/checkSshdConfig";
-import {
-  hasKvm,
-  Host,
-  parseSupportedDistribution,
-} from "../../../../../../cli/commands/quickstart/host/inspectLocalHost";
 import { configureAptProxy } from "../../../../../../cli/commands/quickstart/host/installHypervisorPackages";
 import {
   allowForwarding,
   findForwardingWarning,
 } from "../../../../../../cli/commands/quickstart/host/iptablesForwardRules";
-import { createPlan } from "../../../../../../cli/commands/quickstart/planInstallation";
+import {
+  hasKvm,
+  Host,
+  parseSupportedDistribution,
+} from "../../../../../../cli/commands/quickstart/host/runAndProbeLocally";
 import { findDockerProblem } from "../../../../../../cli/lib/images/checkDockerAccess";
 import {
   normalizeProxyVariables,

@@ -6,9 +6,9 @@ import {
   findManagedNamespace,
   releaseVolumes,
   removeVolumes,
-} from "../../../../../../cli/commands/quickstart/teardown/removeCloudResources";
+} from "../../../../../../cli/commands/quickstart/teardown/findAndRemoveDeployedResources";
 import type { KubeApi } from "../../../../../../cli/lib/kubernetes/apiClient";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { FakeOneCommands, readText } from "../../../../../support/cli/fakeOneCommands";
 import { useFakeApiServer } from "../../../../../support/kubernetes/fakeApiServer";
 import { runForOutput } from "../../../../../support/util/runCommand";

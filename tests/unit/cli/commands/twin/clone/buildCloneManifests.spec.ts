@@ -8,7 +8,7 @@ import {
   withDatabasePassword,
 } from "../../../../../../cli/commands/twin/clone/buildCloneManifests";
 import type { UpgradeTarget } from "../../../../../../cli/commands/twin/listFrontEndsToTest";
-import { isFrontEnd } from "../../../../../../cli/lib/kubernetes/identifyFrontEndObjects";
+import { isFrontEnd } from "../../../../../../cli/lib/kubernetes/findFrontEndExecPod";
 import { getKind } from "../../../../../../cli/lib/kubernetes/objectMetadataHelpers";
 import {
   generateSshKeys,
@@ -19,7 +19,7 @@ import {
   getObject,
   getObjects,
   getString,
-} from "../../../../../../cli/lib/util/sortAndSearchJson";
+} from "../../../../../../cli/lib/util/json";
 import { createInProcessRunner } from "../../../../../support/pulumi/evaluateInProcess";
 
 const args = {

@@ -4,7 +4,7 @@ import { ensureCloneImages } from "../../../../../../cli/commands/twin/clone/bui
 import type { InterruptibleSession } from "../../../../../../cli/commands/twin/handleInterruptSignals";
 import type { UpgradeTarget } from "../../../../../../cli/commands/twin/listFrontEndsToTest";
 import { KubeApi } from "../../../../../../cli/lib/kubernetes/apiClient";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildKubeconfig } from "../../../../../support/cli/cliHarness";
 import { buildImageBuild } from "../../../../../support/cli/desiredState";
 import { FakeRegistry } from "../../../../../support/servers/fakeRegistry";

@@ -7,7 +7,7 @@ import {
   runInterruptible,
   type InterruptibleSession,
 } from "../../../../../../cli/commands/twin/handleInterruptSignals";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import {
   buildFrontEndStatefulSet,
   buildKubeObject,

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { verifyNetworkPolicies } from "../../../../../../cli/commands/twin/clone/verifyNetworkPolicyEnforcement";
 import type { InterruptibleSession } from "../../../../../../cli/commands/twin/handleInterruptSignals";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { expectRejection } from "../../../../../support/mocha/errors";
 
 const running = {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { findUnintendedLoss } from "../../../../../../cli/commands/up/destroy/dataLossGuard";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../../components/util";
 import { buildKubeObject } from "../../../../../support/cli/desiredState";
 import { buildStepUrn } from "../../../../../support/cli/engineEvents";

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { listDestroyTargets } from "../../../../../../cli/commands/up/destroy/listResourcesToDelete";
-import { type JsonObject, getString } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, getString } from "../../../../../../cli/lib/util/json";
 
 const stack = "urn:pulumi:dev::sample::";
 const buildResource = (name: string, extra: JsonObject = {}): JsonObject => ({

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { getVolumeOutcome } from "../../../../../../cli/commands/up/destroy/reportRetainedVolumes";
+import { getVolumeOutcome } from "../../../../../../cli/commands/up/destroy/predictVolumeDeletion";
 
 describe("getVolumeOutcome", () => {
   const type = "kubernetes:core/v1:Namespace";

@@ -2,8 +2,8 @@ import { expect } from "chai";
 import {
   scheduleMonitoringStop,
   cancelMonitoringStop,
-} from "../../../../../../cli/commands/up/destroy/stopHypervisorProbes";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+} from "../../../../../../cli/commands/up/destroy/stopHypervisorMonitoring";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../../components/util";
 
 const labels = { "app.kubernetes.io/name": "opennebula", "app.kubernetes.io/instance": "one" };

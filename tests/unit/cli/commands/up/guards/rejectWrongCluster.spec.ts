@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { getKind } from "../../../../../../cli/lib/kubernetes/objectMetadataHelpers";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { guardTypePrefix } from "../../../../../../components/updateGuards";
 import { componentType } from "../../../../../../components/util";
 import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../../support/cli/desiredState";

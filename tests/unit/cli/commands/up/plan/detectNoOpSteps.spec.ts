@@ -1,7 +1,7 @@
 import type { StepEventMetadata } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
 import { areStepsNoOps } from "../../../../../../cli/commands/up/plan/detectNoOpSteps";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildKubeObject } from "../../../../../support/cli/desiredState";
 import { useFakeApiServer } from "../../../../../support/kubernetes/fakeApiServer";
 

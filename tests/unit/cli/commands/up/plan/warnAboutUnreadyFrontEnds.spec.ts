@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { describeUnreadyFrontEnds } from "../../../../../../cli/commands/up/plan/warnAboutUnreadyFrontEnds";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../../support/cli/desiredState";
 
 describe("describeUnreadyFrontEnds", () => {

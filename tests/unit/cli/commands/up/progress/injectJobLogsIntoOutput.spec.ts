@@ -3,7 +3,7 @@ import {
   simplifyRow,
   NativeProgress,
   getRowFormatter,
-} from "../../../../../../cli/commands/up/progress/augmentPulumiOutput";
+} from "../../../../../../cli/commands/up/progress/injectJobLogsIntoOutput";
 import { waitForOutcome } from "../../../../../../components/preflight/interpretPodOutcome";
 
 const condition = waitForOutcome["pulumi.com/waitFor"].replace("jsonpath=", "");

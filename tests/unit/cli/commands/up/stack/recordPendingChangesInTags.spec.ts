@@ -2,10 +2,10 @@ import { setImmediate } from "node:timers/promises";
 import { expect } from "chai";
 import { buildUpdatePlan } from "../../../../../../cli/commands/up/plan/buildUpdatePlan";
 import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/collectEngineEvents";
-import { trackPendingChanges } from "../../../../../../cli/commands/up/stack/trackUnfinishedChanges";
+import { trackPendingChanges } from "../../../../../../cli/commands/up/stack/recordPendingChangesInTags";
 import type { ExecOptions } from "../../../../../../cli/lib/pulumi/cli/runner";
-import { readUnfinished } from "../../../../../../cli/lib/pulumi/state/deploymentRecordsInTags";
-import { Backend } from "../../../../../../cli/lib/pulumi/state/findAndUseBackend";
+import { Backend } from "../../../../../../cli/lib/pulumi/state/stackBackendClient";
+import { readUnfinished } from "../../../../../../cli/lib/pulumi/state/updateHistoryInStackTags";
 import { FakePulumiCli } from "../../../../../support/cli/fakePulumiCli";
 
 class SlowPulumi extends FakePulumiCli {

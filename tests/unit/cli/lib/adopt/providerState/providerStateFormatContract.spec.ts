@@ -6,7 +6,7 @@ import {
   importResources,
 } from "../../../../../../cli/lib/adopt/providerState";
 import { supportedProviderMajors } from "../../../../../../cli/lib/adopt/providerState/mergeResourcesIntoState";
-import { type JsonObject, getString } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, getString } from "../../../../../../cli/lib/util/json";
 import { readYaml } from "../../../../../../cli/lib/yaml/readPulumiProjectFile";
 import { expectRejection } from "../../../../../support/mocha/errors";
 import { projectRoot } from "../../../../../support/projectFiles";

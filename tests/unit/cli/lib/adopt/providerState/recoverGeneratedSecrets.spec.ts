@@ -4,7 +4,7 @@ import {
   buildGeneratedState,
   recoverGeneratedValues,
 } from "../../../../../../cli/lib/adopt/providerState/recoverGeneratedSecrets";
-import { getString } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { getString } from "../../../../../../cli/lib/util/json";
 import { sampleKeys } from "../../../../../support/util/sampleKeys";
 
 describe("recovery of generated secrets from the cluster", () => {

@@ -5,7 +5,7 @@ import {
 } from "../../../../../../cli/lib/evaluate/manifests/resourceToManifest";
 import { markSecret } from "../../../../../../cli/lib/evaluate/resources/markAndRedactSecrets";
 import { getName } from "../../../../../../cli/lib/kubernetes/objectMetadataHelpers";
-import { type JsonObject, getObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, getObject } from "../../../../../../cli/lib/util/json";
 import { buildResourceRequest } from "../../../../../support/pulumi/evaluationBuilders";
 
 const base = { apiVersion: "v1", kind: "ConfigMap" };

@@ -7,7 +7,7 @@ import {
   writeManifestFiles,
   type ManifestFile,
 } from "../../../../../../cli/lib/evaluate/manifests/writeManifestFiles";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { expectError } from "../../../../../support/mocha/errors";
 import { useTempDir } from "../../../../../support/util/tempDir";
 

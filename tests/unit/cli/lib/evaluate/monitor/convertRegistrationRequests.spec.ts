@@ -15,7 +15,7 @@ import { TransformRunner } from "../../../../../../cli/lib/evaluate/monitor/runR
 import {
   resolveAliasUrns,
   type Registration,
-} from "../../../../../../cli/lib/evaluate/resources/resourceTypesAndUrns";
+} from "../../../../../../cli/lib/evaluate/resources/registrationInterfacesAndUrns";
 import {
   buildRegistration,
   buildEvaluationContext,

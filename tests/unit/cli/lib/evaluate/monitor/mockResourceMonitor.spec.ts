@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockResourceMonitor";
 import { markSecret } from "../../../../../../cli/lib/evaluate/resources/markAndRedactSecrets";
-import type { ResourceRequest } from "../../../../../../cli/lib/evaluate/resources/resourceTypesAndUrns";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { ResourceRequest } from "../../../../../../cli/lib/evaluate/resources/registrationInterfacesAndUrns";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import {
   buildResourceRequest,
   buildEvaluationContext,

@@ -13,7 +13,7 @@ import { createMonitorHandlers } from "../../../../../../cli/lib/evaluate/monito
 import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockResourceMonitor";
 import { ComponentPlugin } from "../../../../../../cli/lib/evaluate/monitor/runComponentProviderPlugin";
 import { TransformRunner } from "../../../../../../cli/lib/evaluate/monitor/runResourceTransforms";
-import { getString } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { getString } from "../../../../../../cli/lib/util/json";
 import { readYaml } from "../../../../../../cli/lib/yaml/readPulumiProjectFile";
 import { expectError } from "../../../../../support/mocha/errors";
 import { projectRoot } from "../../../../../support/projectFiles";

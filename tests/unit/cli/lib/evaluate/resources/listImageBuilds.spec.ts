@@ -8,10 +8,10 @@ import {
   markSecret,
   createPlaceholder,
 } from "../../../../../../cli/lib/evaluate/resources/markAndRedactSecrets";
-import type { Registration } from "../../../../../../cli/lib/evaluate/resources/resourceTypesAndUrns";
+import type { Registration } from "../../../../../../cli/lib/evaluate/resources/registrationInterfacesAndUrns";
 import { buildImage } from "../../../../../../cli/lib/images/build";
 import { ProcessRunner } from "../../../../../../cli/lib/pulumi/cli/subprocess";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildRegistration } from "../../../../../support/pulumi/evaluationBuilders";
 import { useTempDir } from "../../../../../support/util/tempDir";
 

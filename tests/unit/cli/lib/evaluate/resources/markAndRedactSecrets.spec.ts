@@ -17,7 +17,7 @@ import {
   unknownValue,
   unwrapOutputValues,
 } from "../../../../../../cli/lib/evaluate/resources/wireFormatSignatures";
-import type { Json } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { Json } from "../../../../../../cli/lib/util/json";
 
 describe("secrets in Pulumi's wire format", () => {
   const value = {

@@ -6,7 +6,7 @@ import {
   hasPlaceholder,
   findPlaceholders,
 } from "../../../../../../cli/lib/evaluate/resources/mockOutputPlaceholders";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildResourceRequest } from "../../../../../support/pulumi/evaluationBuilders";
 
 const respondTo = (type: string, inputs: JsonObject, secretOutputs: string[] = []) =>

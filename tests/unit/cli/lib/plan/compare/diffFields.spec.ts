@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { diffFields } from "../../../../../../cli/lib/plan/compare/diffFields";
 import { applyIgnoreChanges } from "../../../../../../cli/lib/plan/compare/ignoreChanges";
-import type { Json } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { Json } from "../../../../../../cli/lib/util/json";
 
 const [a, b] = [{ name: "a" }, { name: "b" }];
 const cases: readonly [title: string, before: Json, after: Json, changes: readonly string[]][] = [

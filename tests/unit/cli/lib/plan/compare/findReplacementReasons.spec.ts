@@ -9,7 +9,7 @@ import {
   findReplacingPaths,
 } from "../../../../../../cli/lib/plan/compare/findReplacementReasons";
 import { computePlan } from "../../../../../../cli/lib/plan/computePlan";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { listStepNames } from "../../../../../support/plan/planBuilders";
 import {
   buildSnapshotResource,

@@ -6,7 +6,7 @@ import {
 import { ResourceMatcher } from "../../../../../../cli/lib/plan/compare/matchOldAndNewResources";
 import { getResourceKey } from "../../../../../../cli/lib/plan/compare/urnToResourceKey";
 import { computePlan } from "../../../../../../cli/lib/plan/computePlan";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import {
   buildSnapshotResource,
   buildStackSnapshot,

@@ -10,7 +10,7 @@ import {
 import { createSnapshot } from "../../../../../../cli/lib/plan/compare/createRedactedSnapshot";
 import { toReadableValue } from "../../../../../../cli/lib/plan/compare/simplifyReferencesAndAssets";
 import { computePlan } from "../../../../../../cli/lib/plan/computePlan";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import {
   buildEvaluation,
   buildResourceRequest,

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import type { SnapshotResource } from "../../../../../../cli/lib/plan/compare/createRedactedSnapshot";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { planResourceChange } from "../../../../../support/plan/planBuilders";
 import { describePlanItems } from "../../../../../support/plan/planItemCases";
 import {

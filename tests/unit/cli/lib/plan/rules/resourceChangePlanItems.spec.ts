@@ -1,5 +1,5 @@
 import type { SnapshotResource } from "../../../../../../cli/lib/plan/compare/createRedactedSnapshot";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { describePlanItems } from "../../../../../support/plan/planItemCases";
 import {
   buildSnapshotResource,

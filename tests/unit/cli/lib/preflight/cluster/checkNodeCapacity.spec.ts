@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { findUnschedulablePod } from "../../../../../../cli/lib/preflight/cluster/checkNodeCapacity";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildKubeObject, createDesiredState } from "../../../../../support/cli/desiredState";
 import { useFakeApiServer } from "../../../../../support/kubernetes/fakeApiServer";
 

@@ -4,7 +4,7 @@ import {
   checkBarePodAdmission,
   checkPodAdmission,
 } from "../../../../../../cli/lib/preflight/cluster/checkPodAdmission";
-import { type JsonObject, getObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { type JsonObject, getObject } from "../../../../../../cli/lib/util/json";
 import { buildFrontEndStatefulSet } from "../../../../../support/cli/desiredState";
 import { FakeApiServer } from "../../../../../support/kubernetes/fakeApiServer";
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { checkNamespaces } from "../../../../../../cli/lib/preflight/cluster/checkNamespaces";
 import { findRejectedPods } from "../../../../../../cli/lib/preflight/cluster/checkPodAdmission";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import {
   buildFrontEndStatefulSet,
   buildKubeObject,

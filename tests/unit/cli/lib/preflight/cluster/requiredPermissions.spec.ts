@@ -3,7 +3,7 @@ import {
   listGrantedPermissions,
   listRequiredPermissions,
 } from "../../../../../../cli/lib/preflight/cluster/requiredPermissions";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import {
   buildKubeObject,
   buildDesiredResource,

@@ -1,7 +1,7 @@
 import { checkCertificates } from "../../../../../../cli/lib/preflight/network/checkCertificateSecrets";
 import { checkIssuers } from "../../../../../../cli/lib/preflight/network/checkCertManagerIssuers";
 import { checkIngress } from "../../../../../../cli/lib/preflight/network/ingress";
-import type { JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../../support/cli/desiredState";
 import {
   describePreflightCheck,

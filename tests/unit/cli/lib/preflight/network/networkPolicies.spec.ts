@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { findBlockedTraffic } from "../../../../../../cli/lib/preflight/network/networkPolicies";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildKubeObject, createDesiredState } from "../../../../../support/cli/desiredState";
 import { useFakeApiServer } from "../../../../../support/kubernetes/fakeApiServer";
 

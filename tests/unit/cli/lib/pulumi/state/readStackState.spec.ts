@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { Backend } from "../../../../../../cli/lib/pulumi/state/findAndUseBackend";
 import { clearInterruptedJobs } from "../../../../../../cli/lib/pulumi/state/readStackState";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/sortAndSearchJson";
+import { Backend } from "../../../../../../cli/lib/pulumi/state/stackBackendClient";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { FakePulumiCli } from "../../../../../support/cli/fakePulumiCli";
 
 const operation = (type: string, resource: string) => ({ type, resource: { type: resource } });

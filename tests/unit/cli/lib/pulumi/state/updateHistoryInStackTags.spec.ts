@@ -1,9 +1,9 @@
 import { expect } from "chai";
+import { Backend } from "../../../../../../cli/lib/pulumi/state/stackBackendClient";
 import {
   consumeDowntimeForecasts,
   writeForecasts,
-} from "../../../../../../cli/lib/pulumi/state/deploymentRecordsInTags";
-import { Backend } from "../../../../../../cli/lib/pulumi/state/findAndUseBackend";
+} from "../../../../../../cli/lib/pulumi/state/updateHistoryInStackTags";
 import { FakePulumiCli } from "../../../../../support/cli/fakePulumiCli";
 
 describe("takeForecasts", () => {
