@@ -97,11 +97,10 @@ module Raft
       Status.of('127.0.0.1')&.leads?
     end
 
-    # True if the last leader says that it no longer leads, or rejects the connection. A denied candidate sleeps for up to an
-    # election timeout. A lost leader must not use up the candidate's RPC timeout.
+    # True if the last leader says that it no longer leads. A lost one must not use up the candidate's timeout.
     def stepped_down?
-      probe = Thread.new { Status.of(@members.host(@leader)) }.join(0.2)
-      probe && !probe.value&.leads?
+      status = Thread.new { Status.of(@members.host(@leader)) }.join(0.2)&.value
+      status && !status.leads?
     end
 
     # A server that is refused, or finds no oned, calls again.

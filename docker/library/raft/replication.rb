@@ -6,15 +6,13 @@ require_relative 'status'
 module Raft
   # Finds out whether this pod could lead next: its oned answers, and has accepted about all log records that the leader
   # sends. Only then it counts as ready, since a new leader takes no call before another pod has its whole log. A follower
-  # that gets nothing for a minute, or returns from a long partition, joins the zone again and copies the missing records in bulk.
+  # that gets nothing for a minute joins the zone again, and copies what it lacks.
   class Replication
     include Clock
 
     CAUGHT_UP = '/run/one/raft/caught-up'.freeze
     # Number of records that a new leader sends in less than a second.
     FEW = 20
-    # Number of records that take the leader, which sends one per call, longer than a restart of oned.
-    MANY = 1000
     # Seconds between two checks, while it catches up and later, and for which it may be sent nothing.
     PERIOD = 1
     REPEAT = 5
@@ -33,13 +31,11 @@ module Raft
 
       others = statuses || (return true)
       leader = others.select(&:leads?).max_by(&:term)
-      return rejoin("this replica has missed #{leader.index - status.index} log records") if fell_far_behind?(status, leader)
-
       # Without a leader, what was found last still counts.
       note(@proxy.same(leader.term) + FEW >= leader.index) if leader
       @since = now unless status.index == @index && behind?(status, others)
       @index = status.index
-      now - @since < PATIENCE || rejoin("this replica has received no log records after #{@index}")
+      now - @since < PATIENCE || give_up
     end
 
     private
@@ -67,13 +63,8 @@ module Raft
       caught_up ? FileUtils.touch(CAUGHT_UP) : FileUtils.rm_f(CAUGHT_UP)
     end
 
-    # Only since the previous check, so that neither a steady load nor a failed copy restarts oned again and again.
-    def fell_far_behind?(status, leader)
-      leader && leader.index - status.index > MANY && File.exist?(CAUGHT_UP)
-    end
-
-    def rejoin(reason)
-      warn "raft: #{reason}: rejoining the zone"
+    def give_up
+      warn "raft: this replica has received no log records after #{@index}: rejoining the zone"
       File.write(DiskHealth::FILE, 'behind')
       begin_again(false)
       false

@@ -68,15 +68,6 @@ describe("The Raft proxy", () => {
       "refused\nunchanged",
     ],
     [
-      "forwards vote requests at once if the leader refuses connections, but not if it is only slow",
-      `PROXY.note(HEARTBEAT, GOOD)
-      passed(VOTE)
-      Status.define_singleton_method(:of) { |_| sleep 0.5; nil }
-      PROXY.note(HEARTBEAT, GOOD)
-      passed(VOTE)`,
-      "unchanged\nrefused",
-    ],
-    [
       "forwards the leader's records, and verifies the leader only once",
       `statuses('one-0' => [3, 4, 8, 7, 4])
       passed(call(0, 7, 4, 8, 4, 7, 3, sql: 'x' * 9999), call(0, 8, 4, 9, 4, 8, 4, sql: 'x'))

@@ -83,16 +83,6 @@ describe("A Raft follower", () => {
       "goes on\nready",
     ],
     [
-      "rejoins for a bulk copy when it returns from a long partition",
-      "FileUtils.touch(Replication::CAUGHT_UP); watched([3, 5007], [nil, 0])",
-      /^raft: this replica has missed 5000 log records: .*\nends after 20 s\nnot ready$/,
-    ],
-    [
-      "doesn't rejoin again if it is still far behind after a restart",
-      "watched([3, 5007], [nil, 0])",
-      "goes on\nnot ready",
-    ],
-    [
       "keeps running if it is needed for quorum",
       "watched([3, 99], [nil, 0])",
       "goes on\nnot ready",
