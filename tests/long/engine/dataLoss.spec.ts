@@ -212,11 +212,17 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
     });
 
     forEachRoute("reject destroying the protected component", async (route) => {
-      const state = await stack.exportState();
+      // Even a rejected `destroy` may remove a default provider that no resource uses.
+      const countResources = async () =>
+        (await stack.exportState()).filter(
+          (resource) =>
+            "type" in resource && !String(resource.type).startsWith("pulumi:providers:"),
+        ).length;
+      const count = await countResources();
       await expectRejection(route, destroy, /protect|deployed to another cluster/, {
         KUBECONFIG: other.kubeconfigFile,
       });
-      expect(await stack.exportState()).to.have.lengthOf(state.length);
+      expect(await countResources()).to.equal(count);
     });
 
     // A delete hook would make every `destroy` without `--run-program` fail, so only the wrapper can reject this.
