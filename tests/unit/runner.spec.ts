@@ -93,7 +93,7 @@ describe("test runner", () => {
     expect(stdout).to.match(/^unit\/a\.spec\.ts: 0\.1 s, \d+\.\d s of CPU$/m);
     expect(stdout).to.match(/^image +0 passed, 0 failed, 2 skipped: .*[Dd]ocker/m);
     expect(stdout).to.match(
-      /\n1 passed, 2 failed, 4 skipped\nDidn't run: image: .*[Dd]ocker.*; engine: .*built \(no memory\)\n$/,
+      /\n1 passed, 2 failed, 4 skipped\nDidn't run: image: .*[Dd]ocker.*; engine: .*build \(no memory\)\n$/,
     );
     expect(code).to.equal(1);
   });

@@ -26,7 +26,7 @@ module Start
     # A sentence if another try seldom helps.
     def obstacle
       waiting = containers.find { |each| is?('stuck', each) }&.dig('state', 'waiting')
-      waiting && "#{@name} failed to start: #{waiting['reason']}: #{waiting['message'] || 'the node says no more'}"
+      waiting && "#{@name} failed to start: #{waiting['reason']}: #{waiting['message'] || 'the node reports no details'}"
     end
 
     # Describes why the pod holds the rollout; nil if it doesn't. See raft/rollout_hold.rb.
@@ -72,7 +72,7 @@ module Start
 
     def reason(container)
       last = ended(container)
-      return 'the container was killed for lack of memory. Increase its resources in services' if last['reason'] == 'OOMKilled'
+      return 'the container ran out of memory. Increase its resources in services' if last['reason'] == 'OOMKilled'
 
       Cause.of(telling(last['message'].to_s)) || "the container exited with code #{last['exitCode']}. Check its log for the cause"
     end

@@ -66,7 +66,8 @@ describe("the registry checks", () => {
     ["basic", "", 202, /^warning .*requires authentication.*image\.build\.username/],
   ] as const) {
     it(`handle a push with auth "${login}", password "${password}" and upload status ${uploads}`, async () => {
-      Object.assign(stub, { login, uploads });
+      stub.authScheme = login;
+      stub.uploadStatus = uploads;
       if (password !== "") logIn(password);
       expect(await checkPush()).to.match(pattern);
     });

@@ -59,7 +59,7 @@ describe("cluster identity guard", () => {
       return ask(args, ...rest);
     };
     await operation.run("up --yes --stack dev");
-    Object.assign(pulumi, { ask, selected: undefined });
+    Object.assign(pulumi, { query: ask, selected: undefined });
     expect(queries.at(-1)).to.equal("stack select --stack dev");
   });
 
