@@ -74,7 +74,7 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
   },
   twin: {
     description: "Test an upgrade on a clone of the front-end with simulated hypervisors",
-    load: async () => (await import("./twin/command.js")).runTwin,
+    load: async () => (await import("./upgradeTwin/command.js")).runTwin,
   },
   refresh: {
     description: "Refresh the Pulumi state from the cluster",
@@ -90,7 +90,7 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
   },
   bundle: {
     description: "Create a bundle for an air-gapped installation",
-    load: async () => (await import("./bundle/command.js")).runBundle,
+    load: async () => (await import("./airGapBundle/command.js")).runBundle,
   },
 };
 

@@ -60,7 +60,10 @@ export async function writeBundle(
   };
   writeFileSync(join(directory, "contents"), formatManifest(contents));
   writeFileSync(join(directory, "README.md"), formatReadme(contents));
-  copyFileSync(join(packageRoot(), "cli/commands/bundle/install"), join(directory, "install"));
+  copyFileSync(
+    join(packageRoot(), "cli/commands/airGapBundle/install"),
+    join(directory, "install"),
+  );
   await writeSums(directory);
   return contents;
 }

@@ -9,6 +9,7 @@ import { checkAvailability } from "../../lib/preflight/cluster/checkReplicaAvail
 import { checkStorage } from "../../lib/preflight/cluster/checkStorageClassesAndPvcs";
 import { checkQuotas } from "../../lib/preflight/cluster/quotas";
 import { checkPermissions } from "../../lib/preflight/cluster/rbac";
+import type { PreflightContext } from "../../lib/preflight/contextAndClusterLookups";
 import {
   addSubject,
   fail,
@@ -19,12 +20,14 @@ import {
 } from "../../lib/preflight/createAndFormatFindings";
 import { checkCertificates } from "../../lib/preflight/network/checkCertificateSecrets";
 import { checkIssuers } from "../../lib/preflight/network/checkCertManagerIssuers";
-import { checkSshPort, checkSysctl } from "../../lib/preflight/network/checkSshPortConflicts";
+import {
+  checkSshPort,
+  checkSysctl,
+} from "../../lib/preflight/network/checkSshPortConflictAndSysctl";
 import { checkIngress } from "../../lib/preflight/network/ingress";
 import { checkLoadBalancer } from "../../lib/preflight/network/loadBalancer";
 import { checkNetworkPolicies } from "../../lib/preflight/network/networkPolicies";
 import { checkLdap } from "../../lib/preflight/network/testLdapServers";
-import type { PreflightContext } from "../../lib/preflight/sharedCheckHelpers";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { findStackBackend, openCluster } from "../../lib/pulumi/connectStackAndCluster";

@@ -9,7 +9,7 @@ import { formatMebibytes } from "../../lib/util/messageFormatting";
 import { formatBackupCopyStatus } from "./backupReplicationStatus";
 import { formatCertificateExpiry } from "./certificateExpiry";
 import { missingObjectMessage } from "./detectDrift";
-import { formatConsistencyStatus } from "./lastConsistencyCheck";
+import { formatConsistencyStatus } from "./lastHostConsistencyCheck";
 import type { PodStatus } from "./podAndVolumeStatus";
 import { formatAvailability } from "./quorumAndFaultTolerance";
 import type { FrontEndStatus, StackStatus } from "./readStackStatus";

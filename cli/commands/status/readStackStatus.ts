@@ -27,7 +27,7 @@ import { type BackupCopyStatus, parseBackupCopyStatuses } from "./backupReplicat
 import { readCertificateExpiry } from "./certificateExpiry";
 import { type ObjectDrift, detectDrift } from "./detectDrift";
 import { type ServiceStatus, getServiceStatus } from "./kubernetesServiceStatus";
-import { type ConsistencyStatus, readConsistencyStatus } from "./lastConsistencyCheck";
+import { type ConsistencyStatus, readConsistencyStatus } from "./lastHostConsistencyCheck";
 import { type PodStatus, readPodStatus } from "./podAndVolumeStatus";
 import { type Availability, readAvailability } from "./quorumAndFaultTolerance";
 import { findTerminatingPvcs, type TerminatingPvcs } from "./terminatingPvcs";

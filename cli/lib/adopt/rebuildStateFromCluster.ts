@@ -8,7 +8,6 @@ import { getName } from "../kubernetes/objectMetadataHelpers";
 import type { DesiredState } from "../pulumi/evaluateDesiredState";
 import { readLiveStack } from "../pulumi/readLiveObjects";
 import { asObject, type JsonObject } from "../util/json";
-import { buildOrphanStates } from "./importOrphanedObjects";
 import {
   buildGeneratedState,
   recoverGeneratedValues,
@@ -16,6 +15,7 @@ import {
   toProviderReference,
   toStateSecrets,
 } from "./providerState";
+import { buildOrphanStates } from "./trackUndeclaredObjectsForDeletion";
 
 /** A stack's state, reconstructed from the program and the cluster. */
 export interface ReconstructedState {

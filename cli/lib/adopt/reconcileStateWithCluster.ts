@@ -12,7 +12,10 @@ import { confirm } from "../terminal/prompt";
 import { UsageError } from "../util/errors";
 import { asObject, type JsonObject, getObject, getObjects } from "../util/json";
 import { formatList } from "../util/messageFormatting";
-import { describeAdoptionEffects, describeLiveFrontEnd } from "./describeAdoption";
+import {
+  describeAdoptionEffects,
+  describeLiveFrontEnd,
+} from "./describeFrontEndAndAdoptionEffects";
 import { isStateStale } from "./detectStaleState";
 import { findObjectsMissingFromState } from "./findObjectsMissingFromState";
 import { findOwnershipConflict } from "./findOwnershipConflict";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { buildVerificationReader } from "../../../cli/commands/twin/backup/buildBackupReaderPod";
-import type { ImageRelease } from "../../../cli/commands/twin/listFrontEndsToTest";
-import { testUpgrade } from "../../../cli/commands/twin/testUpgradeOnClone";
+import { buildVerificationReader } from "../../../cli/commands/upgradeTwin/backup/buildBackupReaderPod";
+import type { ImageRelease } from "../../../cli/commands/upgradeTwin/listFrontEndsToTest";
+import { testUpgrade } from "../../../cli/commands/upgradeTwin/testUpgradeOnClone";
 import { monitorDowntime } from "../../../cli/lib/frontend/downtimeMonitor";
 import { KubeApi } from "../../../cli/lib/kubernetes/apiClient";
 import type { JsonObject } from "../../../cli/lib/util/json";

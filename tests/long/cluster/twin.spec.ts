@@ -1,17 +1,17 @@
 import { randomBytes } from "node:crypto";
 import { expect } from "chai";
-import { buildVerificationReader } from "../../../cli/commands/twin/backup/buildBackupReaderPod";
+import { buildVerificationReader } from "../../../cli/commands/upgradeTwin/backup/buildBackupReaderPod";
 import {
   type BackupSource,
   openBackupSource,
-} from "../../../cli/commands/twin/backup/streamBackupFromReaderPod";
-import { buildCurrentArgs } from "../../../cli/commands/twin/clone/buildCloneComponentArgs";
+} from "../../../cli/commands/upgradeTwin/backup/streamBackupFromReaderPod";
+import { buildCurrentArgs } from "../../../cli/commands/upgradeTwin/clone/buildCloneComponentArgs";
 import {
   buildIsolationContainer,
   buildCloneManifests,
-} from "../../../cli/commands/twin/clone/buildCloneManifests";
-import { FrontEndClone } from "../../../cli/commands/twin/clone/runFrontEndClone";
-import { testUpgrade } from "../../../cli/commands/twin/testUpgradeOnClone";
+} from "../../../cli/commands/upgradeTwin/clone/buildCloneManifests";
+import { FrontEndClone } from "../../../cli/commands/upgradeTwin/clone/runFrontEndClone";
+import { testUpgrade } from "../../../cli/commands/upgradeTwin/testUpgradeOnClone";
 import {
   generateSshKeys,
   renderSimulation,

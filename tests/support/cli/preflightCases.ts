@@ -1,10 +1,10 @@
 import { expect } from "chai";
+import type { PreflightContext } from "../../../cli/lib/preflight/contextAndClusterLookups";
 import {
   addSubject,
   type PreflightFinding,
   formatPreflightFindings,
 } from "../../../cli/lib/preflight/createAndFormatFindings";
-import type { PreflightContext } from "../../../cli/lib/preflight/sharedCheckHelpers";
 import type { JsonObject } from "../../../cli/lib/util/json";
 import {
   type FakeApiServer,

@@ -1,4 +1,7 @@
-import type { ImageRelease, UpgradeTarget } from "../../../cli/commands/twin/listFrontEndsToTest";
+import type {
+  ImageRelease,
+  UpgradeTarget,
+} from "../../../cli/commands/upgradeTwin/listFrontEndsToTest";
 import { KubeApi } from "../../../cli/lib/kubernetes/apiClient";
 import { type Json, type JsonObject, getObject } from "../../../cli/lib/util/json";
 import { resolveKubeContext } from "../../../components/kubeClient/resolveKubeconfigContext";

@@ -6,7 +6,7 @@ import { formatKubeContext } from "../../../../components/kubeClient";
 import { componentNameRule } from "../../../../components/validation";
 import { isLocalAddress } from "../../../lib/kubernetes/findLocalNode";
 import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
-import { findClass } from "../../../lib/preflight/sharedCheckHelpers";
+import { findClass } from "../../../lib/preflight/contextAndClusterLookups";
 import { getFailureReason } from "../../../lib/pulumi/cli/subprocess";
 import { getErrorMessage } from "../../../lib/util/errors";
 import { tryParseJson, type JsonObject, getObjects, getString } from "../../../lib/util/json";

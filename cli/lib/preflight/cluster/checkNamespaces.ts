@@ -2,8 +2,8 @@ import { getPodSecurityLevel } from "../../../../components/kubernetes";
 import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
 import { type JsonObject, getObject } from "../../util/json";
+import { type PreflightContext, usesHostNetwork } from "../contextAndClusterLookups";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
-import { type PreflightContext, usesHostNetwork } from "../sharedCheckHelpers";
 import { checkBarePodAdmission, checkPodAdmission } from "./checkPodAdmission";
 import { checkSccAccess } from "./openShiftScc";
 

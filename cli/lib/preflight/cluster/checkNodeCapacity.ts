@@ -3,8 +3,8 @@ import { getKind, getName, isTerminating } from "../../kubernetes/objectMetadata
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
 import { type JsonObject, getObjects, getString } from "../../util/json";
 import { formatList, formatMebibytes } from "../../util/messageFormatting";
+import type { PreflightContext } from "../contextAndClusterLookups";
 import { pass, warn, type PreflightFinding } from "../createAndFormatFindings";
-import type { PreflightContext } from "../sharedCheckHelpers";
 import { ownsPod, listDesiredPods, type DesiredPod } from "./listDesiredPods";
 import {
   matchesPodAffinity,

@@ -3,8 +3,8 @@ import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects, type DesiredState } from "../../pulumi/evaluateDesiredState";
 import { getErrorMessage } from "../../util/errors";
 import { type JsonObject, getObject, getObjects, getString } from "../../util/json";
+import { usesHostNetwork } from "../contextAndClusterLookups";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
-import { usesHostNetwork } from "../sharedCheckHelpers";
 import { checkSccAccess, describeSccRejection } from "./openShiftScc";
 
 /** A finding about a pod's admission. `PolicyRejection` marks a rejection that the update can't resolve. */

@@ -12,8 +12,8 @@ import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listFrontEndStatefulSets, listDesiredObjects } from "../../pulumi/evaluateDesiredState";
 import { type JsonObject, getObject, getObjects, getString, getValue } from "../../util/json";
 import { formatShortList } from "../../util/messageFormatting";
+import type { PreflightContext } from "../contextAndClusterLookups";
 import { fail, type PreflightFinding, pass, warn } from "../createAndFormatFindings";
-import type { PreflightContext } from "../sharedCheckHelpers";
 import { matchesNodeSelection, toleratesTaints } from "./matchPodsToNodes";
 
 /** Checks that all replicas are available, and that no single node's failure would stop the API. */

@@ -4,8 +4,8 @@ import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { describeTerminatingPvc } from "../../kubernetes/terminatingPvcRescueHint";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
 import { type JsonObject, getObject, getObjects, getString } from "../../util/json";
+import { findClass, type PreflightContext } from "../contextAndClusterLookups";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
-import { findClass, type PreflightContext } from "../sharedCheckHelpers";
 
 const backupVolume = "backup.repository.volume";
 

@@ -1,6 +1,6 @@
 import type { KubeApi } from "../../kubernetes/apiClient";
 import type { JsonObject } from "../../util/json";
-import { usesHostNetwork } from "../sharedCheckHelpers";
+import { usesHostNetwork } from "../contextAndClusterLookups";
 
 const group = "security.openshift.io";
 

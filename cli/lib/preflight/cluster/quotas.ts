@@ -2,8 +2,8 @@ import type { KubeApi } from "../../kubernetes/apiClient";
 import { getKind, getName } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects, type DesiredState } from "../../pulumi/evaluateDesiredState";
 import { getErrorMessage } from "../../util/errors";
+import type { PreflightContext } from "../contextAndClusterLookups";
 import { fail, type PreflightFinding } from "../createAndFormatFindings";
-import type { PreflightContext } from "../sharedCheckHelpers";
 
 /** Reports the objects that a ResourceQuota or LimitRange rejects. */
 export async function checkQuotas({ api, stack }: PreflightContext): Promise<PreflightFinding[]> {

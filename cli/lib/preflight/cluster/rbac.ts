@@ -1,7 +1,7 @@
 import type { ResourceAccess, KubeApi } from "../../kubernetes/apiClient";
 import { formatList } from "../../util/messageFormatting";
+import type { PreflightContext } from "../contextAndClusterLookups";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
-import type { PreflightContext } from "../sharedCheckHelpers";
 import {
   listGrantedPermissions,
   listRequiredPermissions,

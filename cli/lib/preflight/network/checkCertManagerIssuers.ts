@@ -2,8 +2,8 @@ import type { KubeApi } from "../../kubernetes/apiClient";
 import { getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
 import { type JsonObject, getObject, getString, getStrings, getValue } from "../../util/json";
+import { readCondition, type PreflightContext } from "../contextAndClusterLookups";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
-import { readCondition, type PreflightContext } from "../sharedCheckHelpers";
 
 const certManager = "cert-manager.io";
 

@@ -4,8 +4,8 @@ import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
 import { tryOrUndefined } from "../../util/errors";
 import { type JsonObject, getObject, getObjects, getString, getStrings } from "../../util/json";
+import type { PreflightContext } from "../contextAndClusterLookups";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
-import type { PreflightContext } from "../sharedCheckHelpers";
 
 // Matches the Prometheus alert, which fires 14 days before a certificate expires.
 const warningDays = 14;

@@ -2,8 +2,8 @@ import { getLoadBalancerAddresses } from "../../kubernetes/findFrontEndExecPod";
 import { getName } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
 import { getObjects, getString, getStrings } from "../../util/json";
+import { type PreflightContext, usesHostNetwork } from "../contextAndClusterLookups";
 import { warn, type PreflightFinding } from "../createAndFormatFindings";
-import { type PreflightContext, usesHostNetwork } from "../sharedCheckHelpers";
 import { isLoadBalancer } from "./loadBalancer";
 
 /** Warns about the sysctl that a pod with host networking can't set itself. */

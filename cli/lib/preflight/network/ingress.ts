@@ -2,8 +2,8 @@ import type { KubeApi } from "../../kubernetes/apiClient";
 import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
 import { type JsonObject, getObjects, getString } from "../../util/json";
+import { findClass, readCondition, type PreflightContext } from "../contextAndClusterLookups";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
-import { findClass, readCondition, type PreflightContext } from "../sharedCheckHelpers";
 
 const gatewayApi = "gateway.networking.k8s.io/v1";
 

@@ -2,8 +2,8 @@ import { getLoadBalancerAddresses } from "../../kubernetes/findFrontEndExecPod";
 import { getName } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects } from "../../pulumi/evaluateDesiredState";
 import { type JsonObject, getObjects, getString } from "../../util/json";
+import type { PreflightContext } from "../contextAndClusterLookups";
 import { pass, warn, type PreflightFinding } from "../createAndFormatFindings";
-import type { PreflightContext } from "../sharedCheckHelpers";
 
 /** Checks that the cluster has a load balancer, if the stack needs one. */
 export async function checkLoadBalancer(context: PreflightContext): Promise<PreflightFinding[]> {

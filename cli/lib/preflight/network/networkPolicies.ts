@@ -3,8 +3,8 @@ import { getName, getNamespace } from "../../kubernetes/objectMetadataHelpers";
 import { listDesiredObjects, type DesiredState } from "../../pulumi/evaluateDesiredState";
 import { type JsonObject, getObject, getObjects, getStrings, getValue } from "../../util/json";
 import { matchesLabelSelector } from "../cluster/matchPodsToNodes";
+import { type PreflightContext, usesHostNetwork } from "../contextAndClusterLookups";
 import { fail, type PreflightFinding, pass } from "../createAndFormatFindings";
-import { type PreflightContext, usesHostNetwork } from "../sharedCheckHelpers";
 
 type Direction = "Ingress" | "Egress";
 

@@ -4,8 +4,8 @@ import { findCommandPod } from "../../kubernetes/findFrontEndExecPod";
 import { getName } from "../../kubernetes/objectMetadataHelpers";
 import { listFrontEndStatefulSets } from "../../pulumi/evaluateDesiredState";
 import { getErrorMessage } from "../../util/errors";
+import type { PreflightContext } from "../contextAndClusterLookups";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
-import type { PreflightContext } from "../sharedCheckHelpers";
 
 /** The result of connecting to an LDAP server, as printed by the image's doctor/login.rb. */
 export interface LdapTestResult {

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import {
   formatConsistencyStatus,
   readConsistencyStatus,
-} from "../../../../../cli/commands/status/lastConsistencyCheck";
+} from "../../../../../cli/commands/status/lastHostConsistencyCheck";
 
 const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "one" };
 const time = "2026-01-02T03:04:05Z";

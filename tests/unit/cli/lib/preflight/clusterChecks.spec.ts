@@ -15,7 +15,7 @@ import {
 import {
   checkSshPort,
   checkSysctl,
-} from "../../../../../cli/lib/preflight/network/checkSshPortConflicts";
+} from "../../../../../cli/lib/preflight/network/checkSshPortConflictAndSysctl";
 import { checkLoadBalancer } from "../../../../../cli/lib/preflight/network/loadBalancer";
 import { type JsonObject, getString } from "../../../../../cli/lib/util/json";
 import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/cli/desiredState";

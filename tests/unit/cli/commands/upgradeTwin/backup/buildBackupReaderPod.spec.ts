@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { buildVerificationReader } from "../../../../../../cli/commands/twin/backup/buildBackupReaderPod";
-import type { UpgradeTarget } from "../../../../../../cli/commands/twin/listFrontEndsToTest";
+import { buildVerificationReader } from "../../../../../../cli/commands/upgradeTwin/backup/buildBackupReaderPod";
+import type { UpgradeTarget } from "../../../../../../cli/commands/upgradeTwin/listFrontEndsToTest";
 import { type JsonObject, getObjects, getString } from "../../../../../../cli/lib/util/json";
 
 const release = { version: "7.4.0", image: "cloud/one:7.4.0" };

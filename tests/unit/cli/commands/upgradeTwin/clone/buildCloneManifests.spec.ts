@@ -2,12 +2,12 @@ import { expect } from "chai";
 import {
   buildCurrentArgs,
   buildUpgradedArgs,
-} from "../../../../../../cli/commands/twin/clone/buildCloneComponentArgs";
+} from "../../../../../../cli/commands/upgradeTwin/clone/buildCloneComponentArgs";
 import {
   buildCloneManifests,
   withDatabasePassword,
-} from "../../../../../../cli/commands/twin/clone/buildCloneManifests";
-import type { UpgradeTarget } from "../../../../../../cli/commands/twin/listFrontEndsToTest";
+} from "../../../../../../cli/commands/upgradeTwin/clone/buildCloneManifests";
+import type { UpgradeTarget } from "../../../../../../cli/commands/upgradeTwin/listFrontEndsToTest";
 import { isFrontEnd } from "../../../../../../cli/lib/kubernetes/findFrontEndExecPod";
 import { getKind } from "../../../../../../cli/lib/kubernetes/objectMetadataHelpers";
 import {

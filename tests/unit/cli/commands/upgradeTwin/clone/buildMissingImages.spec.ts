@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { ensureCloneImages } from "../../../../../../cli/commands/twin/clone/buildMissingImages";
-import type { InterruptibleSession } from "../../../../../../cli/commands/twin/handleInterruptSignals";
-import type { UpgradeTarget } from "../../../../../../cli/commands/twin/listFrontEndsToTest";
+import { ensureCloneImages } from "../../../../../../cli/commands/upgradeTwin/clone/buildMissingImages";
+import type { InterruptibleSession } from "../../../../../../cli/commands/upgradeTwin/handleInterruptSignals";
+import type { UpgradeTarget } from "../../../../../../cli/commands/upgradeTwin/listFrontEndsToTest";
 import { KubeApi } from "../../../../../../cli/lib/kubernetes/apiClient";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildKubeconfig } from "../../../../../support/cli/cliHarness";

@@ -3,7 +3,7 @@ import { expect } from "chai";
 import {
   describeDriverChanges,
   parseDriverDigests,
-} from "../../../../../../cli/commands/twin/clone/compareCustomDrivers";
+} from "../../../../../../cli/commands/upgradeTwin/clone/compareCustomDrivers";
 
 const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
 const buildPackage = (version: string, files: Readonly<Record<string, string>>) =>

@@ -1,12 +1,15 @@
 import type { Writable } from "node:stream";
 import { expect } from "chai";
-import { stageAnnotation } from "../../../../../../cli/commands/twin/clone/buildCloneManifests";
-import { FrontEndClone } from "../../../../../../cli/commands/twin/clone/runFrontEndClone";
-import { findClones, deleteClones } from "../../../../../../cli/commands/twin/findAndDeleteClones";
+import { stageAnnotation } from "../../../../../../cli/commands/upgradeTwin/clone/buildCloneManifests";
+import { FrontEndClone } from "../../../../../../cli/commands/upgradeTwin/clone/runFrontEndClone";
+import {
+  findClones,
+  deleteClones,
+} from "../../../../../../cli/commands/upgradeTwin/findAndDeleteClones";
 import {
   runInterruptible,
   type InterruptibleSession,
-} from "../../../../../../cli/commands/twin/handleInterruptSignals";
+} from "../../../../../../cli/commands/upgradeTwin/handleInterruptSignals";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import {
   buildFrontEndStatefulSet,

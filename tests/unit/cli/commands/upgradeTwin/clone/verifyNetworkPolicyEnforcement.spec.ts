@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { verifyNetworkPolicies } from "../../../../../../cli/commands/twin/clone/verifyNetworkPolicyEnforcement";
-import type { InterruptibleSession } from "../../../../../../cli/commands/twin/handleInterruptSignals";
+import { verifyNetworkPolicies } from "../../../../../../cli/commands/upgradeTwin/clone/verifyNetworkPolicyEnforcement";
+import type { InterruptibleSession } from "../../../../../../cli/commands/upgradeTwin/handleInterruptSignals";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { expectRejection } from "../../../../../support/mocha/errors";
 

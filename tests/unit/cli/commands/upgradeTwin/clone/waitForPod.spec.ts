@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { BlockedPodTimer } from "../../../../../../cli/commands/twin/clone/waitForPod";
+import { BlockedPodTimer } from "../../../../../../cli/commands/upgradeTwin/clone/waitForPod";
 import { expectError } from "../../../../../support/mocha/errors";
 
 const unschedulable = "unschedulable: insufficient memory";

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import {
   formatUpgradeTest,
   type UpgradeSuccess,
-} from "../../../../../../cli/commands/twin/report/formatUpgradeTestResult";
+} from "../../../../../../cli/commands/upgradeTwin/report/formatUpgradeTestResult";
 
 const now = new Date("2026-12-22T12:00:00Z");
 const backup = { time: "2026-12-22T03:12:09Z", version: "7.2.0", seconds: 3 };

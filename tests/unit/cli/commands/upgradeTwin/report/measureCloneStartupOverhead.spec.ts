@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { getStartupOverhead } from "../../../../../../cli/commands/twin/report/measureCloneStartupOverhead";
+import { getStartupOverhead } from "../../../../../../cli/commands/upgradeTwin/report/measureCloneStartupOverhead";
 
 const buildStatus = (name: string, second: number) => {
   const startedAt = `2026-12-22T03:00:0${second}Z`;

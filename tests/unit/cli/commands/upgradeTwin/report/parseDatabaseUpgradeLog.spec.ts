@@ -3,7 +3,7 @@ import {
   parseDatabaseUpgrade,
   findMigratorFailure,
   describeMigratorFailure,
-} from "../../../../../../cli/commands/twin/report/parseDatabaseUpgradeLog";
+} from "../../../../../../cli/commands/upgradeTwin/report/parseDatabaseUpgradeLog";
 
 const buildLogLine = (second: number, text: string): string =>
   `2026-12-22T03:00:${String(second).padStart(2, "0")}.5Z ${text}`;
