@@ -24,6 +24,8 @@ export interface RecordedResource extends ResourceRequest {
   readonly dependencies: readonly string[];
   /** The inputs with secrets in plain text. */
   readonly revealedInputs: JsonObject;
+  /** Alias of `revealedInputs`. Comparisons with the deployments of earlier commits read this key. */
+  readonly open?: JsonObject;
 }
 
 /** Options of the mock providers. Default: an update in which the load balancer assigns 192.0.2.1. */
@@ -152,12 +154,14 @@ function recordRegistrations(resources: RecordedResource[], created: string[]): 
   const register = monitor.registerResource.bind(monitor);
   monitor.registerResource = (message, callback) => {
     const request = toResourceRequest(message);
+    const revealedInputs = withRevealedSecrets(request.inputs);
     resources.push({
       ...request,
       dependencies: message.getDependenciesList(),
       importId: message.getImportid(),
       inputs: withMaskedSecrets(request.inputs),
-      revealedInputs: withRevealedSecrets(request.inputs),
+      revealedInputs,
+      open: revealedInputs,
     });
     return register(message, (...response) => {
       created.push(`${getResourceClass(request.type)} ${request.name}`);
