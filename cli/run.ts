@@ -18,7 +18,7 @@ export function run(args: readonly string[]): void {
   const context: CommandContext = {
     execOptions: { cwd: process.cwd(), env: process.env },
     pulumi,
-    // Loading the Pulumi SDK dominates startup time, and few commands need it.
+    // Import the evaluator lazily, because it loads the Pulumi SDK, which is slow and which few commands need.
     evaluate: async (options) =>
       (await import("./lib/pulumi/evaluateDesiredState.js")).evaluateDesiredState(options),
     log: (text) => {

@@ -11,7 +11,8 @@ export function buildOutputs(
   const { oneadminPassword } = credentials;
   const { version, enrolment, recovery: { lease = false } = {} } = settings;
   const script = buildHostSetupScript({ version, ...enrolment, lease }, network, credentials);
-  // Depending on these IDs makes Pulumi create the provider's resources after the front-end, and delete them before it.
+  // Make `providerConfig` depend on the front-end, so that Pulumi creates OpenNebula resources after it and deletes
+  // them first.
   const dependencyIds = [start, ...network.services].map(({ id }) => id);
   const providerConfig = pulumi
     .all([endpoints, pulumi.secret(oneadminPassword), pulumi.all(dependencyIds)])
@@ -37,7 +38,7 @@ export function buildOutputs(
     providerConfig,
     caCertificate: tls.caCertificate,
     imageReference: runtime.image,
-    // Depend on the start Job, so that consumers wait for a ready front-end. Use its URN, which a preview knows.
+    // Make the output depend on the Job that waits for the pods, through its URN, which is known even in a preview.
     namespace: pulumi.all([scope.namespace, start.urn]).apply(([namespace]) => namespace),
   };
 }

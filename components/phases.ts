@@ -1,7 +1,6 @@
-// The phases in which the `OpenNebula` constructor declares its resources.
-//
-// A scope determines what a resource waits for. Each phase receives one context, and each context holds a single scope,
-// so a phase can't declare a resource in the wrong one. The results that phases pass on contain no scope.
+// The `OpenNebula` constructor declares its resources in three stages: at once, after the preflight check, and after
+// the front-end is ready. Each stage has a context type that carries the matching `dependsOn`, so the compiler catches
+// a resource that is declared in the wrong stage.
 
 import type * as pulumi from "@pulumi/pulumi";
 import type { OpenNebulaArgs } from "./args";
@@ -61,7 +60,7 @@ interface ReadyContext extends PhaseContext {
   readonly afterStart: Scope;
 }
 
-// The result of each phase includes the results of the earlier phases.
+// Each phase of the constructor returns its own resources together with those of the earlier phases.
 type Core = ReturnType<typeof createCore>;
 type Identity = ReturnType<typeof createIdentity>;
 type RestoreSource = ReturnType<typeof createRestoreSource>;
@@ -90,7 +89,7 @@ export function createCore({ afterPreflight, settings, runtime, volumes }: Prefl
   return { runtime, volumes, database, network };
 }
 
-/** Creates what a restore authenticates with: the pods' ServiceAccount and the backup passwords. */
+/** Creates the pods' ServiceAccount and the backup passwords, which a restore needs in order to read a backup. */
 export function createIdentity({ scope, settings, runtime, volumes }: BaseContext, core: Core) {
   return {
     ...core,

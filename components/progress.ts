@@ -10,7 +10,7 @@ export interface JobProgress {
   readonly urn: string;
   /** URN of the component that declares the Job. */
   readonly parent: string;
-  /** One line without control characters. */
+  /** The progress message: one line without control characters. */
   readonly text: string;
 }
 

@@ -43,7 +43,7 @@ export function collectWarnings(settings: Settings): string[] {
   ].flatMap((warnings) => warnings ?? []);
 }
 
-// `version` controls database upgrades, so it must match the version in the image.
+// Warns if the image's tag names another OpenNebula version than `version`, which controls database upgrades.
 function checkImageTagVersion({ version, image }: Settings): string | undefined {
   const { tag = "" } =
     typeof image.reference === "string" ? splitNameAndTag(image.reference.split("@")[0] ?? "") : {};
@@ -55,7 +55,7 @@ function checkImageTagVersion({ version, image }: Settings): string | undefined 
   return formatViolation("version", version, violation);
 }
 
-// Warns about signing keys fetched over plain HTTP: apt trusts all they sign, and only TLS verifies their origin.
+// Warns about a package signing key that is downloaded over plain HTTP, where an attacker could replace it.
 function checkPackageKeyUrls({ image, enrolment }: Settings): string[] {
   const imageKey = image.build?.packageKey;
   const hostsKey = enrolment.packageKey === imageKey ? undefined : enrolment.packageKey;
@@ -110,7 +110,7 @@ function checkHostNetworkHostname({ expose, hostname }: Settings): string | unde
   );
 }
 
-// Only a warning, because the URL may belong to a proxy outside this stack.
+// Warns if the scheme of the OneGate URL doesn't match the TLS setting. An external proxy may make that correct.
 function checkOnegateScheme(settings: Settings): string | undefined {
   const { onegateEndpoint, services, tls, tproxy } = settings;
   const isHttp = typeof onegateEndpoint === "string" && onegateEndpoint.startsWith("http:");
@@ -123,8 +123,7 @@ function checkOnegateScheme(settings: Settings): string | undefined {
   );
 }
 
-// If neither address is set, hypervisors use the Service's cluster IP. If both are set, assume that the user has set up
-// a route to the pod.
+// Warns if hypervisors probably can't reach the front-end, because it is only exposed inside the cluster.
 function checkFrontEndReachable(settings: Settings): string | undefined {
   const { expose, hostname, monitorAddress } = settings;
   const hypervisors = getIfKnown(settings.hypervisors) ?? [];
@@ -141,7 +140,7 @@ function checkFrontEndReachable(settings: Settings): string | undefined {
   );
 }
 
-// The issuer's type is stored in the cluster, so guess it from the name.
+// Warns if the issuer's name suggests a public ACME CA, which can't sign in-cluster names.
 function checkAcmeIssuer({ tls }: Settings): string | undefined {
   const name = getIfKnown(tls?.issuer?.name);
   if (name === undefined || tls?.publicNames === true) return undefined;
@@ -162,7 +161,7 @@ function checkIngressControllerAccess(settings: Settings): string | undefined {
   return 'access.proxies is unset, so the `ingress` or `gateway` controller can\'t reach Sunstone if it uses hostNetwork. List the controller, as in [{ namespace: "ingress-nginx" }], or as [{ range: … }] with the CIDR range of the nodes.';
 }
 
-// Only a warning, because a proxy outside this stack may forward to the Service.
+// Warns if the port of `publicUrl` isn't Sunstone's. An external proxy may make that correct.
 function checkPublicUrlPort(settings: Settings): string | undefined {
   const { ingress, gateway, expose, tls } = settings;
   const publicUrl = getIfKnown(settings.publicUrl);
@@ -183,7 +182,7 @@ function checkSshAgentResources({ services }: Settings): string | undefined {
   return "services.sshAgent.resources has no effect, because the SSH agent runs in the sshd container. Set `services.sshd.resources` for both.";
 }
 
-// Only a warning, because the access mode of an existing PVC isn't known here.
+// Warns that all replicas must be able to mount the restore PVC, whose access mode isn't known here.
 function checkRestoreVolume({ replicas, restore }: Settings): string | undefined {
   if (replicas === 1 || restore?.repository.volume === undefined) return undefined;
   return `restore.repository.volume is mounted by all ${replicas} replicas. Unless it is "ReadWriteMany", pods on other nodes stay pending. Copy the repository to such a volume, S3 or SFTP, or restore with \`replicas: 1\` and scale up afterward.`;

@@ -94,7 +94,7 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
   },
 };
 
-/** Other tools' command names for each of ours. Commander would suggest `destroy` for "deploy" and "restore". */
+/** Maps our commands to other tools' names for them. Spelling alone would suggest `destroy` for "deploy". */
 const equivalents: Readonly<Record<string, readonly string[]>> = {
   up: ["apply", "deploy", "install", "update", "upgrade"],
   preview: ["plan"],

@@ -123,7 +123,7 @@ function createCronJobs(
   common: Omit<JobArgs, "role" | "deadline">,
 ): void {
   const { schedule, verify, include, datastoresSchedule } = backup;
-  // `onedb fsck` exits if it cannot write its log.
+  // Mount a writable log directory, because `onedb fsck` exits if it cannot write its log.
   const log = { name: "log", mountPath: "/var/log/one" };
   const verification = {
     volumes: [...common.volumes, { name: log.name, emptyDir: {} }],

@@ -81,7 +81,7 @@ export function createRestore(
     ],
   };
   const job = createRestoreJob(scope, runtime, restore, source);
-  // Depending on the Job's UID defers the read until the Job has finished. A preview with an unknown UID reads nothing.
+  // Read the Secret only after the Job has filled it, by making the ID depend on the Job's UID.
   const id = pulumi.all([secret.id, job.metadata.uid]).apply(([secretId]) => secretId);
   const { data } = k8s.core.v1.Secret.get(
     `${name}-restored-credentials`,
@@ -138,7 +138,7 @@ function createRestoreJob(
   { secretName, env, volumes, volumeMounts }: RestoreSource,
 ): k8s.batch.v1.Job {
   const resource = `${scope.name}-restore`;
-  // The Job can access only this Secret.
+  // RBAC rule that lets the restore Job write the restored credentials to this Secret and no other.
   const rule = {
     apiGroups: [""],
     resources: ["secrets"],

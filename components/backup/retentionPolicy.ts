@@ -16,7 +16,7 @@ export interface Retention {
   keepYearly?: number;
 }
 
-/** With the default schedule, `keepLast` covers 2 hours. */
+/** Default retention policy. With the default schedule, `keepLast` covers 2 hours. */
 const defaultRetention: Retention = {
   keepLast: 30,
   keepHourly: 48,

@@ -11,7 +11,7 @@ import {
 
 const role = "backup-watchdog";
 
-// Backups work without the watchdog, so an image that lacks it is not an error.
+// Run the watchdog script only if the image has it. Older images don't, and backups work without it.
 const script = `[ ! -r /usr/local/lib/opennebula-kubernetes/roles/${role} ] || exec /usr/local/bin/entrypoint ${role}
 echo "This image is of an earlier release, which doesn't detect backups that can't be scheduled."`;
 

@@ -3,7 +3,7 @@ import { findNearestName } from "../util";
 import { isAtLeast, packagedDrivers, type Violation } from "../validation";
 import { parseOnecfgKey } from "./parseOnecfgKeyPath";
 
-// Files that the packages of 7.0 to 7.4 install, according to their sources.
+// Configuration files that OpenNebula's packages install, in versions 7.0 to 7.4.
 
 const etc =
   "auth/ldap_auth.conf auth/server_x509_auth.conf auth/x509_auth.conf defaultrc " +
@@ -27,7 +27,7 @@ const addedFiles: readonly (readonly [file: string, since: string])[] = [
 const variableDirectories =
   /^\/etc\/one\/(cli|fireedge\/sunstone)\/|^\/var\/lib\/one\/remotes\/etc\/vmm\/lxc\/profiles\//;
 
-/** The keys that each packaged file sets or documents in any of these versions. */
+/** Maps each of OpenNebula's configuration files to the keys that it sets or documents in versions 7.0 to 7.4. */
 export const knownKeys: ReadonlyMap<string, ReadonlySet<string>> = new Map(
   Object.entries({
     "/etc/one/oned.conf":
@@ -99,7 +99,7 @@ export function suggestFullPath(file: string): string {
   return legacyFiles[name] ?? found ?? `/etc/one/${name}`;
 }
 
-/** Returns a violation if the file is neither in this version's packages nor in `additionalFiles`. */
+/** Returns an error message if the file is neither shipped with this OpenNebula version nor in `additionalFiles`. */
 export function checkPackagedFile(
   version: string,
   file: string,
@@ -111,7 +111,7 @@ export function checkPackagedFile(
     : `is not a file of OpenNebula ${version}, and a missing file stops the pod from starting. ${suggestFullPath(file) === file ? "Check the name" : `Use "${suggestFullPath(file)}"`}.`;
 }
 
-/** Returns a violation if the packaged file doesn't mention the key. OpenNebula silently ignores unknown keys. */
+/** Returns an error message for a key that the default configuration file lacks. OpenNebula ignores such keys. */
 export function checkPackagedKey(
   version: string,
   file: string,

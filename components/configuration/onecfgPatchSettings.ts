@@ -134,9 +134,9 @@ export function findDeclaredDrivers(settings: readonly Setting[] = []): Declared
 
 /** The kinds of custom drivers that the user has declared. */
 export interface DeclaredDrivers {
-  /** Monitoring, in monitord.conf. */
+  /** True if monitord.conf declares a custom monitoring driver. */
   readonly im: boolean;
-  /** Virtualization, in oned.conf. */
+  /** True if oned.conf declares a custom virtualization driver. */
   readonly vm: boolean;
 }
 
@@ -219,7 +219,7 @@ const quotedFiles =
 
 function formatValue(file: string, value: string): string {
   const parsed = tryParseJson(value);
-  // Keep the original digits, because JavaScript would alter "1.10" and large integers.
+  // Keep a number's original text, because parsing it in JavaScript would alter "1.10" and large integers.
   if (typeof parsed === "number") return value.trim();
   if (parsed !== undefined && typeof parsed !== "string") return JSON.stringify(parsed);
   const text = parsed ?? value;

@@ -8,7 +8,7 @@ const monitord = "/etc/one/monitord.conf";
 /** A configuration key that the component sets, or whose packaged value it relies on. */
 interface ReservedKey {
   readonly file: string;
-  /** Levels of the key, compared without case, quotes and colons. */
+  /** Path of the key. It is compared ignoring case, quotes and colons. */
   readonly path: string;
   /** Why users can't set the key, and what to do instead. Completes a sentence about the key. */
   readonly reason: string;
@@ -49,13 +49,13 @@ const reservedKeys: readonly ReservedKey[] = [
   ...daemons.map(listDaemonKeys),
 ].flat();
 
-/** With multiple replicas, each pod gets a different timeout, so that they don't all start an election at once. */
+/** Raft settings that users can't override, because the component sets a different election timeout in each pod. */
 const raftKeys: readonly ReservedKey[] = [
   reserveForInput(oned, "RAFT/ELECTION_TIMEOUT_MS", "raft.electionTimeoutMilliseconds"),
   reserveForInput(oned, "RAFT/XMLRPC_TIMEOUT_MS", "raft.electionStaggerMilliseconds"),
 ].flat();
 
-/** Returns a violation if the key, or a key nested in it, is reserved by the component. */
+/** Returns an error message if the user may not set this key, or a key nested in it. */
 export function checkReservedKey(
   file: string,
   path: string,

@@ -127,13 +127,13 @@ function createOptionalVolumes(
   return volumes;
 }
 
-// Omit the file if there are no additional keys, because adding an empty one would restart the pods.
+// Builds the file with additional public keys. It is omitted if empty, because adding it would restart the pods.
 function buildAdditionalKeys(keys: pulumi.Output<string>[]): Data {
   if (keys.length === 0) return {};
   return { "further-ssh-public-keys": pulumi.all(keys).apply((lines) => `${lines.join("\n")}\n`) };
 }
 
-// Omit the variable until the first rotation, because adding it would restart the pods.
+// Builds the variable that rotates serveradmin's password. It is omitted until needed, to avoid a pod restart.
 function buildRotationEnv({ serveradminGeneration }: KeyRotationSettings): EnvVar[] {
   return serveradminGeneration === 1
     ? []

@@ -26,7 +26,7 @@ export interface KeySet {
 export interface FrontEndSecrets {
   readonly oneadminPassword: pulumi.Output<string>;
   readonly ssh: KeySet;
-  /** SSH keys that the stack generated, kept after a restore because hosts may trust them, not the restored key. */
+  /** Generated SSH keys that a restore has superseded. They are kept, because hosts may trust only these. */
   readonly previousSshKeys: readonly pulumi.Output<string>[];
   readonly host: KeySet;
   /** RSA key for encrypted monitoring, in PEM format. Undefined if `encryptMonitoring` is false. */
@@ -126,7 +126,7 @@ function createKeyPair(
   };
 }
 
-// Generates a key even for a restore, because resources are declared before the backup's contents are known.
+// Generates the monitoring key even if a backup is restored: Pulumi needs the resource before the backup is read.
 function createMonitorKey(
   { name, opts }: Scope,
   { monitorKeyGeneration }: KeyRotationSettings,

@@ -113,7 +113,7 @@ export function isRotatingKeys(rotation: KeyRotationSettings): boolean {
   return additionalKeys.length > 0 || hasLaterGeneration(generations);
 }
 
-/** Rejects generations for a user-supplied key. */
+/** Rejects rotation settings for a key that the user supplies, because only generated keys can be rotated. */
 function checkKeys(
   problems: Problems,
   settings: KeyRotationSettings,
@@ -129,7 +129,7 @@ function checkKeys(
   }
 }
 
-/** Rejects generations that have no effect, so that the user does not believe that a password was rotated. */
+/** Rejects password rotation settings that have no effect, so that the user doesn't rely on them. */
 function checkPasswords(
   problems: Problems,
   settings: KeyRotationSettings,
@@ -157,7 +157,7 @@ function checkPasswords(
   }
 }
 
-/** Returns true if any generation differs from the default, 1. */
+/** Returns true if a key or password has been rotated, that is, if any generation number isn't 1. */
 function hasLaterGeneration(generations: number | readonly number[]): boolean {
   return [generations].flat().some((generation) => generation !== 1);
 }
@@ -173,12 +173,12 @@ const generationsRule: Rule<number[]> = (value) => {
   return value.map(generationRule).find((violation) => violation !== undefined);
 };
 
-/** Returns the resource name for a generation. Generation 1 has no suffix. */
+/** Returns the resource name for one generation of a rotated key or password. Generation 1 has no suffix. */
 export function getGenerationName(name: string, generation: number): string {
   return generation === 1 ? name : `${name}-${generation}`;
 }
 
-/** Lists the generations to keep in the state: each valid one, and 9 predecessors that old backups may use. */
+/** Lists the password generations to keep in the state: the valid ones, and 9 earlier ones that old backups may use. */
 export function listRetainedGenerations(valid: readonly number[]): number[] {
   const all = valid.flatMap((last) =>
     Array.from({ length: Math.min(last, 10) }, (_, age) => last - age),
@@ -186,7 +186,7 @@ export function listRetainedGenerations(valid: readonly number[]): number[] {
   return [...new Set([1, ...all])].sort((a, b) => a - b);
 }
 
-/** Returns the generation in use, which is the first in the list. */
+/** Returns the active generation of a rotated key or password, which is the first in the list. */
 export function getCurrentGeneration<T>(generations: readonly T[]): T {
   const [first] = generations;
   if (first === undefined) throw new Error("keyRotation: A list of generations is empty.");

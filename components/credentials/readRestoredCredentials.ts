@@ -37,7 +37,7 @@ export function readRestoredCredentials(
 
 function readEntry(name: CredentialName, data: SecretData, supplied?: string): string {
   const key = secretKeys[name];
-  // Return a placeholder until the restore Job has filled the Secret. The container rejects the placeholder.
+  // Return a placeholder until the restore Job has filled the Secret. The pod refuses to start with a placeholder.
   if (data === undefined) return `placeholder-for-restored-${key}`;
   if (data[key] === undefined) {
     const message = `restore: The restore Job did not write ${key}. Check the Job's log.`;

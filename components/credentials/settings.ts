@@ -50,7 +50,7 @@ const commonPasswords = [
 // OpenNebula's clients cannot transmit characters outside Unicode's Basic Multilingual Plane.
 const supportedCharacters = /^(?!.*[\p{C}\p{Z}\u{10000}-\u{10ffff}]).+$/su;
 
-/** Validates oneadmin's password. The violation never contains the password. */
+/** Validates oneadmin's password. The error message never contains the password. */
 export const oneadminPasswordRule: Rule<string> = (value) => {
   if (!supportedCharacters.test(value)) {
     return "is not a valid OpenNebula password. Use printable characters without whitespace or emoji.";

@@ -42,7 +42,7 @@ function restoreLineBreaks(text: string): string {
 
 const magic = "openssh-key-v1\0";
 
-// The length-prefixed cipher name follows the magic string. It is "none" if the key has no passphrase.
+// Returns true if an OpenSSH private key is encrypted, that is, if its cipher name isn't "none".
 function hasPassphrase(base64: string): boolean {
   const key = Buffer.from(base64, "base64");
   const start = magic.length + 4;

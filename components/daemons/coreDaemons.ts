@@ -5,7 +5,7 @@ import { buildPortProbes, buildHealthProbe, startupTiming } from "./probes";
 
 export const defaultMonitorPort = 4124;
 
-/** Allows six hours, because the oned container first upgrades the database schema, which must not be interrupted. */
+/** Startup probe timing for oned: up to six hours, because a database schema upgrade must not be interrupted. */
 const schemaUpgradeTiming = { ...startupTiming, failureThreshold: 6 * 3600 };
 
 export const oned = {
@@ -52,7 +52,7 @@ export const oned = {
   ],
   probes: {
     startupProbe: buildHealthProbe("oned", schemaUpgradeTiming),
-    // Without its database, oned keeps running but stops responding. This detects it within 30 seconds.
+    // oned keeps running but stops responding if its database is down. The readiness probe detects this within 30 s.
     readinessProbe: buildHealthProbe("oned", { periodSeconds: 10, failureThreshold: 2 }),
     // A hung oned ignores SIGTERM, so keep the grace period short.
     livenessProbe: buildHealthProbe("oned-lives", {
@@ -73,7 +73,7 @@ export const tls = {
   probes: buildPortProbes("tls", 20),
 } as const satisfies Daemon;
 
-/** Shares the sshd container, because init containers and sidecars start sequentially and each adds about a second. */
+/** The SSH agent. It runs in the sshd container, because each additional sidecar delays the pod's start by a second. */
 export const sshAgent = {
   name: "ssh-agent",
   key: "sshAgent",

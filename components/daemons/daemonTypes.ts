@@ -15,7 +15,7 @@ export interface DaemonPort {
   /** Name of the container port; both Services target it by this name. */
   readonly name: string;
   readonly number: number;
-  /** Default: TCP. */
+  /** Transport protocol of the port. Default: TCP. */
   readonly protocol?: Protocol;
   /** Description of the port's clients, for the documentation. */
   readonly usedBy: string;
@@ -47,8 +47,7 @@ export type Audience = "hypervisors" | "clients";
 export type Scheme = "http" | "https";
 
 /**
- * What a daemon needs besides its home directory, configuration and drivers: the database credentials, the SSH host
- * key, or the hosts file that enrollment maintains.
+ * The extra volumes that a daemon mounts: the database credentials, the SSH host key, or the hypervisors' hosts file.
  */
 export type DaemonNeed = "database" | "hostKey" | "hosts";
 
@@ -87,7 +86,7 @@ export interface Daemon<Name extends string = string> {
   readonly proxied?: readonly string[];
   /** Whether the daemon must start before oned and stop after it, so that running transfers can finish. */
   readonly sidecar?: true;
-  /** The input that enables the daemon. The code for that input, not the pod builder, adds the daemon's container. */
+  /** The input that enables this daemon. The module for that input then adds the daemon's container to the pod. */
   readonly runsWith?: "tls";
   /** Name of the daemon whose container this daemon shares. */
   readonly within?: string;
@@ -96,6 +95,6 @@ export interface Daemon<Name extends string = string> {
   readonly ports: readonly DaemonPort[];
   readonly needs?: readonly DaemonNeed[];
   readonly configuration?: DaemonConfiguration;
-  /** Probes must be cheap, because they run continuously. A daemon that exits is restarted even without a probe. */
+  /** The container's probes. They must be cheap, because they run continuously. */
   readonly probes: Probes;
 }

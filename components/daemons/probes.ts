@@ -24,7 +24,7 @@ export function buildPortProbes(daemon: string, periodSeconds: number): Probes {
   };
 }
 
-/** The largest threshold that Kubernetes accepts. At one probe every 30 seconds, it lasts 2,000 years. */
+/** The largest `failureThreshold` that Kubernetes accepts, for a probe that must never restart its container. */
 const maxFailureThreshold = 2 ** 31 - 1;
 
 /** Returns the probes of a daemon's container. With the "warn" policy, they don't affect the pod's readiness. */

@@ -87,7 +87,7 @@ function createServer(
   // Ignore `podManagementPolicy`, because changing this immutable field would replace an existing server.
   const options = { ...opts, ignoreChanges: ["spec.podManagementPolicy"] };
   const server = new k8s.apps.v1.StatefulSet(resource, { metadata, spec }, options);
-  // Taking the host from the StatefulSet makes the front-end wait until the server is ready.
+  // Derive the host name from the database's StatefulSet, so that Pulumi deploys the front-end after the database.
   const { frontEnd: existingSecret } = secretNames;
   return { ...databaseDefaults, host: server.metadata.name, existingSecret, ...source };
 }

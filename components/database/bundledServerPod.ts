@@ -35,7 +35,7 @@ const environment = [
   { name: "MARIADB_AUTO_UPGRADE", value: "1" },
 ];
 
-// Exec probes, because the server's NetworkPolicy may block the kubelet.
+// Use exec probes rather than TCP probes, because the database's NetworkPolicy may block the kubelet.
 const connected = { exec: { command: ["healthcheck.sh", "--connect"] } };
 const initialized = { exec: { command: [...connected.exec.command, "--innodb_initialized"] } };
 
@@ -69,8 +69,8 @@ function buildServerContainer(
   { reference, resources }: BundledDatabaseSettings,
 ): Container {
   return {
-    // Do not rename to "mariadb". Earlier releases used that name with a different probe type, and the API server would
-    // merge the two probes and reject the result.
+    // Don't rename this container to "mariadb". Earlier releases used that name with another probe type, and the API
+    // server would merge the two probes and reject the result.
     ...buildContainerSpec("server", { image: reference, pullPolicy }),
     args: serverArgs,
     env: environment,

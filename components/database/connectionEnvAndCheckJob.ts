@@ -66,7 +66,7 @@ export function createDatabaseCheck(
 ): pulumi.Resource | undefined {
   if (connection === undefined) return undefined;
   const { existingSecret: secretName } = connection;
-  // Optional, so that the Job reports a missing Secret instead of leaving its pod pending.
+  // Mount the Secret as optional, so that the Job reports a missing Secret instead of leaving its pod pending.
   const secret = { secretName, defaultMode: 0o440, optional: true };
   const role = "database-check";
   return createJob(scope, buildTruncatedName(maxJobNameLength, scope.name, role), runtime, {

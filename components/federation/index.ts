@@ -156,8 +156,7 @@ export function createFederation(
   return { prepare: { env }, oned: { env } };
 }
 
-// Zones replay the master's SQL, and SQLite and MariaDB escape apostrophes differently. If the master is in another
-// program, the image checks its backend before the zone joins.
+// Requires the same database backend as the federation's master, because zones replay its SQL statements.
 function requireSameBackend(
   name: string,
   master: pulumi.Input<string>,

@@ -100,7 +100,7 @@ function warnAboutDeferredHosts({ recovery, hypervisors }: HostConfigSettings): 
   });
 }
 
-// Reads the attempt count of the last `up`. While hosts are waiting or out of date, each `up` starts a new Job.
+// Reads how often host enrollment has been attempted. Each `up` retries while some hosts are still pending.
 function readLastAttempt(scope: Scope, result: k8s.core.v1.ConfigMap): pulumi.Output<number> {
   const name = `${scope.name}-hypervisors-last`;
   return k8s.core.v1.ConfigMap.get(name, result.id, getLookupOptions(scope)).data.apply(
@@ -128,7 +128,7 @@ function warnAboutUnavailableHosts(outcome: pulumi.Output<[EnrollmentResult, str
   });
 }
 
-// Depending on the Job's UID defers the read until the Job has finished. A preview with an unknown UID reads nothing.
+// Reads the enrollment Job's result from its ConfigMap. Depending on the Job's UID defers the read until it ends.
 function readResult(
   scope: Scope,
   result: k8s.core.v1.ConfigMap,

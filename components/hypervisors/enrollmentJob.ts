@@ -52,12 +52,12 @@ export function buildEnrollmentPlan(
   return pulumi.jsonStringify({
     manage: hypervisors !== undefined,
     hosts: mapInput(hypervisors ?? [], toPlanHosts),
-    // Images of earlier releases require this property.
+    // Write null instead of omitting `onFailure`, because images of earlier releases require the property.
     onFailure: onFailure ?? null,
     timeoutSeconds,
     preflight,
     ...(lease && { lease }),
-    // The private key is passed separately, in a Secret.
+    // The hosts' SSH login. Its private key is passed separately, in a Secret.
     ...(login && {
       login: {
         user: login.user,
@@ -68,7 +68,7 @@ export function buildEnrollmentPlan(
       },
     }),
     hostname: omitAutoAddress(network.hostname),
-    // Omit the active keys: the front-end reads them from its Secrets, even if another tool wrote those.
+    // Pass only the additional keys of a rotation. The front-end reads the active keys from its Secrets.
     furtherKeys: { ssh: ssh.valid.slice(1), host: host.valid.slice(1) },
     monitor: { address: omitAutoAddress(network.monitorAddress), port: monitorPort },
     onegate: { address: network.onegateRemoteAddr, port: onegateServicePort },
@@ -115,7 +115,7 @@ export function createEnrollmentJob(
   const { enrolment, hypervisors = [] } = settings;
   const resultName = result.metadata.name;
   const statefulSetName = frontEnd.statefulSet.metadata.name;
-  // A Job runs once. Changing the digest replaces the Job, so that it runs again.
+  // A Job runs only once, so include a digest of its inputs: a change replaces the Job, which then runs again.
   const digest = pulumi
     .all([getHostConfigDigest(settings, frontEnd), attempt])
     .apply(([hostConfig, count]) => (count === 0 ? hostConfig : `${hostConfig}-${count}`));

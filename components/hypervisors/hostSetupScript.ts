@@ -8,7 +8,7 @@ import { auto } from "../validation";
 
 /** The OpenNebula version and package repository for a host. */
 export interface HostPackageSource {
-  /** Same format as the `version` input. */
+  /** OpenNebula version to install, in the same format as the `version` input. */
   readonly version: string;
   readonly packageRepository: string;
   readonly packageKey: string;
@@ -21,7 +21,7 @@ export interface HostSetupOptions extends HostPackageSource {
   readonly lease?: boolean;
 }
 
-/** Returns the lines that these files in ~oneadmin/.ssh need on a host, for all valid keys. */
+/** Returns the lines that a host's authorized_keys and known_hosts files need in order to trust the front-end. */
 function getTrustedLines(
   { hostname }: Pick<Addresses, "hostname">,
   { ssh, host }: FrontEndSecrets,

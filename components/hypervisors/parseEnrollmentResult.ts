@@ -26,7 +26,7 @@ export function parseHypervisorStates(data: EnrollmentResult): HypervisorState[]
   return parseHostRecords(data).map(toHypervisorState);
 }
 
-/** Lists hosts that have not yet authorized the front-end ("waiting") or that missed changes ("missed"). */
+/** Lists the hosts that haven't authorized the front-end yet ("waiting"), or were down during an update ("missed"). */
 export function listHostsByStatus(
   data: EnrollmentResult,
   status: "waiting" | "missed",
@@ -36,7 +36,7 @@ export function listHostsByStatus(
     .map(toHypervisorState);
 }
 
-/** Returns the number of Jobs that finished while hosts were waiting or had missed changes. */
+/** Returns how many enrollment Jobs have finished while some hosts were still pending or out of date. */
 export function getEnrollmentAttempt(data: EnrollmentResult): number {
   const attempt = parseHostRecords(data)[0]?.get("attempt");
   return typeof attempt === "number" ? attempt : 0;

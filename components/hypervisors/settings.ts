@@ -128,7 +128,7 @@ function checkHosts(
   });
 }
 
-// DNS names are case-insensitive but OpenNebula's host names are not, so one server could become two hosts.
+// Rejects host names that differ only in case, which OpenNebula would treat as two hosts for one server.
 function checkDuplicateHost(
   problems: Problems,
   path: string,
@@ -157,7 +157,7 @@ function checkDuplicateHost(
   else problems.add(`${path}.address`, address, violation, "Duplicate");
 }
 
-// With a shared device, fencing one host would power off the other, and VMs would run twice (split-brain).
+// Rejects a fencing device that two hosts share, because fencing one would power off the other instead.
 function checkSharedFencingDevice(
   problems: Problems,
   path: string,

@@ -124,7 +124,7 @@ export function applyContainerLimits(
   }));
 }
 
-// Kubernetes rejects a limit that is lower than the request.
+// Raises each limit to at least the container's request, because Kubernetes rejects a lower limit.
 function raiseToRequests(limits: ContainerLimits, requests: ContainerLimits = {}): ContainerLimits {
   const higher = Object.entries(requests).filter(([name, request]) => {
     const limit = limits[name];

@@ -67,7 +67,7 @@ export const noSidecarLabels = { "sidecar.istio.io/inject": "false" };
 
 export function buildJobSpec(scope: Scope, runtime: Runtime, job: JobArgs): JobSpec {
   return {
-    // Don't retry: it would fail the same way, and Pulumi sees a failure only at this limit or the deadline.
+    // Don't retry the Job: it would fail the same way, and Pulumi reports a failure only after the last retry.
     backoffLimit: 0,
     ...(job.isLongRunning === true ? { podFailurePolicy: drainPolicy } : {}),
     activeDeadlineSeconds: job.deadline,

@@ -97,7 +97,7 @@ function checkToleration(problems: Problems, property: string, toleration: Toler
   });
 }
 
-/** Prefers the front-end pod's node, which has its volumes and image. Not required, as that pod may not exist. */
+/** Builds a preferred affinity for the node of the front-end pod, which already has the volumes and the image. */
 export function buildFrontEndAffinity(
   scope: Pick<Scope, "name">,
   { scheduling: { affinity } }: { readonly scheduling: Scheduling },

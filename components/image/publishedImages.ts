@@ -10,7 +10,7 @@ export interface PublishedImages {
   readonly digests: Readonly<Record<string, string>>;
 }
 
-/** Written by the release process, which builds the images before the package. */
+/** File that lists the images of this release. The release process writes it after pushing them. */
 export const publishedImagesFile = join("release", "images.json");
 
 let cached: PublishedImages | undefined;

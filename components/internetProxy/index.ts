@@ -51,7 +51,7 @@ export function resolveInternetProxy(
   problems: Problems,
   proxy: InternetProxy | undefined,
 ): InternetProxy | undefined {
-  // Treat the URL as secret, because a rejected URL may contain a password.
+  // Treat the proxy URL as secret, so that a validation error doesn't print a password in it.
   const url = { rule: proxyRule, isSecret: true };
   return proxy && checkFields(problems, "internetProxy", proxy, { url, except: noProxyEntryRule });
 }

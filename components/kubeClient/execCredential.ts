@@ -96,7 +96,7 @@ class ExecPlugin implements Authenticator {
     this.isAccepted = true;
   }
 
-  // Discards the credential after a 401, once for concurrent requests, and only if the server ever accepted it.
+  // Discards the cached credential after a 401 response, and returns true if retrying with a new one may succeed.
   renew(startTime: number): boolean {
     if (startTime < this.renewedAt) return true;
     if (!this.isAccepted) return false;

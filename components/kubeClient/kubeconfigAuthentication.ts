@@ -11,7 +11,7 @@ export async function loadKubeconfigInto(
   client: KubeConfig,
   kubeconfig: JsonObject,
 ): Promise<Authenticator | undefined> {
-  // The client supports fewer features than kubectl, so give it an adapted copy of only the current context.
+  // Give the Kubernetes client a simplified copy of the current context, because it supports less than kubectl does.
   const findEntry = (kind: string, name: string | undefined): JsonObject =>
     getObject(
       getObjects(kubeconfig, `${kind}s`).find((entry) => entry["name"] === name),
@@ -84,7 +84,7 @@ function buildImpersonationHeaders(user: JsonObject): Record<string, string | st
   return uid === undefined ? headers : { ...headers, "Impersonate-Uid": uid };
 }
 
-/** Values of a repeated header. Converts to a string as its last value. */
+/** The values of a repeated HTTP header. Converting the list to a string yields its last value. */
 class HeaderValues extends Array<string> {
   override toString(): string {
     return this.at(-1) ?? "";

@@ -40,7 +40,7 @@ export async function openRestClient(settings: ProviderSettings, environment: Pr
     };
     await config.applyToHTTPSOptions(options);
     const request = send(server + path, options);
-    // Ignore the error event: a timeout while the body is read also rejects `text` below, which reports it.
+    // Ignore the request's error event, because reading the response body below reports the same error.
     request.on("error", () => undefined);
     const [response] = (await once(request.end(payload), "response")) as [IncomingMessage];
     return { status: response.statusCode ?? 0, body: tryParseJson(await text(response)) };

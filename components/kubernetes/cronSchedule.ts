@@ -25,7 +25,7 @@ const macros = /^@(yearly|annually|monthly|weekly|daily|midnight|hourly)$/;
 
 const everyPattern = /^@every ((?:[0-9]+(?:\.[0-9]+)?(?:h|m|s))+)$/;
 
-/** Long enough for a schedule that lists every minute, hour and day. */
+/** Maximum length of a cron schedule. It allows a schedule that lists every minute, hour and day. */
 const maxLength = 500;
 
 /** Accepts the schedule formats of a Kubernetes CronJob. */
@@ -44,7 +44,7 @@ export const scheduleRule: Rule<string> = (value) => {
 
 /** Suggests cron schedules for a time of day, Sunday as 7, or the syntax of another scheduler. */
 function suggestSchedules(value: string): string[] {
-  // AWS uses cron(…) and rate(1 day), and Jenkins uses H for any minute.
+  // Also recognize the schedule syntax of AWS, cron(…) and rate(1 day), and the "H" of Jenkins.
   const text = value
     .trim()
     .toLowerCase()
@@ -73,7 +73,7 @@ function suggestSchedules(value: string): string[] {
       : []),
     ...(/^every (hour|week|month)$/.test(text) ? [`@${text.slice(6)}ly`] : []),
     ...(parts.length === 5 ? [[parts[0], hours, ...parts.slice(2, 4), days].join(" ")] : []),
-    // Other schedulers append a year or prepend seconds.
+    // Try dropping a field, because other schedulers append a year or prepend seconds.
     ...(/^cron/i.test(value) || /^\d+ \d+ \* \* \* \*$/.test(text)
       ? [parts.slice(0, 5).join(" ")]
       : []),
@@ -175,7 +175,7 @@ function parseEverySeconds(schedule: string): number | undefined {
   return seconds >= 1 ? Math.round(seconds) : undefined;
 }
 
-// Enough runs to reach a recurring gap in the schedule, such as a night or a weekend.
+// Number of runs to sample when looking for a schedule's longest gap, such as a night or a weekend.
 const sampleRuns = 2000;
 
 /** Returns the longest interval between two runs in seconds, or undefined if there are fewer than two runs. */

@@ -60,7 +60,8 @@ export function createScope(
 ): Scope {
   const { name, version, namespace, labels, annotations, timeZone } = settings;
   const hooks = mergeHooks(explainExistingObject(name), transferFieldsAfterCreate(name, cluster));
-  // Updates replace Jobs and Secrets, which `protect` would forbid. The deletion guard protects all children instead.
+  // Don't let children inherit `protect`, because updates must replace Jobs and Secrets. One dedicated child resource
+  // blocks deletion instead.
   const opts = { parent: component, protect: false, hooks };
   const scope: Scope = {
     name,

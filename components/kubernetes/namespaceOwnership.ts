@@ -37,8 +37,8 @@ export function getPodSecurityLevel({ labels = {} }: LiveNamespace): string {
   return labels[enforceLabel] ?? "privileged";
 }
 
-// Returns true if the patch created the namespace, judging by `managedFields`: the creator has owned the name label since
-// the creation time. A later patch of that label shares ownership, but has no timestamp because it changed nothing.
+// Returns true if our patch created the namespace, as opposed to finding it. The evidence is a `managedFields` entry
+// for the name label whose timestamp equals the creation time.
 function isCreatedByPatch({ creationTimestamp = "", managedFields = [] }: LiveNamespace): boolean {
   const createdAt = Date.parse(creationTimestamp);
   const owners = managedFields.filter(({ fieldsV1 = {} }) =>

@@ -10,7 +10,7 @@ export interface DeclaredClaim {
   readonly name: pulumi.Output<string>;
   /** UID in the Pulumi state. Empty in a preview that changes the PVC, and in rendered manifests. */
   readonly uid: pulumi.Output<string>;
-  /** Unknown in a preview that creates the PVC. */
+  /** ID of the PVC resource. It is unknown in a preview that creates the PVC. */
   readonly id: pulumi.Output<string>;
   /** True if the PVC outlives `destroy`. */
   readonly retain: boolean;
@@ -29,11 +29,11 @@ export interface Scope extends ClusterAccess {
   /** Time zone of schedules; undefined for the time zone of the kube-controller-manager. */
   readonly timeZone?: string | undefined;
   readonly opts: pulumi.CustomResourceOptions;
-  /** Resources that everything in this scope waits for. */
+  /** Resources on which every resource that is created with these options depends. */
   readonly steps?: readonly Step[];
-  /** The PVCs declared so far. */
+  /** The PVCs that the component has declared so far. */
   readonly claims: DeclaredClaim[];
-  /** False if each pod needs a controller. A promise if the cluster has to be queried. */
+  /** False if the cluster rejects pods without a controller. A promise if the cluster has to be queried. */
   readonly acceptsBarePods: boolean | Promise<boolean>;
 }
 
@@ -43,7 +43,7 @@ export type ScopeSettings = Pick<
   "name" | "version" | "namespace" | "labels" | "annotations" | "timeZone"
 >;
 
-/** Returns a scope whose resources also depend on `steps`. */
+/** Returns a copy of the shared resource options that also depends on `steps`. */
 export function withDependencies(scope: Scope, ...steps: (Step | undefined)[]): Scope {
   const all = [...(scope.steps ?? []), ...steps.filter((step) => step !== undefined)];
   const resources = all.filter((step) => pulumi.Resource.isInstance(step));
@@ -55,7 +55,7 @@ export function withDependencies(scope: Scope, ...steps: (Step | undefined)[]): 
   return { ...scope, steps: all, opts: { ...scope.opts, dependsOn } };
 }
 
-/** Returns a scope whose resources also have these hooks. */
+/** Returns a copy of the shared resource options with additional resource hooks. */
 export function withHooks(scope: Scope, ...bindings: pulumi.ResourceHookBinding[]): Scope {
   return { ...scope, opts: { ...scope.opts, hooks: mergeHooks(scope.opts.hooks, ...bindings) } };
 }

@@ -60,7 +60,7 @@ export async function transferFields(cluster: Cluster, outputs: unknown): Promis
     if (patch === undefined) return;
     const response = await cluster.request("PATCH", path, patch, "application/json-patch+json");
     if (response.status === 200) return;
-    // A `test` operation fails if a controller has reordered the entries meanwhile.
+    // Retry on 422, which means that a controller has reordered `managedFields` since the JSON patch was built.
     if (response.status !== 422 || attempt === 3) throw toError(response);
   }
 }

@@ -31,12 +31,12 @@ export function createLogin(scope: Scope, login: LoginSettings = {}): LoginPart 
   };
 }
 
-// Marks all changes secret, as some hold a password. This also makes `settings` for those keys apply after them.
+// Builds a configuration change for authentication. All are marked secret, because some contain a password.
 function buildChange(file: string, path: string, value: pulumi.Input<string>): ResolvedSetting {
   return { file, path, value, action: SettingAction.Set, secret: true };
 }
 
-// oned's authentication timeout is 90 seconds. The remainder covers driver startup and group lookups.
+// Total timeout of all LDAP servers. It leaves 10 of oned's 90 seconds for driver startup and group lookups.
 const totalTimeoutSeconds = 80;
 
 function buildLdapChanges(directories: readonly LdapSettings[]): ResolvedSetting[] {

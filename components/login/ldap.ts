@@ -131,7 +131,7 @@ export function resolveLdapDirectory(
     {
       hosts: { rule: ldapHostRule(hostNetwork), isAddress: true },
       port: portRule,
-      // The value could be a private key by mistake, so it is never shown.
+      // Never print an invalid CA certificate in an error, because the user may have passed a private key by mistake.
       caCertificate: certificateInput,
       timeoutSeconds: timeoutRule,
       user: yamlStringRule,

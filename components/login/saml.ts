@@ -96,7 +96,7 @@ const rules = {
   signInUrl: urlRule,
   identityProviders: {
     issuer: yamlStringRule,
-    // The value could be a private key by mistake, so it is never shown.
+    // Never print an invalid certificate in an error, because the user may have passed a private key by mistake.
     certificate: { ...certificateInput, rule: singleCertificateRule },
     groupField: attributeRule,
     group: yamlStringRule,

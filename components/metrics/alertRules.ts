@@ -101,7 +101,7 @@ function buildHostAlerts(
 const checkHint =
   "Run `npx opennebula-kubernetes check` to list the findings, and add `--repair` to fix them.";
 
-/** Alerts from the front-end's failover forecast (the first one, with `recovery`) and its daily consistency check. */
+/** Alerts about VMs that couldn't fail over, and about findings of the daily consistency check. */
 const checkAlerts: readonly Alert[] = [
   {
     severity: "warning",
@@ -157,7 +157,7 @@ function buildVolumeAlerts(
   namespace: string,
   name: string,
 ): Alert[] {
-  // These metrics exist only if Prometheus scrapes the kubelets. The exporter measures the data volume itself.
+  // Select the kubelets' volume metrics, which exist only if Prometheus scrapes the kubelets.
   const matcher = `{namespace="${namespace}",persistentvolumeclaim=~"(data-)?${name}-(backup|vm-backup|database).*"}`;
   const [free = "", size = ""] = ["available", "capacity"].map(
     (kind) => `kubelet_volume_stats_${kind}_bytes${matcher}`,

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 /** The subset of a Grafana panel that the dashboard uses. */
 interface Panel {
   readonly title: string;
-  /** Default: "timeseries". */
+  /** Grafana panel type. Default: "timeseries". */
   readonly type?: "state-timeline";
   readonly unit: string;
   readonly expr: string;

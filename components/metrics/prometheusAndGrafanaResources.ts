@@ -26,7 +26,7 @@ interface MonitoringSettings extends AlertRuleSettings {
   readonly access?: AccessSettings;
 }
 
-/** Creates the resources for Prometheus and Grafana, and returns the exporter's pod part. No-op without `metrics`. */
+/** Creates the resources for Prometheus and Grafana, and returns the exporter's container. No-op without `metrics`. */
 export function createMetrics(
   scope: Scope,
   runtime: Runtime,
@@ -68,7 +68,7 @@ function createService(scope: Scope, replicas: number, metrics: MetricsSettings)
   };
   const spec = {
     clusterIP: "None",
-    // The exporter must stay reachable to report that oned is down.
+    // Publish unready pods too, because the exporter must stay reachable in order to report that oned is down.
     publishNotReadyAddresses: true,
     selector: getClientSelector({ name, replicas }),
     ports: [{ name: portName, port: number, targetPort: portName, protocol: "TCP" }],

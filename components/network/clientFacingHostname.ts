@@ -34,12 +34,12 @@ export function listCertificateNameWarnings(settings: NetworkSettings): string[]
   ];
 }
 
-// The names in a user-supplied certificate are unknown, and rarely include the load balancer's address.
+// Returns true if the user supplies the TLS certificate, which probably doesn't cover the load balancer's address.
 function hasUnknownCertificateNames({ tls, expose }: NetworkSettings): boolean {
   return tls?.certificateSecret !== undefined && hasExternalAddress(expose);
 }
 
-// Behind an Ingress or a Gateway, the host of `publicUrl` serves only Sunstone, not the other ports.
+// Lists the host of `publicUrl` if it reaches all ports. Behind an Ingress or a Gateway, it serves only Sunstone.
 function listDirectPublicHosts(settings: NetworkSettings): pulumi.Input<string>[] {
   return hasIngressOrGateway(settings) ? [] : listPublicHosts(settings.publicUrl);
 }

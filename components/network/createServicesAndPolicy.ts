@@ -50,7 +50,7 @@ export function createNetwork(
     headlessService,
     services,
     endpoints: buildEndpoints(settings, getClientHost(settings, addresses.clientAddress)),
-    // An empty variable keeps the packaged default.
+    // If one of these environment variables is empty, the pod keeps OpenNebula's default for that setting.
     env: [
       { name: "OPENNEBULA_HOSTNAME", value: omitAutoAddress(addresses.hostname) },
       { name: "OPENNEBULA_MONITOR_ADDRESS", value: omitAutoAddress(addresses.monitorAddress) },

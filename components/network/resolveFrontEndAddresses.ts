@@ -58,13 +58,12 @@ export function resolveAddresses(
   const isSingle = settings.replicas === 1;
   // A single pod has a stable DNS name, which resolves before the Service has any endpoint.
   const pod = isSingle ? getPodDnsName(settings) : service;
-  // Default to the Service for several replicas: "auto" (the SSH source address) is one pod or node, not the leader.
+  // With several replicas, send monitoring data to the Service, because "auto" could pick a pod that isn't the leader.
   const monitored = resolveInput(settings.monitorAddress, () =>
     withDefault(inCluster, isSingle ? auto : service),
   );
   return {
-    // An IPv6-only load balancer works for monitoring, but not for scp's `host:path`. Load balancers of local clusters
-    // may report "localhost".
+    // Default `hostname` to the load balancer's address, unless that is "localhost" or IPv6, which scp can't use.
     hostname: resolveInput(settings.hostname, () =>
       balancer === undefined
         ? withDefault(inCluster, pod)
@@ -92,7 +91,7 @@ function findClusterIp(
 ): pulumi.Output<string | undefined> | undefined {
   const isExplicit = hostname !== undefined || monitorAddress !== undefined;
   if (getIfKnown(hypervisors)?.length === 0 || isExternal(expose) || isExplicit) return undefined;
-  // scp doesn't accept IPv6, and an offline evaluation has no cluster that assigns an IP.
+  // Ignore an IPv6 cluster IP, which scp can't use, and a missing one, as in an offline evaluation.
   return service?.spec.clusterIP.apply((ip: string | undefined) =>
     ip !== undefined && isIPv4(ip) ? ip : undefined,
   );

@@ -94,7 +94,7 @@ export function resolveTransparentProxy(
   });
 }
 
-// Lists the daemon ports to proxy, except OneGate's (see `tproxy.onegate`) and those in the user's `entries`.
+// Lists the other daemon ports that the transparent proxy forwards, except those in the user's `entries`.
 function listApiPorts(services: Services, entries: readonly ProxiedService[]): number[] {
   return listEnabledDaemons({ services })
     .flatMap(({ proxied = [] }) => proxied.map(getPortNumber))

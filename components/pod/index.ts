@@ -1,4 +1,4 @@
-// The front-end pod, its StatefulSet, and the Job that waits for it. Features plug in through `PodPart`.
+// The front-end pod, its StatefulSet, and the Job that waits for it. Features add containers through `PodPart`.
 export { buildDaemonContainer, podNameVariable } from "./podSpec";
 export { type PodPart, type RolloutGuard, buildTimeZonePart } from "./mergePodFragments";
 export { buildSshClientEnv, sshClientMounts, buildSshClientVolumes } from "./sshJobEnvAndVolumes";

@@ -36,7 +36,7 @@ export interface RolloutGuard {
   readonly statefulSetHooks: pulumi.ResourceHookBinding;
   /** Hooks of the Job that waits for the pods. */
   readonly startHooks?: pulumi.ResourceHookBinding;
-  /** Runs once the start Job has succeeded, also in previews and updates that change nothing. */
+  /** Runs once the Job that waits for the pods has succeeded, also in previews and in updates without changes. */
   readonly afterStart?: () => Promise<void>;
 }
 

@@ -133,7 +133,7 @@ function buildPrepareContainer(
   };
 }
 
-// Builds the daemons' containers. Skips daemons with `runsWith`, whose feature (TLS) adds their container.
+// Builds a container for each daemon, except for the TLS proxy, whose container the TLS module adds.
 function buildDaemonContainers(
   core: PodCore,
   settings: PortSettings,

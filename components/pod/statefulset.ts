@@ -25,7 +25,7 @@ const waitForController = { "pulumi.com/waitFor": "jsonpath={.metadata.uid}" };
 const claimOptions: pulumi.CustomResourceOptions = {
   // `volumeClaimTemplates` is immutable. The PVCs are expanded directly, and the template applies only to new ones.
   ignoreChanges: ["spec.volumeClaimTemplates"],
-  // A template overrides a volume of the same name, so switching to `existingClaim` needs a new StatefulSet.
+  // Replace the StatefulSet when switching to `existingClaim`, or its old claim template would override that volume.
   replaceOnChanges: ["spec.template.spec.volumes[0].persistentVolumeClaim.claimName"],
   deleteBeforeReplace: true,
 };
@@ -33,7 +33,7 @@ const claimOptions: pulumi.CustomResourceOptions = {
 /** The front-end's StatefulSet, and a digest that changes with each rollout of its pods. */
 export interface FrontEnd {
   readonly statefulSet: k8s.apps.v1.StatefulSet;
-  /** Changes whenever the pods restart. */
+  /** A digest that changes whenever the pods restart. */
   readonly rollout: pulumi.Output<string>;
   readonly rolloutGuard?: RolloutGuard | undefined;
 }
@@ -63,7 +63,7 @@ export function createStatefulSet(
   const annotations = { ...getObjectAnnotations(scope), ...waitForController };
   const metadata = { ...buildObjectMetadata(name, scope), annotations };
   const rolloutGuard = parts.find((part) => part.rolloutGuard !== undefined)?.rolloutGuard;
-  // The guard comes last, because it may pause the rollout, and other hooks may still reject the update.
+  // Run the rollout hook last, because it may pause the rollout, and an earlier hook may still reject the update.
   const hooks = mergeHooks(scope.opts.hooks, rolloutGuard?.statefulSetHooks);
   const opts = { ...scope.opts, ...claimOptions, hooks };
   const statefulSet = new k8s.apps.v1.StatefulSet(name, { metadata, spec }, opts);

@@ -11,7 +11,7 @@ import { getStartedMarkerAccess } from "../storage";
 import { mergeHooks, type Problems, wholeNumberRule } from "../validation";
 import type { FrontEnd } from "./statefulset";
 
-/** Component label of the start Job's objects. It keeps the Job's pod out of the Services' selectors. */
+/** Component label of the Job that waits for the pods. It keeps the Job's pod out of the Services' selectors. */
 export const startComponent = "start";
 
 const timeoutRule = wholeNumberRule("a valid timeout", 60, 86_400, "seconds");
@@ -63,7 +63,7 @@ export function createStartJob(
       { name: "OPENNEBULA_STATEFULSET", value: name },
       { name: "OPENNEBULA_START_SECONDS", value: String(startTimeoutSeconds) },
       marker.variable,
-      // A Job runs only once. A new value replaces the Job, so that it waits for the new rollout.
+      // A Job runs only once, so pass the rollout's digest: a new rollout replaces the Job, which then waits again.
       { name: "OPENNEBULA_ROLLOUT", value: rollout },
     ],
     requests: { cpu: "25m", memory: "32Mi" },

@@ -26,7 +26,7 @@ export function parseImageApiVersion(
   return Number(versionLine.exec(terminated.message ?? "")?.[1] ?? 1);
 }
 
-/** API versions that lack at least one input. */
+/** Versions of the image's interface that lack support for at least one of the component's inputs. */
 export const legacyImageApiVersions: readonly number[] = Array.from(
   { length: Math.max(...Object.values(minApiVersions)) - 1 },
   (_, index) => index + 1,
@@ -39,7 +39,7 @@ export function listUnsupportedInputs(version: number, args: object): string[] {
     .map(([path]) => path);
 }
 
-// An array counts as set if any of its items is.
+// Returns true if the input at a path is set. For an array, it is enough that one item sets it.
 function isSet(value: unknown, [key, ...rest]: readonly string[]): boolean {
   if (value === undefined || value === null || value === false || value === "") return false;
   if (Array.isArray(value)) {

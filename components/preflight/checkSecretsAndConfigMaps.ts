@@ -50,7 +50,8 @@ const migratorsScript = "/usr/local/lib/opennebula-kubernetes/database/reach-mig
 
 const mountPath = "/needs";
 
-// Waits 120 s for each key: this update may create it later, and the kubelet syncs volumes about once a minute.
+// Script that waits up to 120 s for each required Secret or ConfigMap key, because this update may create it later and
+// the kubelet syncs volumes about once a minute.
 const script = `
 number=0
 for need; do
@@ -94,7 +95,7 @@ export function buildObjectCheck(settings: RequiredObjectSettings): ObjectCheck 
   };
 }
 
-// The source is optional, so that the container starts and reports what is missing instead of staying pending.
+// Projects a key as optional, so that the container starts and reports a missing key instead of staying pending.
 function toProjection({ kind, name, key }: RequiredKey, index: number): VolumeProjection {
   const source = { name, optional: true, items: [{ key, path: String(index) }] };
   return kind === "Secret" ? { secret: source } : { configMap: source };

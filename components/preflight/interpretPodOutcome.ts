@@ -84,7 +84,7 @@ export function describeOutdatedImage(
   return formatViolation("image.reference", image, violation);
 }
 
-/** Closing sentence of a preflight error. */
+/** Last sentence of every preflight error, which tells the user that the running front-end is unaffected. */
 export const noPodStopped = "No running pod was stopped.";
 
 function describeExit({ message, reason = "", exitCode }: TerminatedState): string {

@@ -17,7 +17,7 @@ import { preflightExitCode, buildObjectCheck } from "./checkSecretsAndConfigMaps
 import { describeOutdatedImage, noPodStopped } from "./interpretPodOutcome";
 import { type PreflightPodSettings, buildPreflightPodSpec } from "./podSpec";
 
-// The engine sees the output of a Job's pod only on failure, so the pod has to check the API version itself.
+// Script that checks the image's interface version inside the pod, because Pulumi can't read a successful Job's output.
 const versionScript = `
 number=1
 [ ! -r ${imageApiVersionFile} ] || number=$(cat ${imageApiVersionFile})
@@ -85,7 +85,7 @@ export function findJobFailureReason(errors: readonly string[], image: string): 
   const [, state, text = ""] =
     matches.find(([, reason]) => reason !== "ContainerStatusUnknown") ?? [];
   if (state === undefined) return undefined;
-  // The complete messages of `buildObjectCheck` and `describeOutdatedImage` start with the path of an input.
+  // Pass our own error messages on unchanged. They are recognized by the input path with which they start.
   const isComplete = /^(tls\.certificateSecret|image\.reference|remotes): /.test(text);
   if (isComplete) return `${text.trim()} ${noPodStopped}`;
   const property = text.includes(image) ? "image" : "database.bundled.reference";

@@ -89,7 +89,7 @@ function readExistingObjects(
   );
 }
 
-// Replaces the pod if its spec changes, or if it failed: its status then differs from the declared "Succeeded".
+// Options that rerun the preflight pod if its spec changes, or if its last run didn't reach the phase "Succeeded".
 const rerunOptions: pulumi.CustomResourceOptions = {
   replaceOnChanges: ["spec", "status"],
   transformations: [

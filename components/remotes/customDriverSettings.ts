@@ -58,7 +58,7 @@ const keyRule: Rule<string> = (value) =>
     ? undefined
     : 'is not a valid ConfigMap or Secret key. Use letters, digits, "-", "_" and ".".';
 
-/** Validates a file's contents. The violation never includes the contents. */
+/** Validates the contents of a custom driver file. The error message never includes the contents. */
 export const remotesContentRule: Rule<string> = (value) => {
   if (value.includes("\0")) return "is not text. Store a binary file in an `existingConfigMap`.";
   return /^#![^\n]*\r\n/.test(value)
@@ -129,7 +129,7 @@ function checkSizes(problems: Problems, files: readonly RemotesFile[]): void {
   }
 }
 
-/** Returns a violation if the contents together exceed the size limit of a ConfigMap or Secret. */
+/** Returns an error message if the files together exceed the size limit of a ConfigMap or Secret. */
 export function getSizeViolation(contents: readonly string[], kind: string): string | undefined {
   const size = contents.reduce((sum, content) => sum + Buffer.byteLength(content), 0);
   return size > maxObjectBytes

@@ -67,7 +67,7 @@ function toInlineItem(file: RemotesFileSettings): KeyToPath {
   return toItem(file, toKey(file.path));
 }
 
-// Keys cannot contain "/". ".." is an unambiguous separator, because no path segment starts with a dot.
+// Converts a file path to a ConfigMap key. Keys cannot contain "/", so ".." is used, which no valid path contains.
 function toKey(path: string): string {
   return path.replaceAll("/", "..");
 }
@@ -83,7 +83,7 @@ function buildData(
   });
 }
 
-// More users can read a ConfigMap than a Secret, so a Pulumi secret requires `secret: true`.
+// Returns a file's content, and rejects a Pulumi secret without `secret: true`, which would end up in a ConfigMap.
 function getCheckedContent(file: RemotesFileSettings): pulumi.Output<string> {
   const { path, secret, content = "" } = file;
   const output = pulumi.output(content);

@@ -7,7 +7,7 @@ import type { ObjectReader, ObjectReference, Pod, StatefulSet } from "./podAndNo
 /** Marks a StatefulSet whose update strategy is OnDelete only while an unavailable replica is repaired. */
 export const pausedAnnotation = "opennebula-kubernetes/rollout-paused";
 
-// Field manager for pausing rollouts. Pulumi keeps the pause, because the program declares no update strategy.
+// Field manager with which we pause rollouts. Pulumi leaves the pause alone, as it doesn't manage `updateStrategy`.
 const fieldManager = "opennebula-rollout";
 
 const mergePatch = "application/merge-patch+json";
@@ -27,7 +27,9 @@ export interface RolloutState {
   readonly replicas: readonly Replica[];
   /** The revision that is rolled out. Undefined until the controller has seen the latest change. */
   readonly revision: string | undefined;
-  /** "paused": by the rollout guard. "manual": the user has chosen OnDelete. */
+  /**
+   * "rolling" normally, "paused" while we repair a replica, and "manual" if the user has chosen the OnDelete strategy.
+   */
   readonly mode: "rolling" | "paused" | "manual";
 }
 
@@ -43,7 +45,7 @@ export class LiveStatefulSet implements ObjectReader {
     this.reference = { apiVersion: "apps/v1", kind: "StatefulSet", name, namespace };
   }
 
-  /** Returns undefined unless the StatefulSet exists and has several replicas. */
+  /** Reads the rollout state. Returns undefined unless the StatefulSet exists and has several replicas. */
   async read(): Promise<RolloutState | undefined> {
     const live: StatefulSet | undefined = await this.find(this.reference);
     const { metadata, spec, status } = live ?? {};
@@ -62,7 +64,7 @@ export class LiveStatefulSet implements ObjectReader {
     };
   }
 
-  /** Keeps the controller from restarting pods. A deleted pod still gets the latest revision, unlike with a partition. */
+  /** Pauses the rollout by switching to the OnDelete strategy. A pod that is deleted still gets the latest revision. */
   pause(): Promise<void> {
     return this.setStrategy({ type: "OnDelete", rollingUpdate: null }, "true");
   }

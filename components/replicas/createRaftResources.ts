@@ -47,7 +47,7 @@ export function createReplicas(
   return {
     spec: {
       serviceAccountName: account,
-      // Long enough for a terminating replica to hand over its log records.
+      // Give a terminating replica enough time to send its remaining Raft log records to the others.
       terminationGracePeriodSeconds: 240,
       ...getSpreadRules(
         { name: scope.name, replicas: settings.replicas },
@@ -99,7 +99,7 @@ function buildReplicaEnv(
   ];
 }
 
-// The standard token path. Only the raft container mounts the token.
+// Mount of the ServiceAccount token at its standard path. Only the raft container gets it.
 const accountMount = {
   name: "account",
   mountPath: "/var/run/secrets/kubernetes.io/serviceaccount",
@@ -131,7 +131,7 @@ const publicHostKeyMount = {
   readOnly: true,
 };
 
-/** Delays termination until the other replicas have all log records. */
+/** A preStop hook that delays termination until the other replicas have all Raft log records. */
 const lifecycle: k8s.types.input.core.v1.Lifecycle = {
   preStop: {
     exec: { command: ["/bin/bash", "/usr/local/lib/opennebula-kubernetes/raft/leave"] },

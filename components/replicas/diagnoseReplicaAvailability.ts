@@ -12,7 +12,7 @@ import {
 } from "./podAndNodeHelpers";
 import { exclusiveLabels, zoneLabel } from "./spreadAcrossNodesAndZones";
 
-// docker/library/raft/replica_monitor.rb writes these annotations. Older images don't.
+// Pod annotations with which replicas report unreachable peers. Older images don't write them.
 const unreachableAnnotation = "opennebula-kubernetes/unreachable-replicas";
 const heldAnnotation = "opennebula-kubernetes/rollout-waits-for";
 
@@ -30,7 +30,7 @@ export interface Outage {
    * the pod is missing, terminating, starting or failing on a healthy node.
    */
   readonly cause: "nodeDown" | "unschedulable" | "notReady";
-  /** A clause such as "node n1 is NotReady". */
+  /** Why the replica is unavailable, as a clause such as "node n1 is NotReady". */
   readonly reason: string;
   /** One or more sentences that say what to do. */
   readonly remedy: string;
@@ -40,17 +40,17 @@ export interface Outage {
 export interface Replica {
   /** Name of the pod. */
   readonly name: string;
-  /** Undefined if the pod doesn't exist. */
+  /** The replica's pod, or undefined if it doesn't exist. */
   readonly pod: Pod | undefined;
   readonly node: string | undefined;
-  /** Undefined if the node has no zone, or if the user may not read Nodes. */
+  /** Zone of the replica's node. Undefined if the node has no zone label, or if the user may not read Nodes. */
   readonly zone: string | undefined;
   readonly isLeader: boolean;
-  /** True if the leader, or a replica that holds a rollout, gets no response from this replica. */
+  /** True if another replica has reported that it gets no response from this one. */
   readonly isUnreachable: boolean;
-  /** Replicas that this replica waits for. It works meanwhile, but reports not ready to block the rollout. */
+  /** Names of the unavailable replicas because of which this replica reports not ready, to block the rollout. */
   readonly holdsRolloutFor: readonly string[];
-  /** Undefined if the replica is available. */
+  /** Why the replica is unavailable, or undefined if it is available. */
   readonly outage: Outage | undefined;
 }
 
@@ -121,14 +121,14 @@ function listUnreachable(pods: readonly Pod[]): string[] {
     .filter((pod) => !isAbandoned(pod))
     .flatMap((pod) => [
       ...(hasLeaderLabel(pod) ? splitAnnotation(pod, unreachableAnnotation) : []),
-      // Also use the reports of replicas that block a rollout, because a node failure may have left no leader.
+      // Also use what followers report about their peers, because a node failure may have left no leader.
       ...splitAnnotation(pod, heldAnnotation),
     ]);
 }
 
 /**
- * Returns true if the node controller has marked a pod as not ready. It resets only the condition Ready, whereas a
- * kubelet also resets ContainersReady, unless a readiness gate intervenes.
+ * Returns true if the node controller has marked a pod as not ready because its node stopped responding. In that case
+ * the condition Ready is false while ContainersReady is still true.
  */
 function isAbandoned(pod: Pod): boolean {
   const [ready, containers] = ["Ready", "ContainersReady"].map((type) => findCondition(pod, type));

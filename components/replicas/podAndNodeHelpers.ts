@@ -91,10 +91,10 @@ export function isReady(object: Pod | Node): boolean {
   return findCondition(object, "Ready")?.status === "True";
 }
 
-/** Stands for a cluster-scoped object that the user may not read. */
+/** Sentinel for a cluster-scoped object that the user isn't allowed to read. */
 export const forbidden = Symbol("forbidden");
 
-/** Awaits a read of Nodes or PersistentVolumes, which users with a namespaced Role may not do. */
+/** Awaits a read of Nodes or PersistentVolumes, and returns `forbidden` if RBAC denies it. */
 export async function allowForbidden<T>(request: Promise<T>): Promise<T | typeof forbidden> {
   try {
     return await request;

@@ -41,7 +41,7 @@ export function createRolloutGuard(scope: Scope, settings: RolloutSettings): Rol
   const startHooks = mergeHooks(
     beforeCreate(`${scope.name}-supervises-rollout`, async () => {
       const statefulSet = pulumi.runtime.isDryRun() ? undefined : await connect(scope);
-      // Run the supervisor in the background, because the start Job alone decides whether the update fails.
+      // Repair unavailable replicas in the background. Only the Job that waits for the pods can fail the update.
       if (statefulSet) void supervise(statefulSet, settings.startTimeoutSeconds, failed.signal);
     }),
     onFailure(`${scope.name}-stops-supervising`, () => {
@@ -66,11 +66,11 @@ export async function guardRestart(
   if (plan.action === "reject") throw new GuardError("QuorumAtRisk", plan.message);
   const isPreview = pulumi.runtime.isDryRun();
   if (plan.action === "roll") {
-    // Resume a paused rollout here, because the supervisor that normally does so doesn't run for one replica.
+    // When scaling down to one replica, resume a paused rollout here, because nothing else would resume it.
     if (state.mode === "paused" && replicas === 1 && !isPreview) await statefulSet.resume();
     return undefined;
   }
-  // The update would overwrite the pause with the strategy from the user's transform.
+  // The rollout can't be paused if a transform sets `updateStrategy`, because the update would overwrite the pause.
   if (typeof valueAt(inputs.newInputs, ["spec", "updateStrategy", "type"]) === "string") {
     throw new GuardError("QuorumAtRisk", buildRejection(state.replicas).message);
   }

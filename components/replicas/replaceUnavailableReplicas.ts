@@ -3,12 +3,12 @@ import { describeOutage, type Replica } from "./diagnoseReplicaAvailability";
 import { isReady } from "./podAndNodeHelpers";
 import { isOutdated, selectReplaceable } from "./rolloutPlan";
 
-// Time before an outage counts as lasting. It exceeds the leaderless period of an election or a cold start.
+// Seconds after which an unavailable replica counts as stuck. This is longer than an election or a cold start.
 const stalledSeconds = 60;
 
 /**
- * Replaces unavailable replicas out of turn, which the StatefulSet controller never does, and resumes a paused rollout
- * once that has repaired them.
+ * Restarts unavailable replicas ahead of the StatefulSet controller's order, and resumes the paused rollout once they
+ * are healthy.
  */
 export class RolloutSupervisor {
   private lastLed: number | undefined;
@@ -41,7 +41,7 @@ export class RolloutSupervisor {
     const isHealthy = replicas.every(({ outage }) => outage === undefined);
     const isUpToDate = !replicas.some((replica) => isOutdated(replica, revision));
     if (mode === "rolling") return isHealthy && isUpToDate;
-    // Resume if the pause protects nothing: no pod is left to restart (as after a rollback), or quorum is lost.
+    // Resume the rollout if the replicas are healthy, no pod is left to restart, or quorum is already lost.
     if (isHealthy || isUpToDate || (hasLostQuorum && this.nodeDownSince === undefined)) {
       await this.statefulSet.resume();
     }

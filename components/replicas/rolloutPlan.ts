@@ -32,7 +32,7 @@ export function planRollout(replicas: readonly Replica[], restart: Restart): Rol
   if (unavailable.some(({ outage }) => outage?.cause === "nodeDown")) {
     return buildRejection(unavailable);
   }
-  // Without a leader there is no quorum to lose, and the change may be what restores it.
+  // Allow the restart if there is no leader: there is no quorum to lose, and the change may be what restores it.
   if (!replicas.some(({ isLeader }) => isLeader)) return { action: "roll" };
   const staysPending =
     !restart.mayAffectScheduling &&
@@ -64,7 +64,7 @@ export function buildRejection(
 export function selectReplaceable(replicas: readonly Replica[], revision: string): Replica[] {
   const available = replicas.filter(({ outage }) => outage === undefined).length;
   const hasLeader = replicas.some(({ isLeader }) => isLeader);
-  // Without a leader, require that no pod is available: one on a failed node may look ready, a healthy one not.
+  // A pod may be deleted if the others keep quorum. Without a leader, it may be deleted only if no pod is available.
   const needsNoVote = hasLeader ? available >= getQuorum(replicas.length) : available === 0;
   return replicas.filter(
     (replica) =>

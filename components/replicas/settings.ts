@@ -43,7 +43,7 @@ export function resolveReplicas(problems: Problems, replicas = 1): number {
   return replicas;
 }
 
-// The minimum covers two heartbeats, which the leader sends every 500 ms by default.
+// Validates the election timeout. The minimum covers two heartbeats, which the leader sends every 500 ms.
 const timeoutRule = wholeNumberRule("a valid timeout", 1000, 60_000, "milliseconds");
 const staggerRule = wholeNumberRule("a valid delay", 0, 10_000, "milliseconds");
 

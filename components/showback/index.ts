@@ -36,7 +36,7 @@ export function resolveShowback(problems: Problems, showback: Showback = {}): Sh
 
 const component = "showback";
 
-/** A large cloud can have many months to calculate. */
+/** Deadline of the showback Job. It is long, because a large cloud can have many months of costs to calculate. */
 const deadlineSeconds = 6 * 3600;
 
 /** Creates the CronJob that runs the calculation on the leader pod over SSH. */

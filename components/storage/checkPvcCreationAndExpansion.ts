@@ -5,7 +5,8 @@ import { GuardError, shell } from "../util";
 import { parseQuantity, stringAt, valueAt } from "../validation";
 import { describeReattachment, findReleasedVolume } from "./retainPersistentVolumes";
 
-// In a preview, these checks only warn, because the same program may create or change the StorageClass.
+// Checks of the StorageClass before a PVC is created or expanded. They only warn in a preview, because the same program
+// may create or change the StorageClass.
 
 export const sizePath = ["spec", "resources", "requests", "storage"];
 const classPath = ["spec", "storageClassName"];

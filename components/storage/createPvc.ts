@@ -78,7 +78,7 @@ function createDeletableClaim(resource: string, { metadata, spec }: Manifest, op
   return new k8s.core.v1.PersistentVolumeClaim(resource, args, { ...opts, aliases });
 }
 
-// A patch creates what is missing and adopts what an earlier `destroy` left, data included.
+// Declares a retained PVC as a patch, which creates a missing PVC and adopts one that an earlier `destroy` left.
 function createRetainedClaim(resource: string, { metadata, spec }: Manifest, opts: Options) {
   // The provider must not wait: an already bound PVC emits no event, so the wait would time out. The pod waits instead.
   const annotations = { "pulumi.com/patchForce": "true", "pulumi.com/skipAwait": "true" };

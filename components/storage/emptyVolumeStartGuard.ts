@@ -1,10 +1,9 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { type Replicated } from "../kubernetes";
 
-// A StatefulSet recreates a deleted PVC without any update, so no hook can prevent starting on an empty volume. The pod
-// needs a record outside its volume that the front-end has run before. The start Job stores it in a ConfigMap that the
-// StatefulSet owns. The ConfigMap isn't declared, because rendered manifests would then contain it before the first
-// start.
+// Keeps a pod from starting an empty cloud after its PVC was deleted and recreated by the StatefulSet. After the first
+// start, a Job creates a marker ConfigMap, and a pod that finds the marker but no data refuses to start. Pulumi doesn't
+// declare the ConfigMap, because rendered manifests would then contain it before the first start.
 
 /** Returns the name of the ConfigMap that exists once the front-end has started. */
 export function getStartedMarkerName(frontEnd: string): string {
@@ -29,7 +28,7 @@ export function getStartedMarkerAccess(frontEnd: string): {
   };
 }
 
-/** Builds the pod part that stops a single replica from starting on an empty volume. Replicas resync each other. */
+/** Mounts the marker that stops a single replica from starting on an empty volume. Several replicas resync instead. */
 export function buildStartedMarkerPart({ name, replicas }: Replicated): {
   readonly oned?: { readonly env: k8s.types.input.core.v1.EnvVar[] };
 } {

@@ -65,7 +65,7 @@ export function createVolumes(
     datastores === undefined ? [] : [{ name: "datastores", mountPath }];
   return {
     volumes: [
-      // If there is a `volumeClaimTemplates` entry, it overrides this volume with each pod's PVC.
+      // If the StatefulSet has a `volumeClaimTemplates` entry of the same name, each pod gets its own PVC instead.
       buildClaimVolume(dataVolume, claim),
       ...(datastores === undefined ? [] : [buildClaimVolume("datastores", datastores)]),
       ...scratchVolumes,

@@ -6,10 +6,10 @@ import { awaitKnownString, stringAt } from "../validation";
 /** How long an update waits for a PVC to be bound. */
 export const bindingTimeoutSeconds = 120;
 
-/** A PVC as the cluster has it. */
+/** The live state of a PVC in the cluster. */
 export interface LiveClaim {
   readonly name: string;
-  /** Undefined until the PVC exists and is bound. */
+  /** Name of the bound PersistentVolume. Undefined until the PVC exists and is bound. */
   readonly volume: string | undefined;
   readonly storageClass: string | undefined;
 }

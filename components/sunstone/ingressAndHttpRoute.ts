@@ -55,8 +55,7 @@ function getBackendName(name: string): string {
   return `${name}-fireedge`;
 }
 
-// With TLS, the external Service exposes only FireEdge's TLS port, but an Ingress or a Gateway connects over plain
-// HTTP.
+// Creates a plain HTTP Service for the Ingress or Gateway, because with TLS the external Service has no plain port.
 function createBackend(scope: Scope, replicas: number, backend: string): void {
   const number = getPortNumber("fireedge");
   const port = { name: "fireedge", port: number, targetPort: "fireedge", protocol: "TCP" };
@@ -112,17 +111,17 @@ export function buildIngressAnnotations(
   { annotations, issuer }: SunstoneIngressSettings,
 ): Annotations {
   return {
-    // ingress-nginx
+    // Annotations for the ingress-nginx controller.
     "nginx.ingress.kubernetes.io/proxy-body-size": "0",
     "nginx.ingress.kubernetes.io/proxy-request-buffering": "off",
     "nginx.ingress.kubernetes.io/proxy-read-timeout": "3600",
     "nginx.ingress.kubernetes.io/proxy-send-timeout": "3600",
-    // NGINX Ingress Controller (F5)
+    // Annotations for the NGINX Ingress Controller by F5.
     "nginx.org/client-max-body-size": "0",
     "nginx.org/proxy-read-timeout": "3600s",
     "nginx.org/proxy-send-timeout": "3600s",
     "nginx.org/websocket-services": getBackendName(name),
-    // Both HAProxy controllers. By default, they keep WebSockets open for an hour and don't limit the body size.
+    // Annotations for both HAProxy controllers, which by default don't limit the size of uploads.
     "haproxy.org/timeout-server": "3600s",
     "haproxy-ingress.github.io/timeout-server": "3600s",
     ...(issuer && buildIssuerAnnotations(issuer, host)),

@@ -8,7 +8,7 @@ import type { Certificate, SelfSignedSettings } from "./settings";
 // Clients have supported P-256 since 2014, and it costs the front-end a tenth of the CPU time of RSA.
 const keyArgs: tls.PrivateKeyArgs = { algorithm: "ECDSA", ecdsaCurve: "P256" };
 
-/** The CA outlives any front-end, because a new CA would have to be distributed to all clients. */
+/** Validity of the self-signed CA: 20 years, because a new CA would have to be distributed to all clients. */
 const caValidityDays = 7300;
 
 /** Creates a long-lived CA, and a renewable server certificate that the CA signs. */

@@ -68,7 +68,7 @@ export class Guards {
     return { ...opts, hooks, dependsOn, transformations };
   }
 
-  /** Returns a scope that applies the guards to every child resource, and starts connecting to the cluster. */
+  /** Returns resource options that add the guard hooks to every child, and starts connecting to the cluster. */
   attach(component: pulumi.Resource, scope: Scope): Scope {
     this.component.resolve(component);
     const hook = beforeCreate(`${scope.name}-is-not-recreated`, ({ newInputs }) =>
@@ -77,15 +77,14 @@ export class Guards {
     return withHooks(scope, hook);
   }
 
-  /** Returns a step that fails if the data volume isn't the one of the last update. */
+  /** Returns a dependency that fails the update if the data volume has been replaced since the last update. */
   checkVolumes(scope: Scope): Step | undefined {
     if (!isEngineAttached()) return undefined;
     const record = {
       type: `${guardTypePrefix}VolumeRecord`,
       name: getVolumeRecordName(scope.name),
     };
-    // Copy the PVC list: PVCs that are declared later, such as the backup PVC, wait for the pods and so can't precede
-    // this step.
+    // Check only the PVCs declared so far. Later ones, such as the backup PVC, depend on the pods and would deadlock.
     const podScope = { ...scope, claims: [...scope.claims] };
     const create = async (): Promise<pulumi.Output<pulumi.Resource[]> | pulumi.Resource[]> => {
       const [{ isDeployment }, start] = await Promise.all([this.connection, this.start.promise]);
@@ -94,7 +93,7 @@ export class Guards {
     return pulumi.output(create());
   }
 
-  /** Returns the scope for the front-end's StatefulSet. */
+  /** Returns the resource options for the front-end's StatefulSet, with its guard hooks. */
   guardStatefulSet(scope: Scope, headlessService: pulumi.Resource): Scope {
     const hook = beforeUpdate(`${scope.name}-matches-the-cluster`, async (inputs) => {
       await rejectOutdatedState(scope, inputs);
@@ -117,17 +116,18 @@ export class Guards {
    * also exists without `protect`, since a protected resource couldn't leave the program when the option is removed.
    */
   private createDeletionGuard(scope: Scope, start: pulumi.CustomResource): void {
-    // Wait for the start Job, because by then the volumes are bound and all deferred children are declared.
+    // Retain the volumes after the pods are ready, because by then all PVCs are declared and bound.
     const volumes = start.urn.apply(() => retainVolumes(scope));
     const retainedVolumes = pulumi.all([volumes, start.id]).apply(([names]) => names);
     const dependsOn = start.urn.apply(() =>
-      // Filter here, because the transformation that collects children runs before the SDK marks them as custom.
+      // Filter for custom resources only now, because the SDK hasn't marked them yet when the children are collected.
       this.children.filter((child) => pulumi.CustomResource.isInstance(child)),
     );
     new pulumi.ComponentResource(
       `${guardTypePrefix}DeletionGuard`,
       `${scope.name}-deletion-guard`,
-      // A newly bound volume changes the inputs, so that the preview shows that an update has work to do.
+      // Record the volumes as inputs, so that a preview shows a change if a newly bound volume still has to be
+      // retained.
       { retainedVolumes },
       { parent: scope.opts.parent, dependsOn },
     );

@@ -3,10 +3,10 @@ import { describeReattachment, findReleasedVolume } from "../storage";
 import { GuardError, shell } from "../util";
 import { type HookInputs, stringAt, valueAt } from "../validation";
 
-/** A PVC as the cluster has it or, if the cluster can't be read, as the Pulumi state has it. */
+/** A PVC's state according to the cluster or, if the cluster can't be read, according to the Pulumi state. */
 export interface ObservedClaim {
   readonly name: string;
-  /** Undefined if the PVC is missing, or if neither source knows it. */
+  /** UID of the PVC. Undefined if the PVC is missing, or if its UID is unknown. */
   readonly uid: string | undefined;
   readonly isMissing: boolean;
   /** True in a preview that creates the PVC. */
@@ -71,7 +71,7 @@ export async function rejectLostVolume(
   if (first === undefined || statuses.includes("kept")) return;
   const clusterId = stringAt(oldInputs, ["clusterId"]);
   const isOtherCluster = Boolean(clusterId && current.clusterId && clusterId !== current.clusterId);
-  // A `restore` that is left from an earlier recovery must not start a second cloud in the wrong cluster.
+  // Accept a lost volume only for a newly requested restore. A leftover `restore` must not start a second cloud.
   const isNewRestore = current.restore !== stringAt(oldInputs, ["restore"]);
   if (current.restore !== undefined && (isNewRestore || !isOtherCluster)) return;
   if (!isOtherCluster && (await isReplicated(frontEnd, oldInputs))) return;

@@ -65,14 +65,14 @@ export function createVolumeRecord(
   );
   const opts = { parent: scope.opts.parent, protect: false, hooks };
   const record = new VolumeRecord(type, name, observation, opts, (urn) => {
-    // If the front-end has run, set the outputs at once: an update discards them, and may fail before the start Job.
+    // If the front-end has started before, record that at once, because this update may fail before the pods are ready.
     const ready = urn.apply(() => (hasStarted && !pulumi.runtime.isDryRun() ? urn : start.id));
     const volumes = ready.apply(async () => listVolumes(await observe(scope, settings)));
     return { hasStarted: ready.apply(Boolean), volumes };
   });
-  // The SDK drops a dependency on a component without children, so the step refers to the record by its URN.
+  // Depend on the volume record by its URN, because the SDK drops a dependency on a component without children.
   return record.urn.apply((urn) => {
-    // Only reached after a rejection with `--continue-on-error`.
+    // This is only reached if the volume check failed and Pulumi went on because of `--continue-on-error`.
     if (!hasPassed) {
       throw new pulumi.RunError(`The check of ${name} failed, so the pods stay as they are.`);
     }
@@ -168,7 +168,7 @@ async function readClusterId(cluster: Cluster | undefined): Promise<string | und
   return stringAt((await cluster?.find("Namespace", "kube-system"))?.object, ["metadata", "uid"]);
 }
 
-/** Lets the pod start on an empty volume. Replacing the record is how a user requests a new cloud. */
+/** Deletes the marker that keeps the pod from starting on an empty volume, after the user has requested a new cloud. */
 async function removeStartedMarker(scope: Scope): Promise<void> {
   const [cluster, namespace] = [await scope.cluster(), await awaitKnownString(scope.namespace)];
   if (pulumi.runtime.isDryRun() || !cluster || !namespace) return;

@@ -4,7 +4,7 @@ import { valueAt } from "./resourceHooks";
 /** What is wrong with a value and how to fix it. Completes a sentence that starts with the value. */
 export type Violation = string;
 
-/** Returns a violation, or undefined if the value is valid. */
+/** A validation rule. Returns what is wrong with the value, or undefined if the value is valid. */
 export type Rule<T> = (value: T) => Violation | undefined;
 
 /** A rule for a string input, with options. */
@@ -44,7 +44,7 @@ export class ValidationError extends pulumi.InputPropertiesError {
     message: string,
     readonly problems: readonly Problem[],
   ) {
-    // `errors` stays empty: the engine prints the value at each property path, and that may be a password.
+    // Leave `errors` empty, because the Pulumi engine would print the value at each path, which may be a password.
     super({ message, errors: [] });
   }
 }
@@ -107,19 +107,19 @@ export class Problems {
   }
 }
 
-// Users don't count list entries from zero, so the message also names an entry that has a name.
+// Adds the name of a list entry to an error message, because a zero-based index alone is easy to misread.
 function formatEntryName(args: object, { propertyPath, message }: Problem): string {
   const [, list = "", index] = /^(\w+)\[(\d+)\]/.exec(propertyPath) ?? [];
   const name = valueAt(args, [list, index ?? "", "name"]);
   return typeof name !== "string" || message.includes(name) ? "" : ` (${name})`;
 }
 
-/** Formats a violation as `path: value violation`. */
+/** Formats a validation error as the property path, the value, and what is wrong with it. */
 export function formatViolation(property: string, value: unknown, violation: Violation): string {
   return `${property}: ${formatValue(value)} ${violation}`;
 }
 
-/** Formats a violation without revealing the value. */
+/** Formats a validation error without revealing the secret value. */
 export function formatSecretViolation(property: string, violation: Violation): string {
   return `${property}: the value (not shown) ${violation}`;
 }

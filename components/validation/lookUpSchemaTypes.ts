@@ -7,7 +7,7 @@ export interface TypeSpec {
   readonly type?: string;
   readonly $ref?: string;
   readonly plain?: boolean;
-  /** `acceptsOutput` overrides `plain` for the component, while generated SDKs keep the plain type. */
+  /** With `acceptsOutput`, the component accepts an Output although the generated SDKs declare a plain type. */
   readonly language?: { readonly nodejs?: { readonly acceptsOutput?: boolean } };
   readonly items?: TypeSpec;
   readonly additionalProperties?: TypeSpec;

@@ -48,7 +48,7 @@ function createHook(name: string, guard: Guard): pulumi.ResourceHook {
       oldOutputs: await unwrapProperties(oldOutputs),
     });
   };
-  // In a plugin, `pulumi.log` and `isDryRun` only work in the async context of the construction.
+  // Bind the hook to the current async context, because in a plugin `pulumi.log` and `isDryRun` depend on it.
   return new pulumi.ResourceHook(name, AsyncResource.bind(hook), { onDryRun: true });
 }
 
@@ -76,7 +76,7 @@ export function isEngineAttached(): boolean {
   return pulumi.runtime.getEngine() !== undefined;
 }
 
-// Mocks of older SDKs don't support hooks, so a unit test of a user's program would fail.
+// Returns the hooks only in a real deployment, because the mocks of older SDKs fail on them in users' unit tests.
 function onlyWithEngine(binding: () => pulumi.ResourceHookBinding): pulumi.ResourceHookBinding {
   return isEngineAttached() ? binding() : {};
 }

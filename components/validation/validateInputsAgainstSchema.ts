@@ -109,7 +109,7 @@ function checkDeferredValue(
     return value;
   }
   return checkWhenKnown(problems, value, (deferredProblems, known) => {
-    // Reject an Output without a value, because setting the input has already determined which resources exist.
+    // Reject an Output that resolves to undefined, because resources were already declared as if the input were set.
     if (known !== undefined) return checkValue(deferredProblems, path, known, spec);
     const violation = "is an Output without a value. Set a value or omit the input.";
     deferredProblems.addWithoutValue(path, violation, "Required");
@@ -153,8 +153,7 @@ function checkEnum(
   problems.add(path, value, `must be one of ${literals.join(", ")}.${hint}`, "NotSupported");
 }
 
-// Unlike a property, an element that is null or "" is validated. Only undefined elements are dropped, because programs
-// write `[host, hasSpare ? spare : undefined]`.
+// Validates each element of an array. Undefined elements are dropped, so `[host, hasSpare ? spare : undefined]` works.
 function checkArray(
   problems: Problems,
   path: string,
@@ -178,7 +177,7 @@ function checkArray(
   return value;
 }
 
-// Empty strings are kept, because a label or annotation may be empty.
+// Validates each value of a map. Empty strings are kept, because a label or annotation may be empty.
 function checkMap(
   problems: Problems,
   path: string,
@@ -224,7 +223,7 @@ function getScalarHint(value: unknown, expected: string): string {
   return typeof value === "object" ? "Use a single value." : "Put it in quotes.";
 }
 
-// The message omits the value, which may be a misplaced secret.
+// Reports a value of the wrong type. The message omits the value, which may be a misplaced secret.
 function rejectType(
   problems: Problems,
   path: string,

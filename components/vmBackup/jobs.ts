@@ -33,7 +33,7 @@ interface VmBackupDependencies extends ReplicationDependencies {
 
 const component = "vm-backup";
 
-/** Job timeout. OpenNebula continues the backups that have already started. */
+/** Timeout of the VM backup Job. After it, OpenNebula still finishes the backups that have already started. */
 const timeoutHours = 23;
 
 /**

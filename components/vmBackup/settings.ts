@@ -131,7 +131,7 @@ export function resolveVmBackup(
   };
 }
 
-// OpenNebula inserts the password into a shell command.
+// Checks that the backup password is safe for the shell command into which OpenNebula inserts it.
 function checkPassword(problems: Problems, password: pulumi.Input<string> | undefined): void {
   if (typeof password !== "string" || !password.includes("'")) return;
   const violation =

@@ -89,7 +89,7 @@ async function writeAtomically(
     const request = { directory, project, stackName, stack };
     const contents = await writeBundle(request, { pulumi, execOptions }, shell, log);
     controller.signal.throwIfAborted();
-    // Check again, because files may have been added in the minutes that packing takes.
+    // Check the output directory again, because files may have been added while the bundle was being written.
     checkReplaceable(out);
     rmSync(out, { recursive: true, force: true });
     renameSync(directory, out);

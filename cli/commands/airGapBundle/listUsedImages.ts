@@ -4,7 +4,7 @@ import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
 import { type JsonObject, getObject, getObjects, getString } from "../../lib/util/json";
 
 export interface UsedImage {
-  /** The reference in the pod specs. */
+  /** The image reference, as it appears in the pod specs. */
   readonly reference: string;
   /** Property path of the input that references the image. */
   readonly setting: string;

@@ -67,7 +67,7 @@ async function backUpFrontEnd(
   const frontEnd = pairs.find(
     ({ live: object }) => object && isFrontEnd(object) && getInstanceName(object) === name,
   );
-  // Fail early, because the Job would wait four minutes for the front-end's pod.
+  // Fail early if the front-end is scaled to zero, because the Job would wait four minutes for its pod.
   if (getValue(frontEnd?.live, "spec", "replicas") === 0) {
     const command = shell`kubectl -n ${namespace} scale statefulset ${name} --replicas=1`;
     throw new CodedError(
@@ -126,7 +126,7 @@ interface JobOutcome {
   readonly reason?: string;
 }
 
-/** Returns why the backup failed, if it did. If the Job was deleted, checks whether it stored a new result first. */
+/** Returns why the backup failed, or undefined if it succeeded. A deleted Job may still have stored a result. */
 function getFailureReason(outcome: JobOutcome, before: LastBackup, backup: LastBackup) {
   if (outcome.state === "done") return undefined;
   if (outcome.state === "cancelled") return outcome.reason;

@@ -73,7 +73,7 @@ export function getCheckExitCode(
   const has = (...wanted: Severity[]): boolean =>
     findings.some(({ severity }) => wanted.includes(severity));
   if (has("danger")) return 4;
-  // Orphaned data ("waste") doesn't count as an inconsistency.
+  // Only findings about wrong or lost data are inconsistencies. Orphaned data ("waste") is not.
   if (has("wrong", "lost")) return 3;
   return hypervisors === 0 && notCompared.length > 0 ? 1 : 0;
 }

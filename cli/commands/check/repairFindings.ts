@@ -25,7 +25,7 @@ export async function repairFindings(
     if (finding.repair.length === 0) {
       log(`\n${formatCheckFinding(finding)}This finding must be resolved manually.\n`);
     } else {
-      // Omit the finding's hint, because it only recommends running this repair.
+      // Don't print the finding's advice, which only tells the user to run the repair that is already running.
       const message = formatCheckFinding({ ...finding, advice: undefined });
       log(`\n${message}${formatRepairSteps(finding)}`);
       if (await confirm()) confirmed.push(finding);
@@ -62,7 +62,7 @@ async function repairAll(
 
 function formatOutcome(confirmed: readonly Finding[], { repaired, failed }: RepairOutcome): string {
   const lines = confirmed.flatMap(({ id, sentence, repair: steps }) => {
-    // Print the steps, because the finding's message would read as if the problem still existed.
+    // For a repaired finding, print the repair steps: its message would read as if the problem still existed.
     if (repaired.includes(id)) return steps.map((step) => `done     ${toSingleLine(step)}\n`);
     const reason = failed.find((failure) => failure.id === id)?.reason;
     return `failed   ${toSingleLine(sentence)}\n         ${toSingleLine(reason ?? "the finding no longer exists")}\n`;

@@ -45,7 +45,7 @@ Without a cluster, the command creates one with kind, k3d or minikube.`,
   },
 } as const;
 
-/** Long enough to pull the image over a slow connection. */
+/** Timeout for the front-end to start. It is long enough to pull the image over a slow connection. */
 const startTimeoutSeconds = 900;
 
 export async function runDemo(
@@ -67,7 +67,7 @@ export async function runDemo(
   await frontEnd.checkSameRelease({ version: opennebula, image });
   const password = await frontEnd.deploy(version, async () => {
     if (image !== undefined) return { image: { reference: image } };
-    // Without permission to list nodes, try to deliver the image anyway.
+    // If the user isn't allowed to list nodes, still try to load the image into the cluster.
     const nodes = await frontEnd.api.list("v1", "Node").catch(() => []);
     const target = { login, nodes, registry };
     const { reference: _, ...args } = await provideFrontEndImage(version, target, cli);
@@ -106,7 +106,7 @@ async function ensureCluster(
     if (isCreated(previous) && (await clusters.exists(previous))) {
       return resolveKubeContext(previous, execOptions);
     }
-    // The cluster's creation was interrupted, or the user has deleted the cluster.
+    // Clean up the previous demo cluster: its creation was interrupted, or the user has deleted it.
     await clusters.remove(previous);
   }
   try {

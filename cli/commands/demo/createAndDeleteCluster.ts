@@ -18,7 +18,7 @@ import { clusterTools, clusterToolCommands } from "./clusterToolCommands";
 
 export interface DemoCluster {
   readonly tool: LocalClusterTool;
-  /** The name has a random suffix, so it can't match one of the user's clusters. */
+  /** Name of the cluster. A random suffix keeps it from matching one of the user's clusters. */
   readonly name: string;
   /** Path of a dedicated kubeconfig, which leaves the user's unchanged. The file is empty until the cluster exists. */
   readonly kubeconfig: string;
@@ -83,7 +83,7 @@ export class DemoClusterStore {
     return { tool, name: `opennebula-demo${suffix}`, kubeconfig };
   }
 
-  // All three tools write the new context to the file in KUBECONFIG.
+  // kind, k3d and minikube all write the new cluster's context to the file in KUBECONFIG.
   private run({ tool, kubeconfig }: DemoCluster, args: readonly string[]): Promise<string> {
     const env = { ...this.env, KUBECONFIG: kubeconfig };
     return new Promise((resolve, reject) => {
@@ -108,7 +108,7 @@ function getPidFile({ kubeconfig }: DemoCluster): string {
 /** Rejects if another `demo` process is still creating the cluster. */
 export function checkNotBeingCreated(cluster: DemoCluster): void {
   const pidFile = getPidFile(cluster);
-  // Ignore an old file, because PIDs are reused after a reboot.
+  // Ignore an old PID file, because PIDs are reused after a reboot.
   const isRecent = existsSync(pidFile) && Date.now() - statSync(pidFile).mtimeMs < 900_000;
   const pid = isRecent ? Number(readFileSync(pidFile, "utf8")) : undefined;
   if (pid !== undefined && tryOrUndefined(() => process.kill(pid, 0))) {

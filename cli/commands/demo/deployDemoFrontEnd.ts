@@ -67,7 +67,7 @@ export class DemoFrontEnd {
     // The kubelet alternates between two messages for one failure, so print each only once.
     const printed = new Set([""]);
     const isStarted = await pollUntil(seconds, 500, async () => {
-      // A busy API server may time out. The next poll retries.
+      // Ignore a failed request, because a busy API server may time out. The next poll retries.
       const found = await this.api.find(pod).catch(() => undefined);
       if (hasStarted(found, "oned") && hasStarted(found, "fireedge")) return true;
       const reason = describeWaitReason(found);

@@ -119,7 +119,7 @@ async function publishPlan(
   if (summary !== "") appendFileSync(summary, fullPlan);
 }
 
-/** Returns the project path, program and stacks that identify this job's comment; empty if all are the defaults. */
+/** Returns the project, program and stacks that distinguish this CI job's pull request comment from other jobs'. */
 function getCommentScope({ cwd, stacks, program = "" }: DiffOptions): string {
   return [getRepositoryPath(cwd), program, ...[...new Set(stacks)].sort()].join(" ").trim();
 }

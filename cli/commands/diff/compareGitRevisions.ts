@@ -24,9 +24,9 @@ export interface CompareOptions {
   /** The project directory. */
   readonly cwd: string;
   readonly base: string;
-  /** Default: the working tree. */
+  /** The Git revision with the proposed change. Default: the working tree. */
   readonly head?: string;
-  /** If empty, every stack that has a configuration file in either revision. */
+  /** The stacks to compare. If empty, every stack that has a configuration file in either revision. */
   readonly stacks: readonly string[];
   /** A program to evaluate instead of the project's program. */
   readonly program?: string;
@@ -111,7 +111,7 @@ async function withErrorContext<T>(context: string, work: () => Promise<T> | T):
   }
 }
 
-/** Evaluates one revision of a stack. `program` is relative to `cwd`. Use the same `key` for both revisions. */
+/** Evaluates a stack's program at one Git revision. Pass the same `key` for both revisions to make them comparable. */
 export async function evaluateSnapshot(
   cwd: string,
   stack: string,

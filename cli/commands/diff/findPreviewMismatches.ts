@@ -13,7 +13,7 @@ export function findMismatches(
   const indexByKey = (steps: readonly PlanStep[]) => new Map(steps.map((step) => [step.key, step]));
   const [diffSteps, previewSteps] = [indexByKey(commits), indexByKey(preview)];
   const fields: string[] = [];
-  // Objects with the same pair of operations share a message.
+  // Group the objects by their pair of operations (in the diff and in the preview), with one message per group.
   const groups = new Map<string, { diffed?: PlanStep; previewed?: PlanStep; names: string[] }>();
   for (const [key, step] of new Map([...diffSteps, ...previewSteps])) {
     const [diffed, previewed] = [diffSteps.get(key), previewSteps.get(key)];
@@ -36,7 +36,7 @@ function describeMismatch(
   diffed?: StepOperation,
   previewed?: StepOperation,
 ): string {
-  // The messages append "s" to the operation name, which works because every name is a regular verb.
+  // The messages append "s" to the operation ("updates", "deletes"), which works for every operation name.
   if (diffed === undefined) {
     return `The preview also ${previewed ?? "update"}s ${objects}, which the commits don't change. ${drift}`;
   }

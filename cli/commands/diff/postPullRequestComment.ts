@@ -14,7 +14,7 @@ export interface CommentThread {
   /** Returns the URL of one comment. */
   comment(id: number): string;
   readonly editMethod: "PATCH" | "PUT";
-  /** The request that returns the token's user. */
+  /** The API request that returns the user to whom the access token belongs. */
   readonly user: { readonly url: string; readonly query?: object };
   readonly limit: CommentLimit;
   /** The compared commit, and the URL and JSON path at which the platform reports the latest commit. */
@@ -101,7 +101,7 @@ export async function postComment(thread: CommentThread, body: string): Promise<
 async function isOutdated(thread: CommentThread): Promise<boolean> {
   const { commit, url, key } = thread.head;
   if (commit === "") return false;
-  // Assume that there is no newer commit if this fails: a comment-only token can't read the pull request.
+  // If the request fails, assume that there is no newer commit: some tokens can comment but not read.
   const response = await sendRequest(thread, "GET", url).catch(() => null);
   return (getString(response as Json, ...key) ?? commit) !== commit;
 }
@@ -127,7 +127,7 @@ async function findExistingComment(
     const url = `${thread.comments}?per_page=100&page=${page}`;
     const comments = (await sendRequest(thread, "GET", url)) as Comment[];
     for (const comment of comments.filter(({ body }) => body.startsWith(marker))) {
-      // Accept only the token user's comment: another user could post the marker too, and later edit the plan in it.
+      // Update only a comment by the token's user. Another user could post the marker and later edit the plan.
       self ??= await getTokenUser(thread);
       if (getUserName(comment.user ?? comment.author) === self) return comment;
     }

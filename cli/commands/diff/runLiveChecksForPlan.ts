@@ -38,7 +38,7 @@ export async function readCriticalFindings(
       operation === "delete" || changes.some(({ path }) => /^(hypervisors|version)\b/.test(path)),
   );
   if (!isRelevant) return {};
-  // The output is empty if the cluster is unreachable or the image is too old.
+  // `status` prints nothing if the cluster is unreachable or the image is too old.
   const { text } = await run("status", "--json");
   const dangers = getObjects(tryParseJson(text), "frontEnds")
     .flatMap((frontEnd) => parseCheckResult(getObject(frontEnd, "agreement")).findings)
@@ -70,7 +70,7 @@ export async function forecastFailover(
   return changed.length === 0 ? {} : { outlook: changed.map(capitalize) };
 }
 
-// Changing these inputs can break or prolong the front-end's start.
+// Inputs for which an upgrade test is run, because changing them can break or prolong the front-end's start.
 const testedInputs = /^(version|image|settings|remotes|database)\b/;
 
 /** Runs the `twin` command if the plan changes an input that a clone can test. */

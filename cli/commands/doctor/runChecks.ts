@@ -119,7 +119,7 @@ async function checkCluster(
     try {
       return addSubject(title, ...(await check(preflight)));
     } catch (error) {
-      // The API server may reject one request and still serve the others.
+      // Report a failed check as a warning and go on, because the API server may still serve the other checks.
       return addSubject(title, warn(`The check couldn't run: ${getErrorMessage(error)}`));
     }
   });
@@ -130,7 +130,7 @@ async function checkCluster(
   ];
 }
 
-// The pod's SSH server and maintenance agent are native sidecars, which need this version.
+// Oldest supported Kubernetes version. The front-end's pod uses native sidecar containers, which require it.
 const minVersion = "1.29";
 
 /** Checks the cluster's version, such as "v1.34.1+k3s1". */

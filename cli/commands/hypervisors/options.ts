@@ -7,7 +7,7 @@ export interface HypervisorsRequest {
   readonly action: keyof typeof hypervisorsSpec.subcommands;
   /** Host names. Empty for all hosts. */
   readonly hosts: readonly string[];
-  /** Hosts that a forecast treats as removed. Default: none. */
+  /** Hosts that the VM failover forecast treats as removed from the cloud. Default: none. */
   readonly without?: readonly string[];
 }
 

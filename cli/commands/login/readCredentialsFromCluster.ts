@@ -53,7 +53,7 @@ async function createNotDeployedError(
   { api, name }: ClusterConnection,
 ): Promise<Error> {
   const sought = declared.map(formatRef);
-  // Ignore errors: the list only improves the hint, and the user may not be allowed to list all StatefulSets.
+  // Ignore errors: the list only improves an error message, and RBAC may forbid listing all StatefulSets.
   const all = await api.list("apps/v1", "StatefulSet").catch(() => []);
   const others = all.filter(isFrontEnd).map(toObjectRef).map(formatRef);
   const expected = `${formatShortList(sought) || "none is declared"}, ${name}`;

@@ -41,7 +41,7 @@ export async function runManifests(
   const { json, verbose, debug } = options;
   const cwd = path.resolve(execOptions.cwd, options.cwd ?? ".");
   try {
-    // Query the selected stack only if Pulumi is installed, or the npm package `pulumi` would download it for that.
+    // Ask Pulumi for the selected stack only if it is installed. Otherwise the npm package would download it.
     const getStack = (): Promise<string> | string =>
       hasEngine() ? getSelectedStack(pulumi, { ...execOptions, cwd }) : getDefaultStack(cwd);
     const evaluation = await evaluateProgram({
@@ -61,7 +61,7 @@ export async function runManifests(
     const format = json ? formatEvaluationJson : isVerbose ? formatEvaluation : formatOverview;
     return { text: format({ ...evaluation, files }, out), code: 0 };
   } catch (error) {
-    // Invalid settings and a failing program both exit with 1.
+    // Rethrow as a plain error, so that invalid settings and a failing program both exit with 1.
     throw new Error(getErrorMessage(error), { cause: error });
   }
 }

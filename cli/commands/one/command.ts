@@ -23,7 +23,7 @@ const spec = {
   options: {
     stack: stackOption,
     "front-end": frontEndOption,
-    // Has no effect, but is accepted for older scripts.
+    // --json has no effect, but is accepted so that existing scripts keep working.
     json: { type: "boolean" },
   },
   notes: "Options must precede the command. The exit code is the command's.",
@@ -111,7 +111,7 @@ async function execAttached(
   }
 }
 
-// Signals all processes whose environment has the marker, which includes the children of a wrapped command.
+// Signals every process whose environment has this session's marker variable, so child processes get it too.
 const killScript = `for process in /proc/[0-9]*; do
   if [[ $process != "/proc/$$" ]] && grep -qzxF -- "$2" "$process/environ" 2>/dev/null; then
     kill -s "$1" "\${process#/proc/}"

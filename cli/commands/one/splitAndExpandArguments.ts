@@ -5,7 +5,7 @@ export function expandShorthand([first = "", ...rest]: readonly string[]): reado
   const [, object] =
     /^(vm|host|image|vnet|user|group|template|cluster|datastore|vrouter|market)s?$/.exec(first) ??
     [];
-  // Require a known action, because some names, such as `host`, are also system programs.
+  // Expand only before a known action such as `list`, because names such as `host` are also system programs.
   const isObject = object !== undefined && /^(list|show|top|create|delete)$/.test(rest[0] ?? "");
   return isObject ? [`one${object}`, ...rest] : [first, ...rest];
 }

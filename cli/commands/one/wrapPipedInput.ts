@@ -77,7 +77,7 @@ function stripMarker(marker: string, onMarker: () => void): Transform {
         onMarker();
         rest = Buffer.concat([rest.subarray(0, index), rest.subarray(index + markerBytes.length)]);
       }
-      // The marker may be split across chunks.
+      // The exit marker may be split across two chunks of the stream.
       const last = rest.lastIndexOf(0);
       const isPartial = last >= 0 && rest.length - last < markerBytes.length;
       const end = isPartial ? last : rest.length;

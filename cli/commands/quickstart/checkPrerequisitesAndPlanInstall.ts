@@ -36,16 +36,16 @@ import {
 import { readVersion, StackSettings, readStackSettings } from "./manageStackAndConfig";
 import type { QuickstartOptions } from "./options";
 
-/** What `quickstart` has found out before its first change. */
+/** The installation plan that `quickstart` creates before it changes anything on the host. */
 export interface QuickstartPlan {
-  /** The description that the user confirms. */
+  /** Description of the planned changes, which the user confirms. */
   readonly text: string;
   readonly architecture: Architecture;
   /** OpenNebula's driver for this CPU. */
   readonly driver: "kvm" | "qemu";
   /** The OpenNebula version of the stack. */
   readonly version: string;
-  /** Undefined if k3s has to be installed. */
+  /** The existing Kubernetes cluster on this host, or undefined if k3s has to be installed. */
   readonly cluster: LocalCluster | undefined;
   /** Ports of this host's SSH server. */
   readonly sshPorts: readonly number[];
@@ -92,7 +92,7 @@ export async function createPlan(
       `Nothing was changed. Fix this, then try again:\n${formatBullets(problems)}`,
     );
   }
-  // While the managed k3s is down, the cluster ID is unknown, so ownership is checked later.
+  // Skip the stack's ownership check while the k3s that `quickstart` installed is down: it needs the cluster ID.
   if (cluster !== undefined || !facts.hasManagedK3s) {
     await StackSettings.checkOwnership(options.stack, cluster, context);
   }
@@ -208,7 +208,7 @@ async function listHostWarnings(facts: Facts): Promise<string[]> {
   ].filter((warning) => typeof warning === "string");
 }
 
-// These are only warnings, because apt and the pods may have their own proxy or mirror.
+// Unreachable download URLs are only warnings, because apt and the pods may use their own proxy or mirror.
 async function listDownloadWarnings(facts: Facts): Promise<string[]> {
   const { host, options, config, version, system } = facts;
   if (!host.hasCommand("curl")) return [];

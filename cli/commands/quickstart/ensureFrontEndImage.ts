@@ -30,12 +30,12 @@ export async function needsImage(
     getString(cluster.node, "status", "nodeInfo", key) ?? "";
   if (!getNodeInfo("kubeletVersion").includes("+k3s")) return false;
   if (getNodeInfo("containerRuntimeVersion").startsWith("docker://")) return false;
-  // The node's status lists only its 50 largest images, and lags behind.
+  // List the images with `ctr`, because the Node's status shows only the 50 largest images and lags behind.
   const names = await host.runAsRoot("k3s", "ctr", "-n", "k8s.io", "images", "list", "--quiet");
   return !names.split("\n").includes(`docker.io/library/${reference}`);
 }
 
-/** Pins a locally built image that is on the node already. */
+/** Pins a locally built image on the node, so that the kubelet's garbage collection doesn't delete it. */
 export async function pinLocalBuild(
   reference: string | undefined,
   { login, node }: LocalCluster,

@@ -28,7 +28,7 @@ export interface AccessDetails {
   readonly password: string;
 }
 
-/** Returns the last lines of `quickstart`: where the cloud is, and how to log in. */
+/** Returns the summary that `quickstart` prints at the end: the URLs and how to log in. */
 export async function buildSummary(context: QuickstartContext): Promise<string> {
   const { api, vm, options, plan, host } = context;
   const service = await api.find(await context.getObjectRef("v1", "Service"));
@@ -83,7 +83,7 @@ export function formatAccess(access: AccessDetails): string {
     .join("\n");
 }
 
-/** Returns how a workstation logs in to this host. Behind NAT, the host doesn't know its public address. */
+/** Returns the SSH destination with which a workstation reaches this host, which may be behind NAT. */
 function locateHost(access: AccessDetails): { login: string; port: number; note: string } {
   const [client = "", , server = "", serverPort] = (access.connection ?? "").split(" ");
   const isRemote = isIPv4(server) && !server.startsWith("127.");

@@ -25,13 +25,13 @@ const keyPath = "opennebula-kubernetes:enrolment.login.privateKey";
 /** Configuration key with the ID of the cluster for which `quickstart` created the stack. */
 const clusterIdKey = "quickstart:cluster";
 const networkKeys = ["quickstart:network", "quickstart:startsNetwork"] as const;
-/** Set to "yes" while the stack has settings that `up` hasn't deployed. */
+/** Configuration key that is set to "yes" while the stack has settings that `up` hasn't deployed yet. */
 const pendingKey = "quickstart:pending";
 /** Matches the settings that `quickstart` writes to the stack configuration file. */
 const managedSetting =
   /^(quickstart:.+|kubernetes:(kubeconfig|context)|opennebula-kubernetes:(name|image\.reference|hypervisors\.0\.(name|address|sshPort|imDriver|vmDriver)|enrolment\.login\.privateKey\.secure))$/;
 
-/** Matches the settings that `planDefault` returns. */
+/** Matches the configuration keys for which `quickstart` writes a default value. */
 const managedDefault =
   /^opennebula-kubernetes:(internetProxy\.(url|except\.\d+)|scheduling\.nodeSelector\.kubernetes\.io\/hostname)$/;
 
@@ -129,8 +129,8 @@ export class StackSettings {
   }
 
   /**
-   * Returns the settings that give an input a value, with a marker that `quickstart` wrote it. Returns none if the user has set
-   * the input, or has removed what `quickstart` wrote.
+   * Returns the configuration entries that set a default for an input and mark it as written by `quickstart`. Returns
+   * no entries if the user has set the input or has removed the default.
    */
   planDefault(
     input: "internetProxy" | "scheduling",

@@ -33,7 +33,7 @@ import { ensureFirstVm } from "./vm/createFirstVm";
 import type { XmlElement } from "./vm/parseXml";
 import { OneClient } from "./vm/runOpenNebulaCommands";
 
-/** A part of the cloud. After an interruption, only the missing parts are created. */
+/** An installation step. After an interruption, only the steps that aren't done yet run again. */
 interface Step {
   readonly name: string;
   readonly isDone: (context: QuickstartContext) => boolean | Promise<boolean>;
@@ -110,7 +110,7 @@ const steps: readonly Step[] = [
         return false;
       }
       if (settings.isPending || !(await settings.isDeployed(context.api))) return false;
-      // oned doesn't answer before the first `up`.
+      // Treat an error as "not done yet", because oned isn't running before the first `up`.
       return findHypervisor(context).then(isMonitored, () => false);
     },
     run: deploy,
@@ -242,7 +242,7 @@ async function uploadFile(
   throw new Error(`${source} can't be copied to the front-end (${reason}). Run this again.`);
 }
 
-// A user-supplied disk image may have no SSH server, so a ping is enough for it.
+// Returns true if the first VM responds. A user's own disk image may have no SSH server, so a ping is enough.
 async function isGuestUp({ host, vm }: QuickstartContext): Promise<boolean> {
   if (await host.answersSsh(vm.address, 22)) return true;
   return !vm.isAppliance && succeeds(host.shell.output("ping", "-c", "1", "-W", "1", vm.address));

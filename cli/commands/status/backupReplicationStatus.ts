@@ -9,7 +9,7 @@ export interface BackupCopyStatus {
   readonly time: string | undefined;
   /** Time until which the copy is immutable (ISO 8601, UTC). Undefined without Object Lock. */
   readonly lockedUntil: string | undefined;
-  /** Why a later copy failed. */
+  /** Why the latest replication attempt failed, if it failed after the last successful copy. */
   readonly error: string | undefined;
 }
 

@@ -31,7 +31,7 @@ interface DriftContext {
   readonly api: KubeApi;
   /** Tags of the images that the stack builds. Live objects refer to these images by digest. */
   readonly built: readonly string[];
-  /** True if the stack has values that are unknown until deployment, which makes configuration digests unreliable. */
+  /** True if some values are unknown until deployment, so that configuration checksums can't be compared. */
   readonly hasUnknowns: boolean;
 }
 
@@ -68,7 +68,8 @@ async function detectObjectDrift(context: DriftContext, pair: ObjectPair): Promi
 /** Returns the changes of a dry-run apply or, if the dry run is rejected, the differences in the declared fields. */
 async function listChanges(api: KubeApi, declared: JsonObject, live: JsonObject) {
   const isSecret = getKind(declared) === "Secret";
-  // Secret data is unknown here. Applying as a separate field manager keeps the omitted data from showing as removed.
+  // Apply the Secret without its data, which is unknown offline. A separate field manager keeps the data from showing
+  // as removed.
   const { data: _, stringData: __, ...visible } = declared;
   const applied = isSecret ? visible : declared;
   try {
@@ -86,7 +87,7 @@ const statusManager = "opennebula-status";
 
 /** Returns the manager that applied the object. Only a dry run as that manager shows fields that would be removed. */
 function findFieldManager(live: JsonObject): string {
-  // Skip the "opennebula-" managers, which Jobs use to store their results.
+  // Skip the field managers named "opennebula-…", with which Jobs store their results in objects.
   const other = listApplyManagers(live).find((name) => !name.startsWith("opennebula-"));
   return findPulumiManager(live) ?? other ?? statusManager;
 }

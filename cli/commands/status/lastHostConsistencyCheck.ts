@@ -14,7 +14,7 @@ import { formatShortList } from "../../lib/util/messageFormatting";
 export interface ConsistencyStatus extends CheckResult {
   /** Time of the check (ISO 8601, UTC). Undefined before the first check. */
   readonly time: string | undefined;
-  /** Why a later check failed. */
+  /** Why the latest check failed, if it failed after the last completed check. */
   readonly error: string | undefined;
   /** Set after a restore: why automatic VM starts and migrations are suspended. */
   readonly unknown?: string | undefined;

@@ -69,7 +69,7 @@ function describeState(pod: JsonObject): string {
   return problem === undefined ? "ready" : `not ready: ${problem.text}`;
 }
 
-/** Containers that mount the data volume, with the mount path. `prepare` runs while the pod waits for free space. */
+/** The data volume's mount path by container. The `prepare` init container runs while the volume is too full. */
 const dataMounts = { sshd: "/var/lib/one", prepare: "/data" };
 
 /** Returns the usage of a pod's data volume in percent, or undefined if no container can report it. */

@@ -26,7 +26,7 @@ export interface Availability {
   readonly isRolloutPaused: boolean;
 }
 
-/** Reads the availability of a deployed front-end. `leader` is the pod that takes commands, if it can be reached. */
+/** Reads whether a deployed front-end can write and survive failures. `leader` is its Raft leader, if reachable. */
 export async function readAvailability(
   api: Pick<KubeApi, "exec">,
   statefulSet: JsonObject,
@@ -63,7 +63,7 @@ async function readWrites(
     const quorum = `writes require ${getQuorum(replicas.length)} of ${replicas.length} replicas`;
     return { writable: false, writeError: `there is no leader; ${quorum}` };
   }
-  // Older images don't write this file.
+  // Read the replica's write status from a file in the pod. Older images don't write this file.
   const output = api.exec(leader, "oned", ["cat", "/run/one/raft/status.json"]);
   const status = tryParseJson(await withTimeoutFallback(output, 5, ""));
   const writable = getValue(status, "writable");

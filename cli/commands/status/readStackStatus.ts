@@ -40,7 +40,7 @@ export interface FrontEndStatus extends TerminatingPvcs {
   /** OpenNebula version. Undefined if the front-end isn't deployed. */
   readonly version: string | undefined;
   readonly image: string | undefined;
-  /** The first pod. */
+  /** Status of the first replica's pod. */
   readonly pod: PodStatus | undefined;
   /** The remaining pods, if there are several replicas. */
   readonly further?: readonly (PodStatus | undefined)[];
@@ -123,7 +123,7 @@ async function readFrontEndStatus(
   };
 }
 
-/** Returns the pod that takes commands, unless it is unavailable. A leader responds even while it is unready. */
+/** Returns the pod in which to run commands, or undefined if it is down. The Raft leader is used even if unready. */
 async function findReadyPod(api: KubeApi, statefulSet: JsonObject, replicas: readonly Replica[]) {
   const pod = await findCommandPod(api, statefulSet).catch((error: unknown) => {
     if (hasErrorCode(error, "FrontEndUnreachable")) return undefined;

@@ -19,7 +19,7 @@ export interface VmRestoreTest {
   readonly time: string;
   /** ID of the restored VM. */
   readonly machine: number | undefined;
-  /** Why the test failed. Undefined if the restored VM responded. */
+  /** Why the restore test failed. Undefined if the restored VM responded. */
   readonly error: string | undefined;
 }
 
@@ -70,7 +70,7 @@ function toTimestamp(seconds: unknown): string | undefined {
     : undefined;
 }
 
-// Longer lists would bury the rest of the status. `--json` is never truncated.
+// Maximum number of VMs that `status` lists in its text output. `--json` is never truncated.
 const maxLines = 20;
 
 /** Formats the VM backup status: a count, then one line for each VM that needs attention. */

@@ -122,7 +122,7 @@ async function listChanges(
 
 const secondsPerDay = 86_400;
 
-/** Formats the start of the reported period, which is later than requested if the history is shorter. */
+/** Formats the start of the period that `undo` reports on. It is later than requested if less history is stored. */
 function formatSince(seconds: number, request: UndoRequest): string {
   const requested = request.since ?? Date.now() / 1000 - secondsPerDay;
   const text = formatLocalTime(new Date(seconds * 1000));

@@ -18,7 +18,7 @@ function createHandler(command: UpOptions["command"]): CommandHandler {
   };
 }
 
-/** Returns the Pulumi commands to prefetch. The arguments must match those of the later calls exactly. */
+/** Returns the Pulumi commands whose output is prefetched. Later calls must use exactly the same arguments. */
 function listFirstQueries({ stack, newPassphrase }: UpOptions): readonly (readonly string[])[] {
   if (newPassphrase) return [];
   if (stack === undefined) return [["stack", "--show-name"]];

@@ -37,7 +37,7 @@ export async function runOperation(
   context: CommandContext,
 ): Promise<CommandResult> {
   const { execOptions, pulumi, log } = context;
-  // Load the Kubernetes client while waiting for Pulumi's first response, because both take about equally long.
+  // Start loading the Kubernetes client library now, so that it loads while we wait for Pulumi's first response.
   void loadClientNode();
   const stack = upOptions.stack ?? (await getSelectedStack(pulumi, execOptions));
   // The provider runs in the program's directory, where a relative KUBECONFIG would resolve differently.
@@ -148,7 +148,7 @@ async function runOnTarget(
   );
 }
 
-/** Translates `--new-cloud` into the option by which the component accepts the loss of its data volume. */
+/** Implements `--new-cloud`: tells the component that the user accepts an empty database in place of the lost one. */
 function acceptNewCloud(upOptions: UpOptions): UpOptions {
   if (!upOptions.isNewCloud) return upOptions;
   const replace = `--replace=**::${getVolumeRecordName("*")}`;

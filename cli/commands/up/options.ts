@@ -50,7 +50,7 @@ To list them, run \`${commandName} ${shell`pulumi ${command} --help`}\`.`,
   };
 }
 
-// Pulumi also reads these flags from PULUMI_OPTION_* variables. They decide whether we prompt, and what `destroy` deletes.
+// Flags that Pulumi also reads from PULUMI_OPTION_* variables. They affect our prompts and what `destroy` deletes.
 const variableFlags: Readonly<Record<StackOperation, readonly string[]>> = {
   up: ["--yes", "--skip-preview"],
   preview: [],
@@ -74,7 +74,7 @@ const npmOptions = {
   strings: ["stack", "exclude", "parallel", "replace", "target"],
 };
 
-// Rejected options, with hints. Each is unknown to Pulumi, or could select another cluster than the printed one.
+// Options that we reject, with hints. Pulumi doesn't know them, or they could select an unexpected cluster.
 const unsupportedOptions: typeof foreignOptions = [
   [/^--config/, "Set the value in the stack configuration file."],
   [/^--cwd$/, "Run the command in the project directory."],
@@ -87,7 +87,7 @@ const unsupportedOptions: typeof foreignOptions = [
 /** The parsed command line of `up`, `preview`, `refresh` or `destroy`. */
 export interface UpOptions extends AdoptionOptions {
   readonly command: StackOperation;
-  /** Undefined for the selected stack. */
+  /** Name of the stack, or undefined for the currently selected stack. */
   readonly stack: string | undefined;
   readonly localState: boolean;
   readonly newPassphrase: boolean;
@@ -112,7 +112,7 @@ export function parseUpOptions(
   argv: readonly string[],
   env: NodeJS.ProcessEnv = {},
 ): UpOptions {
-  // Unlike `npm run`, npx forwards "--", after which Pulumi would interpret `--yes` as a template URL.
+  // Remove "--", which npx forwards. After it, Pulumi would interpret `--yes` as a template URL.
   const args = restoreNpmOptions(argv, env, npmOptions).filter((arg) => arg !== "--");
   checkHyphens(args, ["yes", ...npmOptions.flags, ...npmOptions.strings]);
   const commandLine = parseCommandLine(args, localFlagNames);

@@ -35,7 +35,7 @@ export async function printWarnings(
     for (const text of warnings) log(`Warning: ${text}`);
   }
   if (command !== "up") return;
-  // The long timeout allows for a hundred hypervisors.
+  // Use a long timeout, because the consistency check may have to query a hundred hypervisors.
   for (const finding of await withTimeoutFallback(listCriticalFindings(api, desired), 60, [])) {
     log(`Warning: ${finding}`);
   }

@@ -22,7 +22,7 @@ import { describeRemainingWork } from "./report/listUnfinishedSteps";
 import { trackPendingChanges } from "./stack/recordPendingChangesInTags";
 import type { UpContext } from "./upContextType";
 
-/** Awaits an optional measurement, for which a slow cluster must not hold up the update. */
+/** Awaits an optional measurement with a short timeout, so that a slow cluster doesn't delay the update. */
 const awaitBriefly = <T>(promise: Promise<T>) => withTimeoutFallback(promise, 5, undefined);
 
 /** Runs the update and returns its summary. `plan` is the plan that was shown beforehand, if any. */

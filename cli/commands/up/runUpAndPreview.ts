@@ -58,7 +58,7 @@ export async function runUp(upContext: UpContext, context: CommandContext): Prom
   }
   const unlocked = { ...upContext, backend: upContext.backend.withExecOptions(execOptions) };
   await prepareUpdate(unlocked, desired, context);
-  // The prompt and the image build can take long enough for another user to deploy the stack.
+  // Check for a concurrent update, because another user may have deployed during the prompt or the image build.
   const latest = await detectConcurrentUpdate(unlocked);
   if (latest !== undefined) {
     context.log("The stack was updated by another process. Previewing again.");
@@ -130,13 +130,13 @@ async function checkDeletionsWithoutPlan(
 ): Promise<void> {
   const components = upContext.stateResources.filter(({ type }) => type === componentType);
   if (components.length === 0) return;
-  // Compare URNs: a front-end that moved to another parent keeps its name.
+  // Compare URNs rather than names: changing a component's parent replaces it although its name stays the same.
   const registrations = (await upContext.getDesiredState())?.registrations ?? [];
   const urns = new Set<unknown>(registrations.map(({ urn }) => urn));
   if (components.every(({ urn }) => urns.has(urn))) return;
   const upOptions = { ...upContext.upOptions, display: "summary" } as const;
   const quietContext = { ...context, log: () => undefined };
-  // The update must still print the errors that this preview hides.
+  // Use a separate set of printed diagnostics, so that the update still prints errors from this silent preview.
   const printed = new Set<string>();
   const { code, plan } = await previewUpdate({ ...upContext, upOptions, printed }, quietContext);
   if (code === 0) await checkDeletions(upContext, plan);

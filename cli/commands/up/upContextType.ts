@@ -11,7 +11,7 @@ export interface UpContext {
   readonly stateResources: readonly JsonObject[];
   /** True if the state has pending operations from an interrupted command. */
   readonly isInterrupted: boolean;
-  /** Undefined if the cluster is unreachable. Pulumi then reports the reason. */
+  /** Connection to the cluster. Undefined if it is unreachable, in which case Pulumi reports the error. */
   readonly cluster: ClusterConnection | undefined;
   /** Engine diagnostics that were already printed, so that the update doesn't repeat the preview's. */
   readonly printed: Set<string>;

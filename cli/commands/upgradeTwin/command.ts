@@ -48,7 +48,7 @@ export const runTwin = createStackCommand(spec, async (options, context) => {
   const { api } = cluster;
   if (options.delete) return { text: await deleteClones(api, stack), code: 0 };
   const targets = await listUpgradeTargets(api, stack);
-  // The user may be allowed to create namespaces but not to list them.
+  // Ignore a failure to list other clones: the user may be allowed to create namespaces but not to list them.
   const [other] = await findClones(api, stack).catch(() => []);
   if (other !== undefined) {
     context.log(`${other.name} belongs to another run, which was interrupted or is still running.`);

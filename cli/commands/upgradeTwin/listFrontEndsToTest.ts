@@ -23,7 +23,7 @@ export interface UpgradeTarget {
   readonly namespace: string;
   /** Component arguments from the program, without secrets. */
   readonly args: JsonObject;
-  /** Undefined before the first `up`. */
+  /** The deployed version and image. Undefined before the first `up`. */
   readonly running: ImageRelease | undefined;
   readonly declared: ImageRelease;
   /** The backup verification CronJob, whose pod template can access the repository. Undefined before the first `up`. */

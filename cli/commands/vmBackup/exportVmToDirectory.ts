@@ -60,7 +60,7 @@ export async function exportVm(
   await checkFreeSpace(directory, downloads);
   const progress = new DownloadProgress(downloads, onOutput);
   for (const download of downloads) await download.run(client, args, progress, pause);
-  // Check again, because another export may have written to the directory during the download.
+  // Check again for existing files, because another export may have written them during the download.
   rejectExistingFiles(directory, files);
   for (const { disk, path } of downloads) renameSync(path, join(directory, disk.file));
   writeFileSync(join(directory, definition), vm.definition);

@@ -25,7 +25,7 @@ export async function describeLiveFrontEnd(
     `OpenNebula ${version}`,
     `created on ${since.slice(0, 10)}`,
     `last deployed ${formatTimeAgo(getString(changed, "time") ?? since, now)}`,
-    // The counts are optional, so don't wait long for OpenNebula.
+    // The host and VM counts are optional, so use a short timeout in case OpenNebula is down.
     ...(await withTimeoutFallback(countHostsAndVms(api, live), 8, [])),
   ];
   return `${getName(live) ?? ""} in namespace ${getNamespace(live) ?? ""} (${facts.join(", ")})`;

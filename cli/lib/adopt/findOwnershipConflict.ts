@@ -40,7 +40,7 @@ export async function findOwningStack(
     const list = await pulumi.query(["stack", "ls", "--json"], location);
     const stacks = list.code === 0 ? getObjects(parseJsonOutput(list)) : [];
     const names = stacks.flatMap((summary) => getString(summary, "name") ?? []);
-    // Skip the stack's predecessor, which was replaced after its passphrase was lost.
+    // Skip the archived copy of this stack, which `--new-passphrase` keeps after a lost passphrase.
     for (const name of names.filter((other) => other !== stack && !isArchiveOf(other, stack))) {
       const state = await new Backend(pulumi, name, location).exportState().catch(() => undefined);
       if (hasObject(state, uid)) return name;

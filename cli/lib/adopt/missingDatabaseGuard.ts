@@ -18,7 +18,7 @@ import { type JsonObject, getObject, getString, getValue } from "../util/json";
 
 type Cluster = Pick<KubeApi, "find" | "list">;
 
-/** What the guard needs to know about the program. */
+/** Facts about the Pulumi program that the check for a lost database needs. */
 interface Program {
   /** Returns true if the front-end is configured to restore a backup. */
   readonly restores: (frontEnd: string) => Promise<boolean>;
@@ -56,7 +56,7 @@ export async function checkDatabaseExists(
     if (data.length > 0 || (await program.restores(name))) continue;
     const volumes = await api.list("v1", "PersistentVolume").catch(() => []);
     const volume = findRetainedVolume(volumes, getDataClaimName(name), namespace);
-    // Once `claimRef.uid` is cleared, the next PVC binds to the volume and its data.
+    // A retained volume without `claimRef.uid` is fine: the next PVC binds to it and gets its data back.
     if (volume !== undefined && !isReserved(volume)) continue;
     const released = (volume === undefined ? [] : [...names, ...listOtherClaims(name)])
       .map((claim) => findRetainedVolume(volumes, claim, namespace))

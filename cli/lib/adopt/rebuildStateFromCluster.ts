@@ -66,8 +66,8 @@ async function buildStates(
   const values = recoverGeneratedValues(matches);
   const states = new Map<string, JsonObject>();
   for (const resource of registrations) {
-    // Several patches add passwords to one Secret. With a shared field manager they would remove each other's fields,
-    // so `up` recreates them.
+    // Skip the Secret's patches, and let `up` recreate them. With one shared field manager, they would remove each
+    // other's passwords.
     if (resource.type.endsWith(":SecretPatch")) continue;
     const state =
       buildResourceState(resource, objects) ?? (await buildGeneratedState(resource, values));
@@ -117,7 +117,7 @@ function buildCommonFields(resource: Registration): JsonObject {
     type,
     custom,
     ...(parent !== "" && { parent }),
-    // A provider's ID during evaluation differs from its ID in the state.
+    // Translate the provider reference, because a provider's ID in the offline evaluation differs from the state's.
     ...(custom && !isProvider && { provider: toProviderReference(provider) }),
     ...(lifecycle?.isProtected === true && { protect: true }),
     ...(lifecycle?.isRetained === true && { retainOnDelete: true }),

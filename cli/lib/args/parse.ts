@@ -33,7 +33,7 @@ export function parseCommandArguments<const Specs extends OptionSpecs>(
     ...ownOptions,
     help: { type: "boolean", short: "h", default: false },
   };
-  // With --help, the other arguments may be invalid.
+  // With --help, don't parse the other arguments, so that invalid ones can't prevent the help from being shown.
   const args = hasHelpFlag(argv)
     ? ["--help"]
     : addNpmOptions(argv, env, options, argumentsHelp !== undefined);

@@ -23,7 +23,7 @@ export function restoreNpmOptions(
   });
   // For `--stack live`, npm sets the variable to "true" and passes "live" as a positional argument.
   const detached = consumed.filter(({ name, value }) => value === "true" && strings.includes(name));
-  // With several positional arguments, the value can't be identified.
+  // npm has turned an option's value into a positional argument. Reject this if it is unclear which one.
   if (detached.length > (hasPositionals ? 0 : 1)) {
     const names = detached.map(({ name }) => `--${name}`).join(" and ");
     throw new UsageError(

@@ -20,7 +20,7 @@ export interface SubcommandSpec {
 
 export interface CommandGroupSpec<Name extends string = string> extends CommandSpec {
   readonly subcommands: Readonly<Record<Name, SubcommandSpec>>;
-  /** Hints, each with the subcommands that users expect but that don't exist. */
+  /** Maps each hint to the nonexistent subcommands for which it is shown. */
   readonly hints?: Readonly<Record<string, readonly string[]>>;
 }
 

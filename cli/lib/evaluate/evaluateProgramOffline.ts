@@ -53,7 +53,7 @@ export interface Evaluation {
   readonly project: string;
   readonly projectDir: string;
   readonly stack: string;
-  /** Settings of the default Kubernetes provider, with secrets marked. */
+  /** Settings of the default Kubernetes provider. Secret values are wrapped in Pulumi's secret signature. */
   readonly defaultProvider: JsonObject;
   readonly resources: readonly Registration[];
   readonly images: readonly ImageBuild[];
@@ -84,7 +84,7 @@ export async function evaluateProgram(
     try {
       return await evaluateWithConfig(config, project, stack, options, runner);
     } catch (error) {
-      // Only the program knows which settings it expects from an ESC environment. Add a placeholder and retry.
+      // If the program fails on a setting that an ESC environment may provide, add a placeholder and retry.
       const setting = config.hasEnvironment
         ? parseRequiredSetting(getErrorMessage(error), requiredSettings)
         : undefined;
@@ -135,7 +135,7 @@ function parseStackName(qualified: string): string {
   );
 }
 
-/** Runs a program in a child process. The monitor runs in that process or is served from this one. */
+/** Runs a Pulumi program in a child process, against a mock resource monitor in either of the two processes. */
 async function runInChildProcess(launch: ProgramLaunch, output: number): Promise<ProgramResult> {
   const direct = buildProgramCommand(launch, "");
   if ("hasMonitor" in direct && direct.hasMonitor) return runProgram(direct, launch, output);
@@ -212,7 +212,7 @@ function filterUsedPlaceholders(
   texts: readonly string[],
 ): Placeholder[] {
   const used = new Set(texts.flatMap((text) => findPlaceholders(text)));
-  // Two resources may share a placeholder.
+  // Deduplicate the placeholders, because two resources may share one.
   const found = new Map(
     all.filter(({ text }) => used.has(text)).map((placeholder) => [placeholder.text, placeholder]),
   );

@@ -17,7 +17,7 @@ export function buildJobFromCronJob(cronJob: JsonObject): JsonObject {
       name: `${name}-${randomBytes(4).toString("hex")}`,
       namespace: getNamespace(cronJob) ?? "default",
       annotations: { "cronjob.kubernetes.io/instantiate": "manual" },
-      // Not `controller: true`, or the CronJob's history limit would delete the Job once a newer one finishes.
+      // Don't make the CronJob the Job's controller, or its history limit would delete the Job early.
       ownerReferences: [{ apiVersion: "batch/v1", kind: "CronJob", name, uid }],
     },
     spec: { ttlSecondsAfterFinished: secondsPerDay, ...asObject(spec) },

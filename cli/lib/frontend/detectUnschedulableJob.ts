@@ -4,7 +4,7 @@ import { isReady, getStartBlocker, diagnosePod } from "../kubernetes/diagnosePod
 import { type JsonObject, getString } from "../util/json";
 import { findJobPod } from "./createAndPollJobs";
 
-// Long enough to provision a volume. The backup watchdog uses the same timeout.
+// How long a Job's pod may stay unscheduled. It is long enough to provision a volume.
 const schedulingSeconds = 60;
 
 /** Detects a Job whose pod can't run, for which Kubernetes would wait until the Job's deadline. */
@@ -48,7 +48,7 @@ export class SchedulingCheck {
     const name = getString(pod, "spec", "nodeName");
     const isActive = ["Pending", "Running"].includes(getString(pod, "status", "phase") ?? "");
     if (name === undefined || !isActive || isReady(pod)) return undefined;
-    // Ignore a failed Node read, as without permission. The backup watchdog then reports the reason instead.
+    // Ignore a failure to read the Node, such as a missing permission. The Node only improves the error message.
     const ref = { apiVersion: "v1", kind: "Node", name };
     const node = await this.api.find(ref).catch(() => undefined);
     return node === undefined || isReady(node) ? undefined : name;

@@ -62,7 +62,7 @@ async function measureDowntime(readPods: () => Promise<JsonObject[]>, signal: Ab
 
 /** Returns true if a pod serves clients. Readiness isn't enough, because followers are ready too. */
 function isServing(pods: readonly JsonObject[]): boolean {
-  // Ignore a terminating single replica, which only looks ready. With several, it serves until it has handed over.
+  // A terminating single replica only looks ready. With several, a terminating leader serves until the handover.
   const serving = pods.length === 1 ? pods.filter((pod) => !isTerminating(pod)) : pods;
   return serving.some((pod) => isReady(pod) && isLeaderPod(pod));
 }

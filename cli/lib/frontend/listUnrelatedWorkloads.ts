@@ -7,7 +7,7 @@ import { type JsonObject, getString } from "../util/json";
 // System namespaces that exist in a new cluster.
 const systemNamespace = /^(kube-.*|kubernetes-dashboard|local-path-storage)$/;
 
-// Includes controllers, because a CronJob between runs or a workload scaled to zero has no pods to find.
+// Workload kinds to look for. Pods aren't enough: an idle CronJob or a Deployment scaled to zero has none.
 const workloadKinds = [
   ["v1", "Pod"],
   ["v1", "PersistentVolumeClaim"],
@@ -49,7 +49,7 @@ export async function listUnrelatedWorkloads(
   return (await Promise.all(found)).flat();
 }
 
-/** Matches by label or by name, because PVCs created by a StatefulSet may have no labels. */
+/** Returns true if an object belongs to a front-end, by label or, for PVCs without labels, by name. */
 function belongsTo(object: JsonObject, frontEnd: string): boolean {
   const prefixes = [frontEnd, `${frontEnd}-database`].map((name) =>
     getDataClaimName(name).slice(0, -1),

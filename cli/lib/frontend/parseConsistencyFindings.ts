@@ -42,7 +42,7 @@ export function parseCheckResult(response: JsonObject): CheckResult {
 function parseFinding(finding: JsonObject): Finding {
   return {
     id: getString(finding, "id") ?? "",
-    // Fall back to "wrong", because a newer image may report a severity that this CLI doesn't know.
+    // Treat an unknown severity, which a newer image may report, as an ordinary inconsistency ("wrong").
     severity: severities.find((severity) => severity === finding["severity"]) ?? "wrong",
     sentence: getString(finding, "sentence") ?? "",
     advice: getString(finding, "advice"),

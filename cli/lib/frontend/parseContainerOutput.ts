@@ -49,7 +49,7 @@ export function hasStrandedVms(forecast: string): boolean {
   return patterns.strandedVms.test(forecast);
 }
 
-/** If an error message refers to the preceding log line for its cause, replaces the reference with that line. */
+/** Replaces an error message's reference to the preceding log line with the text of that line. */
 export async function inlineCause(message: string, readLog: () => Promise<string>) {
   if (!patterns.causeReference.test(message)) return message;
   const lines = (await readLog()).split("\n");

@@ -4,7 +4,7 @@ import type { ObjectRef, KubeApi } from "../kubernetes/apiClient";
 
 const port = 2616;
 
-/** The WebSocket members used here. The client's WebSocket type would require the typings of another package. */
+/** The subset of a WebSocket that port forwarding uses. The full type would need another package's typings. */
 interface Tunnel {
   onclose: unknown;
   close(): void;
@@ -14,7 +14,7 @@ interface Tunnel {
 export async function forwardSunstone(api: KubeApi, { name, namespace = "default" }: ObjectRef) {
   const forwarder = api.portForward;
   const server = createServer((socket) => {
-    // Browsers routinely reset connections and open new ones.
+    // Ignore socket errors, because browsers routinely reset connections and open new ones.
     socket.on("error", () => socket.destroy());
     forwarder.portForward(namespace, name, [port], socket, null, socket).then(
       (opened: Tunnel | (() => Tunnel | null)) => {

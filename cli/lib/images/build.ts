@@ -40,7 +40,7 @@ export class BuildProgress {
   last = "starting";
 
   readonly read = (line: string): void => {
-    // BuildKit runs stages in parallel. Only the final stage, which has no name, shows the overall progress.
+    // Track only the final, unnamed build stage, because BuildKit runs the other stages in parallel.
     const [, buildKit, classic] =
       /^#\d+ \[(?:stage-\S+ +)?(\d+\/\d+)\]|^Step (\d+\/\d+) :/.exec(line) ?? [];
     const step = buildKit ?? classic;

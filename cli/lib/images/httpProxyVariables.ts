@@ -3,7 +3,7 @@ import { Address4 } from "ip-address";
 export interface ShellProxy {
   /** The proxy as the `internetProxy` input. Undefined if containers can't use it. */
   readonly setting?: { readonly url: string; readonly except: readonly string[] };
-  /** Why containers can't use the proxy, as a clause that follows "The proxy". */
+  /** Why containers can't use the proxy, worded to complete a sentence that starts with "The proxy". */
   readonly problem?: string;
 }
 

@@ -26,9 +26,9 @@ const loaders: Readonly<
 
 /** Commands that make an image of the local Docker engine available to a cluster. */
 export interface Delivery {
-  /** Copies the image. Empty if the cluster reads it from the Docker engine. */
+  /** Command that copies the image to the cluster. Empty if the cluster uses the local Docker engine. */
   readonly load: readonly string[];
-  /** Protects the image from the kubelet's garbage collection. Each command fails if its node lacks the image. */
+  /** Commands that protect the image from the kubelet's garbage collection, one per node. */
   readonly pin: readonly (readonly string[])[];
 }
 
@@ -82,7 +82,7 @@ function planK3dDelivery(image: string, cluster: string, nodes: readonly JsonObj
 }
 
 function buildPinCommand(image: string): string[] {
-  // containerd stores the fully qualified name.
+  // Expand the image name, because containerd stores images under their fully qualified names.
   const hasRegistry = /^([^/]*[.:][^/]*|localhost)\//.test(image);
   const name = hasRegistry ? image : `docker.io/${image.includes("/") ? "" : "library/"}${image}`;
   return ["ctr", "-n", "k8s.io", "images", "label", name, "io.cri-containerd.pinned=pinned"];

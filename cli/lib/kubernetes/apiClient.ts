@@ -164,7 +164,7 @@ export class KubeApi {
     return withRequestTimeout(this.output(pod, container, command));
   }
 
-  /** Runs a command in a container without a timeout and returns its stdout. Throws on failure. */
+  /** Runs a command in a container without a timeout and returns its stdout. Throws if the command fails. */
   async output(pod: ObjectRef, container: string, command: readonly string[]): Promise<string> {
     const [stdout, stderr] = [new TextSink(), new TextSink()];
     const code = await this.run(pod, container, command, { stdout, stderr });

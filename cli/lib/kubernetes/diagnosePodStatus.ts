@@ -43,11 +43,11 @@ export interface PodProblem {
 /** A rule that classifies an unready container. All of the given conditions must match. */
 interface UnreadyRule {
   readonly state: "failed" | "stuck";
-  /** Matches only oned and the init containers, which get fewer retries than the other containers. */
+  /** Restricts the rule to the oned container and the init containers, which get fewer retries than the others. */
   readonly first?: true;
   /** Exit codes by which the image signals a permanent failure. */
   readonly codes?: readonly number[];
-  /** Exit codes of transient failures, which never match. */
+  /** Exit codes of transient failures, to which the rule doesn't apply. */
   readonly passing?: readonly number[];
   /** Minimum restart count. */
   readonly restarts?: number;
@@ -55,7 +55,7 @@ interface UnreadyRule {
   readonly waiting?: readonly string[];
 }
 
-// Shared with docker/library/start/pod.rb, which the Job that waits for a front-end runs.
+// Rules that classify unready containers. The image uses the same file in docker/library/start/pod.rb.
 const rules = readImageJson("library/start/unready.json") as readonly UnreadyRule[];
 
 /** Returns the most severe reason why a pod isn't ready, or undefined if the pod is ready. */

@@ -55,7 +55,7 @@ export async function findCommandPod(
   if (best === undefined) return first;
   const probe = (pod: ObjectRef) => api.exec(pod, "raft", ["true"]).then(() => pod);
   const bestProbe = probe(best);
-  // Use this pod even if its probe fails quickly, as without permission, so that the command reports the error.
+  // If probing the preferred pod fails quickly (e.g. forbidden), still use it, so that the command shows the error.
   const settled = Promise.allSettled([bestProbe]);
   if (await withTimeoutFallback(settled, headStartSeconds, undefined)) return best;
   const responding = Promise.any([bestProbe, ...others.map(probe)]);

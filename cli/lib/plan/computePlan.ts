@@ -29,7 +29,7 @@ import { describeNoEffect, describeRemainingSteps } from "./rules/describeUnexpl
 import { recoveryRule } from "./rules/describeVmFailoverChanges";
 import { restartRule, versionChangeRule } from "./rules/restart/describeRestart";
 
-/** The plan items for one front-end, or for the program's other resources. */
+/** The planned changes of one front-end, or of the program's other resources. */
 export interface PlanSection {
   /** The front-end's name; undefined for the other resources. */
   readonly frontEnd: string | undefined;
@@ -61,7 +61,7 @@ export type EnginePreview =
       readonly disagreements: readonly string[];
     };
 
-/** Rules for a front-end that is created or deleted. */
+/** Functions that describe the plan for a front-end that is created or deleted. */
 const lifecycleRules: readonly PlanRule[] = [
   lifecycleRule,
   storageRule,
@@ -69,7 +69,7 @@ const lifecycleRules: readonly PlanRule[] = [
   imageBuildRule,
 ];
 
-/** Rules for a front-end that exists before and after the change. */
+/** Functions that describe the plan for a front-end that is updated. */
 const updateRules: readonly PlanRule[] = [
   lifecycleRule,
   storageRule,
@@ -117,7 +117,7 @@ export function buildPlanSections(
 }
 
 function describeFrontEnd(change: FrontEndChange): ReturnType<PlanRule> {
-  // The rules ignore renames, which get an item of their own.
+  // Leave out renamed resources here, because the plan lists them separately.
   const steps = change.steps.filter(({ operation }) => operation !== "rename");
   const moved = describeNamespaceMove({ ...change, steps });
   if (moved !== undefined) return [describeProtected(steps), moved];

@@ -15,7 +15,7 @@ export interface FrontEndChange {
   readonly releases?: readonly [before: string | undefined, after: string | undefined];
   /** The component's inputs after the update, even if they are unchanged. */
   readonly declared?: JsonObject | undefined;
-  /** The inputs that interrupted updates have changed. */
+  /** The inputs that earlier, interrupted updates have already changed. */
   readonly open?: readonly string[];
   /** The duration of the last restart, if known. */
   readonly restartSeconds?: number | undefined;

@@ -39,7 +39,7 @@ const codesByCategory = {
 
 type Category = keyof typeof codesByCategory;
 
-/** Identifies what a plan item announces. Match this, never the text. */
+/** Identifies the kind of change that a plan item describes. Code must match this instead of the item's text. */
 export type PlanItemCode = (typeof codesByCategory)[Category][number];
 
 const categories = Object.keys(codesByCategory) as readonly Category[];
@@ -57,11 +57,11 @@ export interface PlanItem extends Explanation {
   readonly destructive: boolean;
   /** The steps that the item explains, the main step first. */
   readonly steps: readonly PlanStep[];
-  /** A short form to append to the restart item. An item without one is never merged. */
+  /** Short text with which the change is mentioned in the plan's line about the restart, instead of on its own line. */
   readonly restartNote?: string;
-  /** Work that prolongs the restart by an unknown time. */
+  /** Extra work that the change causes during the restart, such as a database upgrade. */
   readonly work?: string;
-  /** Set only on the restart item. */
+  /** The reason and downtime of the pod restart. Set only on the plan item that announces the restart. */
   readonly restart?: RestartForecast;
 }
 
@@ -99,7 +99,7 @@ export function createItem(
  */
 export function getExpectedSteps({ code, steps }: PlanItem): readonly PlanStep[] {
   if (code === "UnknownValue") return [];
-  // Items with these codes list at most five object names.
+  // These kinds of plan items name at most five objects, so only that many steps can be checked.
   const isList = ["ResourcesChanged", "ResourcesRenamed", "RetentionChanged"].includes(code);
   return steps.slice(0, isList ? 5 : 1);
 }
@@ -122,15 +122,15 @@ export function createRestartItem(
   return { ...item, category: destructive ? "upgrade" : "restart", restart };
 }
 
-// More notes than this make the restart item too long to read.
+// Maximum number of side effects that the plan lists in its line about a pod restart.
 const maxRestartNotes = 3;
 
-/** Merges the items that are side effects of a restart into the restart item. */
+/** Folds the plan items that describe side effects of a pod restart into the item that announces the restart. */
 export function mergeRestartItems(items: readonly PlanItem[]): readonly PlanItem[] {
   const main = items.find((item) => item.restart !== undefined);
   if (main?.restart === undefined) return items;
   const { inputs, notes, work } = main.restart;
-  // Merge an item only if the restart item already names all its inputs, so that no input disappears from the plan.
+  // Fold in an item only if the restart's description names all of its inputs, so that no input is hidden.
   const effects = items.filter(
     (item) => item.restartNote && (item.inputs ?? []).every((name) => inputs.includes(name)),
   );
@@ -158,5 +158,5 @@ export function sortItems(items: PlanItems): PlanItem[] {
 /** Plan items, with false or undefined in place of those that don't apply. */
 export type PlanItems = readonly (PlanItem | false | undefined)[];
 
-/** Describes one aspect of a front-end's change. */
+/** A function that turns one aspect of a front-end's change, such as storage or TLS, into plan items. */
 export type PlanRule = (change: FrontEndChange) => PlanItems;

@@ -15,7 +15,7 @@ export const pass = (text: string): PreflightFinding => ({ verdict: "ok", text }
 export const warn = (text: string): PreflightFinding => ({ verdict: "warning", text });
 export const fail = (text: string): PreflightFinding => ({ verdict: "fails", text });
 
-// Display names for subjects that can't be renamed, because they are part of the JSON output.
+// Display names of preflight checks whose IDs can't be renamed, because the IDs are part of the JSON output.
 const displayNames: Readonly<Record<string, string>> = { Room: "Capacity", Rights: "Permissions" };
 
 export function addSubject(

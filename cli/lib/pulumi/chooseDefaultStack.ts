@@ -29,7 +29,7 @@ export async function getSelectedStack(
   for (const candidate of listBackendCandidates(execOptions)) {
     // If Pulumi isn't installed, no stack is selected.
     const result = await pulumi.query(["stack", "--show-name"], candidate).catch(() => undefined);
-    // If the npm package `pulumi` downloads Pulumi, the output of the download comes first.
+    // Use the last line, because the npm package `pulumi` prints download progress before the command's output.
     if (result?.code === 0) return result.stdout.trim().split("\n").at(-1) ?? "";
   }
   return getDefaultStack(execOptions.cwd);

@@ -23,7 +23,7 @@ export interface DesiredResource {
   readonly isUnnamed: boolean;
   /** The paths in the resource option `ignoreChanges`. */
   readonly ignored: readonly string[];
-  /** Undefined only in test fixtures. */
+  /** The resource's URN. Undefined only in test fixtures. */
   readonly urn?: string;
 }
 

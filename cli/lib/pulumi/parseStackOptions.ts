@@ -69,7 +69,7 @@ export function parseStackArguments<const Specs extends OptionSpecs>(
   env: NodeJS.ProcessEnv,
 ): StackArguments<Specs> {
   const options = { ...spec.options, ...commonOptions };
-  // The cast is needed because TypeScript can't infer the shared and the command's options from the merged table.
+  // The cast is needed because TypeScript can't infer the type of the merged common and command-specific options.
   return parseCommandArguments({ ...spec, options }, args, env) as StackArguments<Specs>;
 }
 

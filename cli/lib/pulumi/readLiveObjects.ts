@@ -9,7 +9,7 @@ export interface ObjectPair {
   readonly resource: DesiredResource;
   /** The desired object, with auto-generated names replaced by the live names. */
   readonly declared: JsonObject;
-  /** Undefined if the object doesn't exist in the cluster. */
+  /** The live object, or undefined if it doesn't exist in the cluster. */
   readonly live: JsonObject | undefined;
 }
 
@@ -113,7 +113,7 @@ function findOrphans(pairs: readonly ObjectPair[], objects: readonly JsonObject[
   const owners = new Set(pairs.map(({ declared }) => getOwnerKey(declared)));
   return objects.filter((object) => {
     const owner = getOwnerKey(object);
-    // Kubernetes deletes an object together with its owner.
+    // Skip objects that have an owner, because Kubernetes garbage-collects them with that owner.
     const isOwned = getValue(object, "metadata", "ownerReferences") !== undefined;
     return owner !== undefined && owners.has(owner) && !isOwned && !known.has(getKey(object));
   });

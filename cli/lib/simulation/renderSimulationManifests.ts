@@ -76,7 +76,7 @@ async function withEvaluation<T>(
       "Pulumi.dev.yaml": { config },
     };
     for (const [file, content] of Object.entries(files)) {
-      // JSON is valid YAML. Only the current user can read the directory.
+      // Write the file as JSON, which is valid YAML. It may hold secrets, but only this user can read the directory.
       writeFileSync(join(cwd, file), JSON.stringify(content));
     }
     const program = join(packageRoot(), "bin/cli/lib/simulation/program.js");

@@ -60,7 +60,7 @@ export function createSafeOutput(stream: NodeJS.WriteStream): Writable {
   });
 }
 
-/** 128 + SIGPIPE, as for a program that is piped into `head`. */
+/** Exit code after a broken pipe: 128 + SIGPIPE, as shells report it for a program that is piped into `head`. */
 const exitCodeBrokenPipe = 141;
 
 /** Exits the process if stdout or stderr can't be written, for example after a broken pipe or on a full disk. */

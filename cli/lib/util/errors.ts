@@ -10,7 +10,7 @@ export class UsageError extends CodedError {
 /** Returns the reason why a request failed, which `fetch` hides in the error's `cause`. */
 export function getRequestErrorMessage(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  // A host name with several addresses yields one error per address.
+  // Take the first error of an AggregateError, which has one error for each IP address of the host name.
   const text = getErrorMessage(cause instanceof AggregateError ? cause.errors[0] : cause);
   const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
   return unknownIssuer.test(code)

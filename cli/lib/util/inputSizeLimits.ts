@@ -9,7 +9,7 @@ export const limits = {
   settings: 128 * 1024 - 100,
   /** Size of a response from a registry or Git platform, in bytes. */
   responseBytes: 16 << 20,
-  /** Timeout of such a request, in seconds. */
+  /** Timeout of a request to a registry or Git platform, in seconds. */
   seconds: 60,
   /** Number of objects of one kind that are listed from a cluster, in total and per page. */
   objects: 50_000,
@@ -53,7 +53,7 @@ export function checkAliasExpansion(content: unknown): void {
     const value = pending.pop();
     if (typeof value === "object" && value !== null) {
       const members: readonly unknown[] = Object.values(value);
-      // A spread would exceed the argument limit for long lists.
+      // Push the items one by one, because `push(...members)` would exceed the argument limit for long lists.
       for (const member of members) pending.push(member);
     }
   }

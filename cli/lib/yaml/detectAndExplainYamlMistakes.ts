@@ -4,7 +4,7 @@ import { YAMLException } from "./jsYaml";
 /** Returns a YAML parser's error message without the source excerpt, which may contain a secret. */
 export function formatYamlError(error: unknown): string {
   const [line = ""] = getErrorMessage(error).split("\n");
-  // Replace messages about tags and aliases, because they alone quote the input, which may be secret.
+  // Replace the parser's messages about tags and aliases, because they quote the input, which may be secret.
   const isQuoting =
     error instanceof YAMLException && /\b(tag|tags|alias|anchor|handle)\b/.test(line);
   return isQuoting
@@ -20,7 +20,7 @@ export function getYamlHint(text: string, error: unknown): string {
     return ` The key in line ${errorLine} is a duplicate. Merge its content into the first occurrence.`;
   }
   const lines = text.split(/\r?\n/);
-  // The parser may report the error one line late.
+  // Also check the previous line, because the YAML parser may report an error one line late.
   for (const number of [Number(errorLine), Number(errorLine) - 1]) {
     const hint = findLineHint(lines[number - 1] ?? "", lines[number - 2]);
     if (hint !== undefined) return ` In line ${number}, ${hint}.`;

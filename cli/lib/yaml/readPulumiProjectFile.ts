@@ -16,9 +16,9 @@ export interface Project {
   readonly directory: string;
   /** The name of the `runtime`. */
   readonly language: string;
-  /** `runtime.options`, as written. */
+  /** The `runtime.options` section of Pulumi.yaml, unprocessed. */
   readonly options: JsonObject;
-  /** `main`, as written. */
+  /** The program's entry point: the `main` key of Pulumi.yaml, unprocessed. */
   readonly main: string | undefined;
   /** `runtime.options.nodeargs`: Node.js options, such as a loader. */
   readonly nodeArguments: readonly string[];
@@ -26,9 +26,9 @@ export interface Project {
   readonly typeScript: boolean;
   /** `runtime.options.tsconfig`, relative to the program's directory. */
   readonly tsconfig: string | undefined;
-  /** `requiredPulumiVersion`, as written. */
+  /** The Pulumi version range that the project requires: `requiredPulumiVersion` in Pulumi.yaml. */
   readonly requiredEngine: string | undefined;
-  /** `config`, as written. */
+  /** The `config` section of Pulumi.yaml, unprocessed. */
   readonly config: JsonObject;
   /** Directory of the stack configuration files. */
   readonly stackConfigDir: string;

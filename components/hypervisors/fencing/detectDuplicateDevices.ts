@@ -10,7 +10,7 @@ interface FencingTarget {
   readonly selectors: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Fencing device data, shared with docker/caretaker/recovery/place.rb, which also compares resolved addresses. */
+/** Data about fence agents and their options, which the image also uses (docker/caretaker/recovery/place.rb). */
 interface FencingFacts {
   /** Standard SSH, Telnet, HTTP, SNMP, HTTPS and IPMI ports, which all reach the same device. */
   readonly ports: readonly string[];
@@ -39,7 +39,7 @@ export function isSameServer(left: PowerControl, right: PowerControl): boolean {
   );
 }
 
-/** Returns undefined if the address is an unresolved Output. */
+/** Returns the server that a fencing device controls, or undefined if its address is an unresolved Output. */
 function getTarget(control: PowerControl): FencingTarget | undefined {
   const { redfish, ipmi, agent, system } = control;
   if (typeof redfish === "string") {

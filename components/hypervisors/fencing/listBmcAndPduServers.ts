@@ -35,7 +35,7 @@ function listDeviceServers({ redfish, ipmi, agent = "", options = {} }: PowerCon
   return (port === undefined ? fallbackPorts : [port]).map((tcpPort) => toServer(address, tcpPort));
 }
 
-// Agent options are secret because some are passwords. The address is not, and it appears in a NetworkPolicy.
+// Converts a fence agent's address to a non-secret egress destination, so that a NetworkPolicy can contain it.
 function toServer(
   host: pulumi.Input<string>,
   port: pulumi.Input<string | number>,

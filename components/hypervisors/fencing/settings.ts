@@ -79,9 +79,9 @@ export function getRecoveryWarnings({ recovery, hypervisors = [] }: FailoverSett
       ];
 }
 
-/** Lists the optional image role with the fencing packages, if any hypervisor uses IPMI or a fence agent. */
+/** Lists the optional image packages that fencing needs, if any hypervisor uses IPMI or a fence agent. */
 export function listFencingRoles({ recovery, hypervisors = [] }: FailoverSettings): string[] {
-  // Include the role if the hosts are an Output. Otherwise, adding a host would preview a front-end restart.
+  // If `hypervisors` is an Output, always install the fencing packages, so that adding a host doesn't change the image.
   const isNeeded =
     getIfKnown(hypervisors)?.some(
       ({ powerControl: { ipmi, agent } = {} }) => ipmi !== undefined || agent !== undefined,

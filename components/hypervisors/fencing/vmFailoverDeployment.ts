@@ -51,8 +51,8 @@ export function createRecovery(
   };
   const spec = {
     replicas: 1,
-    // Not Recreate: a pod on a lost node terminates only when the node returns, and its replacement must not wait. A
-    // lock in docker/caretaker/recovery/task.rb prevents two concurrent watchers.
+    // Use RollingUpdate, because Recreate would wait forever for a pod on a failed node. A lock in the front-end keeps
+    // two pods from watching the hosts at once.
     strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
     selector: { matchLabels },
     template: {

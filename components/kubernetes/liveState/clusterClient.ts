@@ -16,7 +16,9 @@ export type SendRequest = (
   contentType?: string,
 ) => Promise<ApiResponse>;
 
-/** Result of reading an object. "unknown" means that the request was denied or failed: a guard must then pass. */
+/**
+ * Result of reading an object. "unknown" means that the request failed, in which case checks must not block an update.
+ */
 export type Lookup =
   | { readonly status: "found"; readonly object: unknown }
   | { readonly status: "missing" | "unknown"; readonly object?: undefined };
@@ -61,8 +63,8 @@ export function getObjectPath(kind: Kind, name?: string, namespace?: string): st
 }
 
 /**
- * Client for the guards. Pulumi's `.get` can't serve them: it lists nothing, and it fails the deployment if an object is
- * missing or the request is denied.
+ * Minimal Kubernetes client for the update guards. Pulumi's `.get` isn't enough: it can't list objects, and it fails
+ * the deployment if an object is missing or the request is denied.
  */
 export class Cluster {
   constructor(readonly request: SendRequest) {}
@@ -71,7 +73,7 @@ export class Cluster {
   async get(path: string): Promise<Lookup> {
     const response = await this.request("GET", path).catch(() => undefined);
     if (response?.status === 200) return { status: "found", object: response.body };
-    // A 404 from a proxy doesn't mean that the object is missing.
+    // Check the body of a 404 response too, because a 404 from a proxy doesn't mean that the object is missing.
     const isMissing = response?.status === 404 && valueAt(response.body, ["kind"]) === "Status";
     return { status: isMissing ? "missing" : "unknown" };
   }

@@ -3,7 +3,7 @@ import { getErrorMessage } from "../../util";
 import { isEngineAttached, stringAt, valueAt } from "../../validation";
 import { Cluster } from "./clusterClient";
 
-/** How a run of the program relates to a cluster. */
+/** Whether this run of the program is a real deployment, and its connection to the cluster. */
 export interface Connection {
   /** False under mocks, and while `manifests` or `diff` evaluate the program offline. */
   readonly isDeployment: boolean;
@@ -23,7 +23,7 @@ export async function connectToCluster(component: pulumi.Resource): Promise<Conn
     return { isDeployment: true, cluster: await openCluster(settings) };
   } catch (error) {
     const reason = getErrorMessage(error).replace(/\.$/, "");
-    // Log without the component as the resource, because its registration waits for this connection.
+    // Don't attach the warning to the component: its registration waits for this connection, which would deadlock.
     void pulumi.log.warn(
       `The checks that read the cluster are skipped, and volumes aren't protected against the deletion of their namespace: ${reason}.`,
     );
@@ -70,7 +70,7 @@ async function openCluster({ kubeconfig, context, cluster }: ProviderSettings): 
       "an inline program can't tell which kubeconfig the provider uses. Set `kubernetes:kubeconfig`, or pass a provider with `kubeconfig`",
     );
   }
-  // Imported lazily, because only a deployment needs it.
+  // Import the Kubernetes client lazily, because only a real deployment needs it.
   const { openRestClient } = await import("../../kubeClient/index.js");
   const settings = {
     kubeconfig: kubeconfig || undefined,

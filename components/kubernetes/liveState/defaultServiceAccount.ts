@@ -2,7 +2,10 @@ import type * as k8s from "@pulumi/kubernetes";
 import { stringAt } from "../../validation";
 import { findLive, type LiveFrontEnd } from "./clusterClient";
 
-/** Variable that lists front-ends whose pod must name the default ServiceAccount, if the component can't read the cluster. */
+/**
+ * Environment variable that lists the front-ends whose pods must set `serviceAccountName: default` explicitly. It is
+ * the fallback if the component can't read the cluster.
+ */
 export const namesAccountVariable = "OPENNEBULA_NAMES_ACCOUNT";
 
 /**
@@ -19,7 +22,7 @@ export function getDefaultAccountFields(
   };
 }
 
-/** Returns true if the live pod's ServiceAccount was deleted, or is already "default" (unsetting it restarts pods). */
+/** Returns true if the pod must set `serviceAccountName: default`: its old account is deleted, or it already does. */
 async function mustNameDefaultAccount(scope: LiveFrontEnd): Promise<boolean> {
   if (process.env[namesAccountVariable]?.split(" ").includes(scope.name) === true) return true;
   const { object } = await findLive(scope, "StatefulSet", scope.name);

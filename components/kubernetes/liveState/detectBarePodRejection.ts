@@ -18,7 +18,7 @@ export function checkBarePods(
   );
 }
 
-/** Calls `create` as soon as it is known whether the cluster accepts bare pods, and returns its resources as steps. */
+/** Calls `create` once it is known whether the cluster allows pods without a controller, and returns its resources. */
 export function createBarePodOrJob(
   { acceptsBarePods }: { readonly acceptsBarePods: boolean | Promise<boolean> },
   create: (acceptsBarePods: boolean) => pulumi.Resource[],
@@ -74,7 +74,7 @@ const sampleOwner = {
 
 const resources = { cpu: "10m", memory: "16Mi" };
 
-/** A pod that satisfies common policies. */
+/** Spec of a dry-run pod that satisfies common admission policies, so that only its lack of a controller can fail. */
 const samplePodSpec = {
   securityContext: {
     runAsNonRoot: true,

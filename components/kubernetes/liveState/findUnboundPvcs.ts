@@ -1,7 +1,7 @@
 import { stringAt } from "../../validation";
 import { findLive, type LiveFrontEnd } from "./clusterClient";
 
-/** Variable that lists PVCs that were never bound, if the component can't read the cluster. */
+/** Environment variable that lists the PVCs that were never bound, for runs in which the cluster can't be read. */
 export const unusedClaimsVariable = "OPENNEBULA_UNUSED_CLAIMS";
 
 /** Returns those of the named PVCs that were never bound to a volume, so that no data is lost with them. */

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { arrayAt } from "../../validation";
 import { findLive, type LiveFrontEnd } from "./clusterClient";
 
-/** Variable naming front-ends whose StatefulSet lacks `volumeClaimTemplates`, for runs that can't read the cluster. */
+/** Environment variable that lists the StatefulSets without `volumeClaimTemplates`, if the cluster can't be read. */
 export const lacksClaimTemplatesVariable = "OPENNEBULA_LACKS_CLAIM_TEMPLATES";
 
 /**

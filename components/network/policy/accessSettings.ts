@@ -138,7 +138,7 @@ function checkSourceIpPreserved(
   }
 }
 
-// Only IP addresses can be checked here. DNS names are resolved later, in the cluster.
+// Checks that `access.hypervisorRanges` covers each hypervisor's IP address. DNS names can't be checked here.
 function checkHypervisorsAllowed(
   problems: Problems,
   ranges: readonly pulumi.Input<string>[] | undefined,

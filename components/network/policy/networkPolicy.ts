@@ -24,7 +24,7 @@ export function buildNetworkPolicySpec(
   settings: NetworkSettings,
   servers: pulumi.Input<readonly pulumi.Input<EgressServer>[]> = [],
 ): PolicySpec {
-  // Omits the component label to include the Jobs, which connect over SSH.
+  // Select pods without the component label, so that the front-end's Jobs, which connect over SSH, match too.
   const { "app.kubernetes.io/component": _component, ...matchLabels } = getSelectorLabels(settings);
   const frontEndPods: Peer[] = [{ podSelector: { matchLabels } }];
   const spec = buildIngressPolicy(settings, [
@@ -75,7 +75,7 @@ function buildIngressRules(settings: NetworkSettings): IngressRule[] {
     listExternalPorts(settings)
       .filter(predicate)
       .map(({ target, protocol }) => ({ port: target, protocol }));
-  // Hypervisors forward VM traffic to the proxied ports.
+  // Allow hypervisors to reach the ports to which their transparent proxy forwards VM traffic.
   const forHypervisors = filterPorts(
     ({ audience, number }) =>
       audience === "hypervisors" || settings.tproxy.frontEndPorts.includes(number),

@@ -13,7 +13,7 @@ export interface EgressServer {
   /** DNS name or IP address. */
   readonly host: string;
   readonly port: number;
-  /** Default: TCP. */
+  /** Transport protocol. Default: TCP. */
   readonly protocol?: "TCP" | "UDP";
 }
 
@@ -31,7 +31,7 @@ export function resolveServerUrl(url: pulumi.Input<string>): pulumi.Output<Egres
 
 type Values = Readonly<Record<string, pulumi.Input<string> | undefined>>;
 
-/** A backup repository outside the cluster. docker/caretaker/restic/store.rb opens it in the pods. */
+/** Connection details of a restic backup repository outside the cluster, such as an S3 bucket or an SFTP server. */
 export interface RemoteStore {
   /** Repository location in restic's format. Contains no secrets. */
   readonly location: pulumi.Output<string>;

@@ -146,7 +146,7 @@ export function resolveMonitorPort(
   return monitorPort;
 }
 
-// The pod's sysctl lets oneadmin bind ports from 22 (sshd) upward.
+// Validates the monitoring port. The pod's sysctl only lets it bind ports from 22 upward.
 const freePortRule: Rule<number> = (value) => {
   if (value < 22) return "is a privileged port that oneadmin can't bind. Use 1024 or higher.";
   const owner = portTable.find(({ number, monitoring }) => number === value && monitoring !== true);
@@ -156,7 +156,7 @@ const freePortRule: Rule<number> = (value) => {
 function checkTypeSpecificInputs(problems: Problems, expose: ExposeSettings): void {
   const isLoadBalancer = expose.type === ServiceType.LoadBalancer;
   const hasExternalTraffic = expose.type !== ServiceType.ClusterIP || hasExternalIps(expose);
-  // Both Services share an address only with a load balancer, node addresses or external IPs.
+  // Split TCP and UDP Services need a shared external address: a load balancer, node addresses or external IPs.
   if (expose.layout === ServiceLayout.Split && !isExternal(expose)) {
     const violation = `gives TCP and UDP separate addresses with expose.type "${expose.type}", but hypervisors use only one. Omit it, or use "LoadBalancer".`;
     problems.add("expose.layout", expose.layout, violation, "Conflict");

@@ -39,7 +39,7 @@ export function listLoopbackDaemons(settings: NetworkSettings): string[] {
   return [...new Set(daemons)];
 }
 
-// Replicas connect to each other's oned, and an Ingress or a Gateway connects to FireEdge.
+// Returns true if a port still has unencrypted clients under TLS: other replicas, or an Ingress or a Gateway.
 function hasPlainClients(port: Port, settings: NetworkSettings): boolean {
   if (port.daemon === "oned") return settings.replicas > 1;
   if (port.daemon === "fireedge") return hasIngressOrGateway(settings);

@@ -45,7 +45,7 @@ function createPlaceholder(
   acceptsBarePods: boolean,
 ): pulumi.Resource {
   const name = `${scope.name}-first-endpoint`;
-  // The placeholder is done once the Service has an address, so a new image must not recreate it.
+  // Ignore spec changes: the placeholder pod is only needed until the Service has an address.
   const opts = { ...scope.opts, ignoreChanges: ["spec"] };
   const wait = { ...scope.annotations, "pulumi.com/waitFor": "jsonpath={.metadata.uid}" };
   if (!acceptsBarePods) {
@@ -58,7 +58,7 @@ function createPlaceholder(
     { apiGroups: [""], resources: ["services"], resourceNames: [scope.name], verbs: ["get"] },
     { apiGroups: [""], resources: ["pods"], resourceNames: [name], verbs: ["patch"] },
   ]);
-  // The pod sets the component label on itself. If Pulumi owned that label too, the two would conflict.
+  // Omit the component label, which the placeholder pod sets on itself. Two field managers would conflict.
   const { "app.kubernetes.io/component": _component, ...labels } = getCommonLabels(scope);
   const spec = buildBarePodSpec(name, labels, account, runtime, settings);
   const args = { metadata: { ...metadata, labels, annotations: wait }, spec };
@@ -131,8 +131,8 @@ function buildBarePodSpec(
   };
 }
 
-// An inline script rather than an entrypoint command, so that it works with older images. A NetworkPolicy may block the
-// labeled pod from the API server, so removing the labels is best effort: a finished pod isn't an endpoint anyway.
+// Script that labels the placeholder pod as a Service endpoint until the load balancer has an address. It is inline, so
+// that it works with older images.
 const labelScript = `
 trap 'exit 0' TERM
 account=/var/run/secrets/kubernetes.io/serviceaccount

@@ -26,7 +26,7 @@ export function getLoadBalancerAddress(
   scope: Pick<Scope, "name" | "opts">,
 ): pulumi.Output<string> {
   const addresses = services.map((service, index) => {
-    // The address may change between updates. Pulumi reads a resource from `.get` again on every run.
+    // Read the Service with `.get`, which Pulumi repeats on every run, because its address may change between updates.
     const readName = `${scope.name}${index === 0 ? "" : "-udp"}-address`;
     const lookup = k8s.core.v1.Service.get(readName, service.id, getLookupOptions(scope));
     const liveStatus: pulumi.Output<Status | undefined> = lookup.status;

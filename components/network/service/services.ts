@@ -96,7 +96,7 @@ export function createServices(scope: Scope, settings: NetworkSettings): k8s.cor
   return services;
 }
 
-// Warns that port 22 may cut off SSH to nodes. That is rare, so warns only for a new Service, type or external IP.
+// Returns a hook that warns if a new or changed Service may shadow port 22 and cut off SSH access to the nodes.
 function createNodeSshHook({ name, expose }: NetworkSettings): pulumi.ResourceHookBinding {
   const warnings = listNodeSshWarnings(expose);
   if (warnings.length === 0) return {};

@@ -16,7 +16,7 @@ const volumes = [
  * update halfway, and a deletable PVC would be replaced.
  */
 export function checkImmutableClaimFields({ oldInputs, newInputs }: HookInputs): void {
-  // All PVCs are new in another namespace.
+  // Skip the check if the namespace changes, because all PVCs are then created anew.
   if (isSameAt(["namespace"], oldInputs, newInputs) === false) return;
   const isDeletable = valueAt(oldInputs, ["storage", "retain"]) === false;
   for (const path of volumes) {
@@ -26,7 +26,7 @@ export function checkImmutableClaimFields({ oldInputs, newInputs }: HookInputs):
     );
     const changed = ["storageClass", "accessMode"].find((field) => {
       const [from, to] = [before, after].map((args) => valueAt(args, [field]) ?? defaults[field]);
-      // The user may later set the default StorageClass explicitly, so note whether both values are explicit.
+      // Track whether both values are explicit, because spelling out the default StorageClass isn't a change.
       const isExplicit = isSet(from) && isSet(to);
       // A value that is unknown in the preview is checked again in the update.
       return isSameAt([], from, to) === false && (isDeletable || isExplicit);

@@ -8,7 +8,7 @@ const keys = [
   { generations: "hostKeyGenerations", credential: "sshHostKey" },
 ] as const;
 
-// Passwords can be activated at once, unlike keys, but the old one must stay valid until the pod has the new one.
+// The rotatable passwords. A new one can be activated at once, but the old one must stay valid for one update.
 const passwords = [
   { generations: "databasePasswordGenerations", owner: ["database", "bundled"] },
   { generations: "backupPasswordGenerations", owner: ["backup"] },
@@ -37,7 +37,7 @@ export function checkPasswordRotation({ oldInputs, newInputs, oldOutputs }: Hook
     const [active] = before;
     const after = readGenerations(newInputs, generations);
     const property = `keyRotation.${generations}`;
-    // `checkBackupPassword` rejects dropping a backup password, with a more specific remedy.
+    // Don't reject a dropped backup password here, because a separate check does so with a more specific message.
     const isDropped = before.some(
       (generation) => !listRetainedGenerations(after).includes(generation),
     );

@@ -8,7 +8,7 @@ const credentials = ["oneadminPassword", "sshPrivateKey", "sshHostKey"] as const
 /** Rejects removing `restore` if that would lose the credentials from the backup. */
 export function checkRestoreRemoval({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
   const hasRestore = (inputs: unknown): boolean => valueAt(inputs, ["restore"]) !== undefined;
-  // A failed restore may not have restored any credentials. `checkRestoredPod` covers that case.
+  // After a failed update, leave this to the StatefulSet's check: the restore may never have happened.
   if (!hasRestore(oldInputs) || hasRestore(newInputs) || hasLastUpdateFailed(oldOutputs)) return;
   requireCredentials(valueAt(newInputs, ["credentials"]));
 }
@@ -18,7 +18,7 @@ export interface LastUpdate {
   hasFinished?: boolean;
 }
 
-/** Adds the restore guards to the StatefulSet's scope. Only its pod template shows whether a backup was restored. */
+/** Adds hooks to the StatefulSet that reject unsafe changes of `restore`, based on the deployed pod template. */
 export function withRestoreGuards(scope: Scope, supplied: object, last: LastUpdate): Scope {
   const hook = beforeUpdate(`${scope.name}-restores-once`, (inputs) => {
     checkRestoredPod(inputs, supplied);
@@ -62,7 +62,7 @@ export function checkRestoreWhileRunning({ oldInputs, newInputs }: HookInputs): 
   );
 }
 
-/** Rejects a change of only the repository address, for which a leftover `force: true` would restore again. */
+/** Rejects changing only the repository's address while `force: true` is still set, which would restore again. */
 function rejectMovedRepository(previous: unknown, next: string): void {
   const [before, after] = [String(previous), next].map((request) =>
     request.replace(/ in .+?(?= as of \S+$|$)/, ""),

@@ -43,7 +43,7 @@ function rejectIneffectiveRotation({ oldInputs, newInputs }: HookInputs): void {
 
 function checkCustomKey(privateKey: unknown, { oldInputs, oldOutputs }: HookInputs): void {
   const key = typeof privateKey === "string" ? derivePublicKey(privateKey) : undefined;
-  // The constructor rejects an invalid key, and an unknown one is checked again in the update.
+  // Skip an invalid key, which input validation rejects, and an unknown one, which the update checks again.
   if (key === undefined) return;
   const previous = getCustomKey(oldInputs);
   const active = stripComment(valueAt(oldOutputs, ["sshPublicKey"]));

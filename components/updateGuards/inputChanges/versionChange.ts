@@ -21,7 +21,7 @@ export function checkVersionChange({ oldInputs, newInputs, oldOutputs }: HookInp
     const violation = `is older than the deployed ${JSON.stringify(from)}, and the database can't be downgraded. Use "${from}" or newer, or roll back to a backup of ${to} with \`restore\` and \`force: true\`.`;
     throw new GuardError("VersionDowngrade", formatViolation("version", to, violation));
   }
-  // OpenNebula's migrators form a chain without gaps, and each upgrade guide starts from the previous major version.
+  // Allow at most the next major version, because OpenNebula only supports upgrades from the previous one.
   const next = getMajor(from) + 1;
   if (getMajor(to) > next) {
     const violation = `skips major version ${next}, but OpenNebula upgrades a database only one major version at a time. Upgrade from "${from}" to the latest ${next}.x first.`;

@@ -20,7 +20,7 @@ const cloudObjects = {
  * name is similar to that of their input need no entry.
  */
 export const helmAndAnsibleKeys: Readonly<Record<string, KeyEquivalent>> = {
-  // values.yaml of the opennebula-helm chart
+  // Keys from values.yaml of the opennebula-helm chart.
   "image.repository": imageReference,
   "image.tag": imageReference,
   imagePullSecrets: "image.pullSecrets",
@@ -43,7 +43,7 @@ export const helmAndAnsibleKeys: Readonly<Record<string, KeyEquivalent>> = {
   securityContext,
   onedeploy: inventory,
 
-  // Inventory of one-deploy
+  // Keys from the Ansible inventory of one-deploy.
   all: inventory,
   vars: inventory,
   frontend: { hint: "Remove it. The front-end runs in pods, whose number is `replicas`." },

@@ -27,7 +27,7 @@ const hints: Readonly<Record<string, string>> = {
   "federation.mode": '"master", or "slave" for a zone that joins a federation',
 };
 
-/** Returns the violation for a missing required input, given its path without list indexes. */
+/** Returns the error message for a missing required input, given its path without list indexes. */
 export function describeMissingInput(path: string): string {
   const [, hint] = Object.entries(hints).find(([end]) => `.${path}`.endsWith(`.${end}`)) ?? [];
   return hint === undefined ? "is required." : `is required. Set it to ${hint}.`;

@@ -40,8 +40,8 @@ export const dnsDomainRule: Rule<string> = (value) =>
     ? undefined
     : 'is not a valid DNS domain. Use a lowercase domain such as "cluster.local".';
 
-// The enrollment Job appends "-hypervisors-" and 8 characters, and its name must fit in a 63-character label. A Service
-// name must start with a letter.
+// Validates the component's name. It must start with a letter, and leave room for Job name suffixes in a 63-character
+// label.
 export const componentNameRule: Rule<string> = (value) =>
   value.length <= 42 && dnsLabel.test(value) && /^[a-z]/.test(value)
     ? undefined
@@ -179,7 +179,7 @@ function suggestTimeZone(value: string): string | undefined {
   const short = zoneAbbreviations[normalized];
   if (short !== undefined) return short;
   const [, sign, hours] = /^(?:UTC|GMT)([+-])0?(\d{1,2})(?::?00)?$/i.exec(value) ?? [];
-  // The Etc/GMT zones have an inverted sign.
+  // Invert the sign of the UTC offset, because the Etc/GMT zones use the opposite convention.
   if (hours !== undefined) return `Etc/GMT${sign === "+" ? "-" : "+"}${hours}`;
   const city = (zone: string): string => normalizeName(zone.split("/").at(-1) ?? "");
   return (

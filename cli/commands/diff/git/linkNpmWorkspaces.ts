@@ -8,7 +8,7 @@ export interface WorkspacePackage {
   readonly name: string;
   /** The package's directory, relative to the repository root. */
   readonly directory: string;
-  /** The directory whose `node_modules` has the link, and the directory of the dependent package. */
+  /** The directory whose `node_modules` links to this package, and the directory of the package that depends on it. */
   readonly linkedIn: string;
   readonly neededBy: string;
 }

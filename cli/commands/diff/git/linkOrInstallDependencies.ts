@@ -28,7 +28,7 @@ type Command = readonly [string, ...string[]];
 
 /** A language's lock files, dependency directories and install commands. */
 interface PackageEcosystem {
-  /** The first file that exists is used. */
+  /** Names of the lock files, in order of preference. The first file that exists is used. */
   readonly locks: readonly string[];
   readonly directories: readonly [string, ...string[]];
   readonly install: (lock: string, text: string) => readonly Command[];
@@ -124,7 +124,7 @@ function linkOrInstall(
   if (linked.length > 0) return false;
   const text = fs.readFileSync(path.join(cwd, lock), "utf8");
   const commands = install(lock, text);
-  // Installing can take a minute, and `diff` has printed nothing yet.
+  // Tell the user about the installation, which can take a minute without any other output.
   if (commands.length > 0) warn(`Installing the dependencies of ${commit.ref}.\n`);
   for (const command of commands) run(command, cwd, commit.ref);
   return commands.length > 0;
@@ -156,7 +156,7 @@ function hasSameDependencies(
   }
   const [a, b] = [fs.readFileSync(current, "utf8"), fs.readFileSync(committed, "utf8")];
   if (path.basename(file) === "requirements.txt") {
-    // Local packages must be unchanged too, because the virtual environment links to their working tree copies.
+    // Reuse the virtual environment only if its local packages are unchanged too: it links to the working tree.
     const local = b.matchAll(/^(?:-e\s+|--editable[\s=]+)?(\.{1,2}(?:\/[^\s[#;]*)?)(?=\s|\[|$)/gm);
     return a === b && ![...local].some(([, to = ""]) => differs(path.join(file, "..", to)));
   }

@@ -123,7 +123,7 @@ async function waitForBlockedPorts(api: KubeApi): Promise<string> {
     const [, closed] = /^closed:(.*)$/m.exec(await api.log(probePod)) ?? [];
     if (closed !== undefined) return closed;
     stuckPolls = diagnosePod(found)?.state === "stuck" ? stuckPolls + 1 : 0;
-    // Skip the check if the pod can't start: `up` explains that better. First wait 30 s, as a registry may recover.
+    // Skip the firewall check if its pod can't start within 30 s. `up` reports such failures in more detail.
     if (phase === undefined || /Failed|Succeeded/.test(phase) || stuckPolls === 100) return "";
     await sleep(300);
   }

@@ -9,7 +9,7 @@ export interface SshServer {
   readonly problems: readonly string[];
 }
 
-/** A login from the front-end. */
+/** An SSH login from the front-end to this host. */
 export interface SshLogin {
   /** The user who installs the packages. */
   readonly user: string;

@@ -16,7 +16,7 @@ export async function addAuthorizedKey(
   host: Host,
   file = rootKeysFile,
 ): Promise<void> {
-  // The file may lack a final newline.
+  // Appends the key on a line of its own, even if `authorized_keys` lacks a final newline.
   const script = `install -d -m 700 "\${1%/*}"; touch "$1"; chmod 600 "$1"
     [[ -z $(tail -c 1 "$1") ]] || echo >>"$1"; echo "$2" >>"$1"`;
   await host.runAsRoot("bash", "-ec", script, "bash", file, line);

@@ -63,8 +63,8 @@ export async function ensureUserKeys({ shell }: Host, user: User): Promise<UserK
   return readUserKeys(user);
 }
 
-// Keys with options, such as a forced command, are meant for something narrower than a root login, so they don't match. Comments
-// are dropped, because OpenNebula expands variables in them.
+// Reads the public keys in a file. Skips keys with options, such as a forced command, which aren't meant for a root
+// login. Drops comments, because OpenNebula expands variables in them.
 function readKeys(path: string): string[] {
   const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n") : [];
   return lines.flatMap((line) => {

@@ -20,7 +20,7 @@ export async function findForwardingWarning(host: FirewallHost): Promise<string 
  * its iptables backend. With its nftables backend, they are in another table and don't override the policy.
  */
 export async function allowForwarding(host: FirewallHost, bridge: string): Promise<void> {
-  // Ignore unreadable rules, because `quickstart` already warned about them when it planned the installation.
+  // Ignore a failure to list the iptables rules, because the installation plan already warned about it.
   const rules = await listForwardRules(host).catch(() => "");
   const isBlocked = rules.includes("-P FORWARD DROP") && !rules.includes("-j LIBVIRT_FW");
   if (!isBlocked || !host.exists("/run/systemd/system")) return;

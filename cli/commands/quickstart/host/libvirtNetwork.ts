@@ -17,7 +17,7 @@ export interface NetworkRecord {
 type SaveRecord = (chosen: NetworkRecord) => Promise<void>;
 
 const dedicatedName = "opennebula";
-// The UUID is fixed, because libvirt redefines an existing network only if the UUID is the same.
+// A fixed UUID for the libvirt network, because libvirt redefines an existing network only if the UUID matches.
 const dedicatedUuid = "1003cc17-1d53-4833-b111-073e1fd416ac";
 const defaultName = "default";
 
@@ -45,7 +45,7 @@ async function chooseNetwork(
 ): Promise<string> {
   const active = await listActiveNetworks(host);
   if (previous && active.includes(previous.name)) return previous.name;
-  // Keep the dedicated network if an earlier run chose it, because OpenNebula's network may refer to its bridge.
+  // Keep using the network that an earlier run created, because OpenNebula's virtual network may use its bridge.
   const name = previous?.name === dedicatedName ? dedicatedName : defaultName;
   if (!active.includes(name)) {
     return startByName(host, name, saveRecord).catch(() => startDedicatedNetwork(host, saveRecord));

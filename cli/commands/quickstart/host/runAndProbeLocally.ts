@@ -22,7 +22,7 @@ export function createHost({ cwd, env }: ExecOptions): Host {
 }
 
 export class Host {
-  /** `proxyVariables` are the names of the shell's variables that commands need under sudo as well. */
+  /** `proxyVariables` names the environment variables that must be preserved when a command runs under sudo. */
   constructor(
     readonly shell: ProcessRunner,
     private readonly proxyVariables: readonly string[] = [],
@@ -36,7 +36,7 @@ export class Host {
   /** Runs a command as root, with `sudo` if necessary, and returns its output. */
   runAsRoot(command: string, ...args: readonly string[]): Promise<string> {
     if (this.isRoot) return this.shell.output(command, ...args);
-    // Unlike `sudo env NAME=VALUE`, this keeps a proxy's password out of the process list.
+    // Use --preserve-env, because `sudo env NAME=VALUE` would show a proxy's password in the process list.
     const keep = this.usesProxy ? [`--preserve-env=${this.proxyVariables.join(",")}`] : [];
     return this.shell.output("sudo", ...keep, command, ...args);
   }

@@ -40,7 +40,7 @@ async function listForeignCloudObjects(
     return (await readInventory(connect(api, settings), settings)).foreign;
   } catch (error) {
     if (error instanceof InvalidXml) return [`objects that can't be identified (${error.message})`];
-    // Ignore the error if the host was never enrolled: the first `up` then failed, and oned may never have started.
+    // Ignore the error if no hypervisor was ever added: the first `up` failed, so oned may never have started.
     if (!(await isEnrolled(api, settings))) return [];
     throw new Error(
       `OpenNebula doesn't list its VMs (${getErrorMessage(error)}), so nothing was deleted. Wait until \`${commandName} status\` shows it running, then try again.`,
@@ -63,7 +63,7 @@ async function readInventory(client: OneClient, { hypervisor }: ManagedStack): P
   const images = await client.list("image");
   const vm = selectOwned(vms, vmName);
   const host = hosts.find((entry) => entry.text("NAME") === hypervisor);
-  // A user can also give an image one of these names, so the image must belong to the first VM if that exists.
+  // Users can give their own images these names, so an image is ours only if the first VM, if any, uses it.
   const managedImages = Object.values(imageNames)
     .map((name) => selectOwned(images, name))
     .filter(

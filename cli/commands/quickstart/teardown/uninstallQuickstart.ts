@@ -58,7 +58,7 @@ export async function tearDown(
   await host.checkRootAccess();
   await confirm(`This deletes ${formatList(parts)}${from}.${kept} libvirt is kept.`);
   const note = cluster && settings ? await removeCloud(cluster, settings, host, context) : "";
-  // Another workload may have been deployed during the teardown.
+  // List the workloads again before removing k3s, because one may have been deployed during the teardown.
   const newWorkloads = removesK3s ? await listOtherWorkloads(cluster) : [];
   if (newWorkloads.length > 0) {
     return `Deleted the cloud.${note} k3s is kept, because other workloads now use it: ${formatList(newWorkloads)}.\n`;
@@ -75,7 +75,7 @@ async function listOtherWorkloads(
   if (cluster === undefined) return [];
   const { api } = cluster;
   const ownsNamespace = settings !== undefined && !(await isNamespaceShared(api, settings));
-  // These volumes are deleted with the cloud, so they are no reason to keep k3s.
+  // The cloud's own volumes are deleted with it, so they must not prevent the removal of k3s.
   const cloudVolumes = (settings ? await listRetainedVolumes(api, settings) : []).map(getName);
   const list: KubeApi["list"] = async (version, kind) =>
     (await api.list(version, kind)).filter(
@@ -103,7 +103,7 @@ async function removeCloud(
   context: CommandContext,
 ): Promise<string> {
   const { api } = cluster;
-  // Check again, because the confirmation prompt may have been open for hours.
+  // Check again for objects that users have added, because the confirmation prompt may have been open for hours.
   await rejectForeignObjects(cluster, settings);
   await reconnectHypervisor(cluster, settings, host, context);
   await removeVmAndHostFiles(api, settings);
@@ -123,7 +123,7 @@ async function removeCloud(
   return settings.remove();
 }
 
-/** Gives the front-end the host's new address, if DHCP has changed it. Otherwise the VM would keep running. */
+/** Updates the hypervisor's address if DHCP has changed it. Otherwise the front-end couldn't terminate the VM. */
 async function reconnectHypervisor(
   cluster: LocalCluster,
   settings: StackSettings,

@@ -23,7 +23,7 @@ export interface VmOptions {
   readonly network: LibvirtNetwork;
   /** SSH public keys that can log in as root. */
   readonly publicKeys: readonly string[];
-  /** Undefined to use Alpine Linux from the marketplace. */
+  /** Uploads the user's disk image. Undefined to use Alpine Linux from the marketplace. */
   readonly upload: Upload | undefined;
 }
 
@@ -226,7 +226,7 @@ async function waitUntilRunning(client: OneClient, id: string): Promise<XmlEleme
     const command = chooseStartCommand(vm);
     if (command === undefined) return undefined;
     if (++attempts > 2) fail();
-    // The autostart hook may resume the VM first, and then this command fails. The next poll shows whether that matters.
+    // Ignore a failure, because the autostart hook may have resumed the VM first. The next poll checks its state.
     await client
       .run("onevm", ...command, id)
       .catch((error: unknown) => (reason = getErrorMessage(error)));

@@ -141,7 +141,7 @@ async function waitForAppliance(
   );
 }
 
-// After a failed request, oned waits 10 minutes before the next one. Enabling a marketplace triggers a request at once.
+// Makes oned fetch the catalogs of empty marketplaces now. After a failed request, it would wait 10 minutes.
 async function refreshEmptyMarketplaces(client: OneClient): Promise<void> {
   for (const market of await client.list("market")) {
     const isEnabled = market.text("STATE") === "0";

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ObjectRef, KubeApi } from "../../../lib/kubernetes/apiClient";
 import { parseXml, type XmlElement } from "./parseXml";
 
-// The XML element of each kind of object, by the name of its command without "one".
+// The XML element name of each kind of OpenNebula object, keyed by its CLI command without the "one" prefix.
 const elementNames = {
   hook: "HOOK",
   host: "HOST",

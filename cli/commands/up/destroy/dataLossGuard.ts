@@ -20,7 +20,7 @@ export async function findUnintendedLoss(
 ): Promise<string | undefined> {
   const { deleted: pvcs, namespaces } = getVolumeOutcome(deleted);
   if (pvcs.length === 0 && namespaces.length === 0) return undefined;
-  // A Namespace that the program declares takes retained PVCs with it, but not their retained volumes.
+  // Deleting a Namespace that the program declares also deletes retained PVCs, but not their retained volumes.
   const retained = await listRetainedClaims(api);
   const lost = pvcs.filter(({ name, namespace }) => !retained.includes(`${namespace}/${name}`));
   const frontEnds = stateResources
@@ -65,7 +65,7 @@ async function findSharedNamespace(
   namespaces: readonly string[],
   frontEnds: readonly string[],
 ): Promise<string | undefined> {
-  // Treat a failed list, as without permission, as empty. The cluster still rejects unauthorized deletions.
+  // Treat a failed list request, such as a forbidden one, as empty. RBAC still blocks unauthorized deletions.
   const list: KubeApi["list"] = async (...args) => (await api?.list(...args).catch(() => [])) ?? [];
   for (const namespace of namespaces) {
     const foreign = await listUnrelatedWorkloads({ list }, namespace, frontEnds);

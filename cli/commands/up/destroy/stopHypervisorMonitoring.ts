@@ -43,7 +43,7 @@ export async function cancelMonitoringStop(
   const statefulSets = stateResources
     .map((resource) => getObject(resource, "inputs"))
     .filter(isFrontEnd);
-  // Errors are ignored: the marker file is gone if the pod is.
+  // Ignore errors: if the pod is gone, so is the marker file that requests the stop.
   await Promise.allSettled(
     statefulSets.map(async (statefulSet) =>
       api.exec(await findCommandPod(api, statefulSet), "sshd", cancelCommand),
@@ -52,8 +52,8 @@ export async function cancelMonitoringStop(
 }
 
 /**
- * Schedules the stop in one front-end. Returns the unreachable hypervisors, or undefined if the front-end itself is
- * unreachable.
+ * Makes one front-end stop its monitoring probes on shutdown. Returns the hypervisors that it can't reach, or undefined
+ * if the front-end itself is unreachable.
  */
 async function requestStop(
   api: Pick<KubeApi, "exec" | "list"> | undefined,

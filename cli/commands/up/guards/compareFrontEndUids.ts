@@ -42,7 +42,7 @@ export function identifyFrontEnds(
       const match = await compareUid(api, statefulSet);
       if (match === "unknown") return { name, isSame: undefined, isAbsent: false };
       if (match === "same") return { name, isSame: true, isAbsent: false };
-      // Compare the namespace's other objects too, because only the StatefulSet may have been recreated or deleted.
+      // Also compare the UIDs of other objects in the namespace, in case only the StatefulSet was recreated.
       const siblings = objects.filter(
         ({ object }) => getOwningNamespace(object) === getOwningNamespace(statefulSet.object),
       );

@@ -15,7 +15,7 @@ import type { EngineEventCollector } from "../progress/collectEngineEvents";
 export interface UpdatePlan {
   readonly sections: readonly PlanSection[];
   readonly steps: readonly PlanStep[];
-  /** True if any plan item is destructive. Such items are marked with "!". */
+  /** True if the update is destructive. The printed plan marks such changes with "!". */
   readonly isDestructive: boolean;
   /** Objects to be deleted, such as "Service one". */
   readonly deleted: readonly string[];
@@ -23,7 +23,7 @@ export interface UpdatePlan {
   readonly isRefreshed: boolean;
   /** Outputs that change although no resource does. */
   readonly outputs: readonly string[];
-  /** Changed input paths by front-end. */
+  /** Property paths of the changed inputs, by front-end name. */
   readonly changed: ChangedInputs;
 }
 
@@ -69,7 +69,7 @@ export function formatUpdatePlan({ sections, steps, isRefreshed, outputs }: Upda
       : `No resource changes, only ${formatList(stateChanges)}.`;
   }
   const nonEmpty = sections.filter(({ items }) => items.length > 0);
-  // If no plan item explains the changes, list the raw steps.
+  // If the plan has no readable summary for the changes, list Pulumi's raw steps instead.
   if (nonEmpty.length === 0) return steps.map((step) => `  - ${formatStepTitle(step)}`).join("\n");
   return nonEmpty
     .flatMap(({ frontEnd, items }) => [

@@ -20,7 +20,7 @@ export interface PreviewResult {
   /** Pulumi's exit code. */
   readonly code: number;
   readonly plan: UpdatePlan;
-  /** Undefined if the desired state requires an offline evaluation. */
+  /** The desired state according to the preview. Undefined if the program must be evaluated offline to get it. */
   readonly desired: DesiredState | undefined;
   /** The options that Pulumi ran with, including the passphrase if the user entered one. */
   readonly execOptions: ExecOptions;

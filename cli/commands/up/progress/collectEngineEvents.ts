@@ -18,7 +18,7 @@ export class EngineEventCollector {
   private hasGuardChanges = false;
 
   readonly onEvent = ({ resourcePreEvent, resOutputsEvent }: EngineEvent): void => {
-    // The component's guard resources only record facts about the cluster in the state.
+    // Guard resources deploy nothing: they only record facts about the cluster in the Pulumi state.
     const step = (resourcePreEvent ?? resOutputsEvent)?.metadata;
     if (step?.type.startsWith(guardTypePrefix) === true) {
       this.hasGuardChanges ||= step.op !== "same";
@@ -30,7 +30,7 @@ export class EngineEventCollector {
     this.completed.set(metadata.urn, metadata);
   };
 
-  /** True if a refresh or a guard changes what the state records about the cluster. */
+  /** True if the update only refreshes what the Pulumi state records about the cluster. */
   get isRefreshed(): boolean {
     return this.hasGuardChanges || this.steps.some(({ op }) => op === "refresh");
   }
@@ -38,7 +38,7 @@ export class EngineEventCollector {
   /** Stack and component outputs that change because the program changed, although no resource does. */
   get outputs(): string[] {
     const changed = [...this.completed.values()].flatMap(listChangedOutputs);
-    // Match volatile outputs by value, because the stack may re-export them under other names.
+    // Ignore outputs that change on their own. Match them by value, as a stack may export them under any name.
     const volatile = changed.filter(
       ({ type, name }) => type === componentType && volatileOutputs.has(name),
     );

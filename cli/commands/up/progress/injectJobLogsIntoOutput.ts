@@ -20,7 +20,7 @@ export class NativeProgress {
     writeFileSync(this.file, "");
   }
 
-  /** Adds the environment variable through which the component finds the file. */
+  /** Adds the environment variable that tells the component the path of the progress file. */
   extendExecOptions({ cwd, env }: ExecOptions): ExecOptions {
     return { cwd, env: { ...env, [progressVariable]: this.file } };
   }

@@ -24,7 +24,7 @@ const verbs: Readonly<Partial<Record<StepEventMetadata["op"], string>>> = {
   delete: "deleted",
   "create-replacement": "replaced",
   "import-replacement": "replaced",
-  // The last step of a replacement, and often the longest. It is shown only while it runs.
+  // Deleting the replaced resource is often the longest step. It is shown while it runs, but not logged.
   "delete-replaced": "",
 };
 
@@ -47,7 +47,7 @@ const minute = 60 * second;
 /** Steps that complete faster than this are batched into one log line. */
 const slowStepMs = 3 * second;
 
-/** How long a batch waits for more steps. */
+/** How long to wait for more completed steps before logging a batch of them. */
 const batchWindowMs = 15 * second;
 
 /** Renders the progress of an update: as a live display on a terminal, otherwise as a log line per completed step. */
@@ -108,14 +108,14 @@ export class ProgressRenderer {
   private startStep({ op, urn, type, new: state, old }: StepEventMetadata): void {
     const isRetained = op === "delete" && (old?.retainOnDelete === true || type.endsWith("Patch"));
     const verb = isRetained ? "retained" : verbs[op];
-    // Hide the Patch resources with which the component inspects objects: they would look like a second namespace.
+    // Hide Patch resources that only inspect an existing object. They would look like a second namespace.
     if (op === "create" && type.endsWith("Patch") && urn.includes(`${componentType}$`)) return;
     // Components do no work of their own, and default providers are an implementation detail.
     if (verb === undefined || (state ?? old)?.custom !== true || type.startsWith("pulumi:")) return;
     const kind = (type.split(":").at(-1) ?? type).replace(/(?<=.)Patch$/, "");
     const name = urn.split("::").slice(3).join("::");
     this.running.set(urn, { verb, kind, name, startTime: this.now(), text: "" });
-    // Each step of a replacement restarts the heartbeat interval.
+    // Reset the timer for "still running" messages at each step of a replacement.
     this.lastHeartbeats.delete(urn);
   }
 

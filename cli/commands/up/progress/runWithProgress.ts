@@ -20,7 +20,7 @@ export interface EngineRun {
   readonly printed: Set<string>;
   /** True for an update, which Pulumi cancels gracefully on the first signal. */
   readonly isUpdate: boolean;
-  /** Used to poll Job logs. Undefined for a preview, or if the cluster is unreachable. */
+  /** Kubernetes client for polling Job logs. Undefined for a preview, or if the cluster is unreachable. */
   readonly api?: KubeApi | undefined;
 }
 

@@ -51,7 +51,7 @@ export function simplifyError(text: string): string {
 
 /** Simplifies a provider's status message. Returns "" if it adds nothing to the resource name and elapsed time. */
 export function simplifyStatus(severity: string, message: string): string {
-  // Kubernetes events, which Pulumi itself shows only with --debug.
+  // Hide debug messages. They are Kubernetes events, which Pulumi itself shows only with --debug.
   if (severity === "debug") return "";
   const text = stripPrefixes(simplifyRow(message));
   return /^(Waiting for Job|Found \{)/.test(text) ? "" : text;

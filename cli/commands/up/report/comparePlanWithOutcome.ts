@@ -8,14 +8,14 @@ import { formatList } from "../../../lib/util/messageFormatting";
 import type { UpdatePlan } from "../plan/buildUpdatePlan";
 import type { EngineEventCollector } from "../progress/collectEngineEvents";
 
-/** How well a plan matched the update. */
+/** How accurately the plan shown before an update predicted what the update did. */
 export interface PlanAccuracy {
   readonly planned: number;
   /** One message for each wrong plan item and each unplanned change. */
   readonly mismatches: readonly string[];
 }
 
-/** Compares each plan item with what the update did. An unplanned change counts as a wrong item. */
+/** Compares each predicted change with what the update did. An unpredicted change counts as a mismatch. */
 export function measurePlanAccuracy(
   project: string,
   stack: string,

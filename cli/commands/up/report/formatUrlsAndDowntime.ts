@@ -69,7 +69,7 @@ export function formatDowntimeReport(
     });
 }
 
-/** Describes how far the forecast of `twin` was off. Returns "" if there was no forecast. */
+/** Compares the measured downtime with the prediction of the `twin` upgrade test. Returns "" if there was none. */
 function formatForecastError(seconds: number, forecast: number | undefined): string {
   if (forecast === undefined) return "";
   const percent = Math.round((100 * Math.abs(forecast - seconds)) / Math.max(seconds, 1));

@@ -17,7 +17,7 @@ export interface OperationTarget {
   readonly state: StackState;
   /** Settings of the default provider, from the stack configuration. */
   readonly configured: ProviderSettings;
-  /** The front-ends' cluster. Undefined if it is unreachable, which Pulumi then reports. */
+  /** Connection to the front-ends' cluster. Undefined if it is unreachable, in which case Pulumi reports the error. */
   readonly cluster: ClusterConnection | undefined;
   /** True if the cluster is confirmed to have the stack's front-ends. */
   readonly isKnown: boolean;

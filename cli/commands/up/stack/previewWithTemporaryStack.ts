@@ -32,9 +32,9 @@ export async function withTemporaryStack(
     const args = ["stack", "rm", "--yes", "--preserve-config", "--stack", stack];
     const removed = await pulumi.query(args, execOptions);
     const current = read();
-    // Restore the file only if `stack rm` succeeded. It fails if the stack was deployed since, which needs the file.
+    // Restore the configuration file only if `stack rm` succeeded. Otherwise the stack is in use and needs the file.
     if (removed.code === 0 && current !== undefined && current !== before) {
-      // Keep edits that the user made during the preview.
+      // Keep any edits that the user made to the stack configuration file during the preview.
       const text = current === afterCreate ? before : removeEncryptionSalt(current);
       if (text === undefined) rmSync(file);
       else writeFileAtomically(file, text);

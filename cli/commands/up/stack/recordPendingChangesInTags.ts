@@ -51,7 +51,7 @@ async function writeTags(
   if (plan !== undefined) await recordUnfinished(backend, plan.changed);
   if (cluster === undefined) return;
   const { api, login } = cluster;
-  // A user whose permissions are limited to one namespace can't read the cluster's UID.
+  // The cluster ID is optional, because a user who is limited to one namespace isn't allowed to read it.
   const id = await withTimeoutFallback(getClusterId(api), 5, undefined);
   if (id !== undefined) await recordCluster(backend, { id, server: login.server });
 }

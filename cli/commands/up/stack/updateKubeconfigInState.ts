@@ -31,7 +31,7 @@ export async function updateStateKubeconfig(
     const previous = getActiveCluster(settings);
     return previous !== undefined && current !== undefined && !isDeepStrictEqual(previous, current);
   };
-  // Leave the state alone after an interrupted command, because importing it would drop the pending operations.
+  // Don't rewrite the state after an interrupted command: `stack import` would drop its pending operations.
   if (isInterrupted || !providers.some((provider) => provider.isDefault && hasChanged(provider))) {
     return false;
   }

@@ -71,7 +71,7 @@ async function buildRestoreReader(
   const labels = { "app.kubernetes.io/instance": name, "app.kubernetes.io/component": "restore" };
   const job = objects.find((object) => getKind(object) === "Job" && hasLabels(object, labels));
   const template = getObject(job, "spec", "template");
-  // A PVC can only be mounted in its own namespace. Other repositories are read from the clone's namespace.
+  // A PVC can only be mounted in its namespace, so the reader pod runs there. Otherwise it runs beside the clone.
   const isVolume = "volume" in getObject(args, "restore", "repository");
   const key = { name: generateReaderName(name), namespace: isVolume ? namespace : cloneNamespace };
   const metadata = { ...key, labels: { [backupReaderLabel]: "yes" } };
@@ -130,7 +130,7 @@ function buildIdlePod(
   return { apiVersion: "v1", kind: "Pod", metadata, spec: omitMissingServiceAccount(podSpec) };
 }
 
-// The restore Job's ServiceAccount doesn't exist before the first `up`. A user-supplied one is kept for bucket access.
+// Removes the restore Job's ServiceAccount, which doesn't exist before the first `up`. A user's own is kept.
 function omitMissingServiceAccount(spec: JsonObject): JsonObject {
   const account = getString(spec, "serviceAccountName") ?? "";
   if (!/-restore-[0-9a-f]{8}$/.test(account)) return spec;

@@ -7,7 +7,7 @@ export interface CloneIdentity {
   readonly credentials: JsonObject;
 }
 
-// These arguments affect startup time and refer to nothing outside the pod, so the clone inherits them.
+// Inputs that the clone copies from the original: they affect startup time and refer to nothing outside the pod.
 const inheritedKeys = ["scheduling", "containerLimits", "timeZone"];
 
 // Disabled in a clone: hem runs hooks, and guacd opens console connections to hosts.
@@ -56,7 +56,7 @@ function buildCommonArgs(
     ...identity,
     image: { reference: image, pullSecrets: [...pullSecrets], ...(pullPolicy && { pullPolicy }) },
     storage: { retain: false, ...(storageClass && { storageClass }) },
-    // A bundled database server replaces an external one.
+    // If the original uses an external database, give the clone its own MariaDB server instead.
     ...("database" in args ? { database: { bundled } } : {}),
   };
 }

@@ -22,7 +22,7 @@ export type CloneStage = "before" | "after" | "back";
 
 export interface ClonePodOptions {
   readonly stage: CloneStage;
-  /** Image of the init container that receives the backup. It is the new image in every stage. */
+  /** Image of the init container that restores the backup. It is always the image that is being upgraded to. */
   readonly image: string;
   /** True if the cluster allows the pod to disable its network interfaces. */
   readonly isCutOff: boolean;
@@ -58,7 +58,7 @@ export function buildCloneManifests(
     );
 }
 
-/** `server` is the StatefulSet of the bundled database, or an empty object for SQLite. */
+/** Builds the clone's StatefulSet. `server` is the MariaDB StatefulSet, or an empty object for SQLite. */
 function buildStatefulSet(
   statefulSet: JsonObject,
   server: JsonObject,
@@ -113,7 +113,7 @@ function buildRestoreContainer(prepare: JsonObject, { image, stage }: ClonePodOp
   const env = [
     ...getObjects(prepare, "env"),
     { name: "OPENNEBULA_RESTORE_REQUEST", value: request },
-    // Allow for a large backup over a slow connection.
+    // Wait up to three hours, which allows for a large backup over a slow connection.
     { name: "OPENNEBULA_WAIT_SECONDS", value: "10800" },
   ];
   return { ...prepare, name: "twin", image, args: ["twin"], env };

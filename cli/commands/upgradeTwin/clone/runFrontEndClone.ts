@@ -40,7 +40,7 @@ export class FrontEndClone {
   private readonly namespaceRef: ObjectRef;
   /** Password of the clone's oneadmin. */
   readonly password = randomBytes(9).toString("base64url");
-  /** How the clone is isolated from the network. */
+  /** How the clone is isolated from the network: by disabled interfaces or by NetworkPolicies. */
   network: CloneIsolation = { isCutOff: true };
 
   constructor(
@@ -151,7 +151,7 @@ export class FrontEndClone {
     }
   }
 
-  /** Returns a problem's message, including the log line that the message refers to. */
+  /** Returns why the clone's pod failed to start, with the relevant line of the container's log. */
   private describeProblem({ container = "", text }: PodProblem): Promise<string> {
     const readLog = (previous: boolean) =>
       this.api.log(this.pod, { container, previous, tailLines: 20 }).catch(() => "");

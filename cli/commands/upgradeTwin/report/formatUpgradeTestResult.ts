@@ -14,7 +14,7 @@ export interface ObjectComparison {
 export interface CloneIsolation {
   /** True if the pod disabled its network interfaces. */
   readonly isCutOff: boolean;
-  /** Set if `isCutOff` is false. True if a probe confirmed that the cluster enforces NetworkPolicies. */
+  /** True if a probe confirmed that the cluster enforces NetworkPolicies. Set only if the pod's network stays up. */
   readonly isClosed?: boolean;
 }
 
@@ -33,7 +33,7 @@ export interface UpgradeSuccess extends UpgradeBaseline {
   readonly replicas?: number;
   /** Duration of the first start in seconds. */
   readonly firstStart?: number;
-  /** Undefined if the database needs no upgrade. */
+  /** Result of the database upgrade. Undefined if the database needed none. */
   readonly database: DatabaseUpgrade | undefined;
   readonly compared: Readonly<Record<string, ObjectComparison>>;
   /** Messages about custom driver files. */

@@ -11,7 +11,7 @@ export function getStartupOverhead(pod: JsonObject, stage: CloneStage, log: stri
   const first = ["cut-off", "server", "check"]
     .map((name) => getContainerStartTime(pod, name))
     .find(Boolean);
-  // A real front-end also restores the backup during a rollback, so that step isn't overhead.
+  // Don't count the restore during a rollback as overhead, because a real front-end needs that time too.
   const next = getContainerStartTime(pod, stage === "back" ? "twin" : "prepare");
   const before = first === undefined || next === undefined ? 0 : next - first;
   // Older images don't log the simulation phase.

@@ -35,10 +35,10 @@ function parseFsckErrors(lines: readonly string[]): Pick<DatabaseUpgrade, "repai
 
 /** The location at which an OpenNebula database migrator failed. */
 export interface MigratorFailure {
-  /** Such as "6.10.0_to_7.0.0.rb". */
+  /** Name of the migrator's file, such as "6.10.0_to_7.0.0.rb". */
   readonly file: string;
   readonly line: number;
-  /** Such as "feature_6723". */
+  /** Name of the failed migration step, such as "feature_6723". */
   readonly step: string;
 }
 

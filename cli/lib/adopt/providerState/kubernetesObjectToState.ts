@@ -60,8 +60,7 @@ export function getProviderObjectId(live: JsonObject): string {
   return [getNamespace(live), getName(live)].filter((part) => part !== undefined).join("/");
 }
 
-// Reusing the field manager lets Pulumi remove fields that the program no longer declares. Without one, the provider
-// picks a new name.
+// Records the object's field manager in the state, so that Pulumi can remove fields that the program drops.
 function buildFieldManagerOutput(live: JsonObject): JsonObject {
   const name = findPulumiManager(live);
   return name === undefined ? {} : { __fieldManager: name };

@@ -8,7 +8,7 @@ export type ConfigType = { readonly name: string; readonly items?: ConfigType } 
 export interface ConfigDeclaration {
   /** The key as written in the file. */
   readonly name: string;
-  /** The key with its namespace. */
+  /** The key with its project namespace, as in "project:key". */
   readonly key: string;
   readonly type: ConfigType;
   /** Value for stacks that don't set the key. */

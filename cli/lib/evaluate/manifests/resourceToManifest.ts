@@ -124,8 +124,8 @@ function conceal(object: JsonObject, owner: string): JsonObject {
 }
 
 function reveal(object: JsonObject, owner: string): JsonObject {
-  // If a value contains a placeholder, replace the whole value with a placeholder, because the image's `prepare` command
-  // only rejects values that start with one.
+  // If a value contains a placeholder for an unknown secret, replace the whole value with the placeholder. The pod's
+  // startup check only detects values that start with one.
   const open = (path: readonly string[], value: string): string =>
     value.includes(placeholderPrefix) ? createPlaceholder(owner, ...path) : value;
   return asObject(revealSecrets(mapSecretData(object, open)));

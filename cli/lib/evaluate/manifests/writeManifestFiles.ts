@@ -14,7 +14,7 @@ export interface ManifestFile {
   readonly text: string;
 }
 
-// Index of the written files. Not .yaml or .json, which `kubectl apply -f DIRECTORY` would read.
+// Name of the file that lists the written manifests. `kubectl apply -f DIRECTORY` would read a .yaml or .json file.
 const indexFile = ".rehearsal";
 const manifestFileName = /^\d\d-[a-z0-9][a-z0-9.-]*\.yaml$/;
 
@@ -96,7 +96,7 @@ export function writeManifestFiles(directory: string, files: readonly ManifestFi
   }
 }
 
-// Lets the caller skip unchanged files, which most are. Creating a file takes ten times as long as reading it.
+// Returns true if the file already has this content. Reading a file is ten times as fast as rewriting it.
 function isUpToDate(directory: string, { file, text, manifest }: ManifestFile): boolean {
   if (manifest.confidential) return false;
   const found = fs.lstatSync(path.join(directory, file), { throwIfNoEntry: false });

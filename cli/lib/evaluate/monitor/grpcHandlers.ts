@@ -22,7 +22,7 @@ const features =
   "secrets resourceReferences outputValues aliasSpecs deletedWith replaceWith replacementTrigger transforms " +
   "invokeTransforms parameterization resourceHooks errorHooks offlineEvaluation";
 
-// The oldest supported SDK expects the provider's `InvokeResponse` here.
+// The oldest supported Pulumi SDK expects the provider protocol's `InvokeResponse` class for invokes.
 const InvokeResponseClass =
   "ResourceInvokeResponse" in resource ? resource.ResourceInvokeResponse : InvokeResponse;
 
@@ -54,7 +54,7 @@ export function createMonitorHandlers(
     registerStackTransform: createUnaryHandler((callback: Callback) => {
       transforms.add(callback);
     }),
-    // These RPCs don't change any resource, so they return an empty response.
+    // The following RPCs don't affect any resource, so the mock returns an empty response.
     registerStackInvokeTransform: empty,
     registerResourceHook: empty,
     registerErrorHook: empty,
@@ -93,7 +93,7 @@ function createLookupHandlers(monitor: MockMonitor) {
   };
 }
 
-// Reuses the inputs message, since most of the state equals the inputs.
+// Builds a resource's state as a protobuf Struct. It reuses the inputs' Struct, which has most of the fields.
 function toStateStruct(struct = new Struct(), inputs: JsonObject, state: JsonObject): Struct {
   const fields = struct.getFieldsMap();
   for (const key of Object.keys(inputs)) if (!(key in state)) fields.del(key);
@@ -103,7 +103,7 @@ function toStateStruct(struct = new Struct(), inputs: JsonObject, state: JsonObj
   return struct;
 }
 
-// The SDK stringifies each response for its debug log, which is discarded here.
+// The Pulumi SDK calls `toString` on each response for its debug log. An empty string saves that work.
 const noDebugText = { toString: () => "" };
 
 // gRPC's codes UNKNOWN and UNIMPLEMENTED.

@@ -200,7 +200,7 @@ export class MockMonitor extends ProgramRecord {
 
   /** Replaces unknown inputs with placeholders named after the resources that they depend on. */
   private resolveInputs({ inputs, sources }: ResourceRequest): JsonObject {
-    // Most inputs have no unknowns, and copying them would dominate the run time.
+    // Return inputs without unknown values as they are, because copying every input would be slow.
     if (!JSON.stringify(inputs).includes(unknownValue)) return inputs;
     return mapObject(inputs, (value, key) => {
       const unresolved = (sources[key] ?? [])
@@ -226,7 +226,7 @@ export class MockMonitor extends ProgramRecord {
     return buildResourceUrn(request, this.context.stack, this.context.project.name);
   }
 
-  /** Records the cause of a rejection, which the program's error may not include. */
+  /** Records the error if a promise rejects, because the error that the program reports may omit the cause. */
   async recordFailure<T>(done: Promise<T>): Promise<T> {
     try {
       return await done;

@@ -16,7 +16,7 @@ export async function runInProcess(
   sdk.runtime.setMockOptions(createClient(monitor), project.name, stack, true, "organization");
   const appendTo = (messages: string[]) => (text: string) =>
     Promise.resolve(void messages.push(text));
-  // Debug and info messages aren't shown.
+  // Discards the program's debug and info log messages.
   const discard = (): Promise<void> => Promise.resolve();
   const [warn, error] = [appendTo(monitor.warnings), appendTo(monitor.errors)];
   Object.assign(sdk.log, { debug: discard, info: discard, warn, error });

@@ -2,8 +2,8 @@ import { getString, type JsonObject } from "../../util/json";
 import { placeholderPrefix, createPlaceholder } from "../resources/markAndRedactSecrets";
 
 /**
- * Implements the TLS provider's `getPublicKey`, because manifests contain public keys. Returns a placeholder if the
- * private key is one.
+ * Implements the TLS provider's `getPublicKey` function offline. Returns a placeholder if the private key is itself a
+ * placeholder.
  */
 export async function invokeGetPublicKey(inputs: JsonObject): Promise<JsonObject> {
   const key = getString(inputs, "privateKeyOpenssh") ?? getString(inputs, "privateKeyPem") ?? "";

@@ -43,7 +43,7 @@ export function listImageBuilds(
 ): ImageBuild[] {
   const builds: ImageBuild[] = [];
   const toRelative = (context: string): string => {
-    // A context that doesn't exist on disk is a URL.
+    // Treat a Docker build context that doesn't exist on disk as a URL.
     const resolved = path.resolve(programDir, context);
     return existsSync(resolved) ? path.relative(projectDir, resolved) || "." : context;
   };

@@ -69,8 +69,8 @@ export function findNonStringSecrets(value: Json): string[] {
 }
 
 /**
- * Collects the secret strings in a value. One secret member makes a whole map secret, so this omits what is public by
- * nature and would garble messages if it were masked: booleans, the user name next to a password, and placeholders.
+ * Collects the secret strings in a value, so that they can be masked in messages. Skips booleans, user names and
+ * placeholders, which are marked as secret only because they are in a secret map.
  */
 export function collectSecretStrings(value: Json): string[] {
   const found: string[] = [];
@@ -116,7 +116,7 @@ export function replaceSecrets(
   value: Json,
   replace: (secret: Json, path: readonly string[]) => Json,
 ): Json {
-  // Most values have no secrets, and copying them would dominate the run time.
+  // Return values without secrets as they are, because copying every value would be slow.
   if (!someDeep(value, isSecret)) return value;
   return replaceDeep(value, (part, path) => {
     const secret = unwrapSecret(part);
@@ -137,7 +137,7 @@ export function redactSecrets(text: string, secrets: Iterable<string>): string {
     : text.replace(new RegExp(patterns.join("|"), "g"), "[secret]");
 }
 
-/** Returns a secret's regex. Skips camelCase prefixes, as "[secret]Password" would reveal the secret "oneadmin". */
+/** Returns a regex that matches a secret, except as the start of a camelCase word, where masking would reveal it. */
 function toPattern(secret: string): string {
   if (/^[a-z]+$/.test(secret)) return `${secret}(?![A-Z][a-z])`;
   return secret.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");

@@ -26,7 +26,7 @@ export interface Placeholder {
   readonly meaning: string;
 }
 
-/** Matches the identity hash at the end of a placeholder, by which two evaluations are compared. */
+/** Matches the hash at the end of a placeholder. The hash changes whenever the resource would be replaced. */
 export const identitySuffix = /-of-[0-9a-f]{8}(?![0-9a-f])/g;
 
 export interface MockResponse {
@@ -83,7 +83,7 @@ function buildKubernetesResponse(
   const name = getName(manifest.content) ?? request.name;
   const namespace = getNamespace(manifest.content) ?? "default";
   const supplied = request.inputs["metadata"] ?? null;
-  // Mock a UID only for workloads, because the component infers from a known Service UID that the namespace exists.
+  // Mock a UID only for workloads. From a Service's UID, the component would conclude that the namespace exists.
   const hasPods = identity !== undefined && "template" in getObject(manifest.content, "spec");
   const uid: JsonObject = hasPods ? { uid: identity } : {};
   const metadata = isSecret(supplied)
@@ -145,7 +145,7 @@ function buildAddressPlaceholders(object: JsonObject, name: string): Placeholder
   return [{ text, meaning: `address that the cluster gives to ${kind} ${owner}` }];
 }
 
-// Returns the name of an object's front-end, so that its two Services can share one address placeholder.
+// Returns the name of an object's front-end. A front-end's TCP and UDP Services share one address placeholder.
 function findFrontEndName(object: JsonObject): string | undefined {
   const labels = getObject(object, "metadata", "labels");
   return labels["app.kubernetes.io/managed-by"] === packageName

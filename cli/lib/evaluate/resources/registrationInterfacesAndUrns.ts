@@ -4,7 +4,7 @@ import type { Json, JsonObject } from "../../util/json";
 export type ResourceAlias =
   | { readonly urn: string }
   | {
-      /** Empty if unchanged, as is `type`. */
+      /** The previous resource name, or "" if it is unchanged. The same applies to `type`. */
       readonly name: string;
       readonly type: string;
       /** URN of the previous parent, or empty if there was none. Default: the current parent. */

@@ -33,7 +33,7 @@ export function unwrapOutputValues(inputs: JsonObject): JsonObject {
 
 function unwrap(value: Json): Json {
   return replaceDeep(value, (part) => {
-    // Most inputs have no output values, and copying them would dominate the run time.
+    // Return inputs without output values as they are, because copying every input would be slow.
     if (!someDeep(part, isOutputValue)) return part;
     if (!isObject(part) || !isOutputValue(part)) return undefined;
     const inner = "value" in part ? unwrap(part["value"] ?? null) : unknownValue;

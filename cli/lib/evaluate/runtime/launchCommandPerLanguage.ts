@@ -134,9 +134,9 @@ function buildNodeCommand(
     `--pwd=${cwd}`,
     entry,
   ];
-  // Bun reads TypeScript itself.
+  // Bun runs TypeScript directly, so it needs no loader.
   if (project.language === "bun") return { file: "bun", args: sdkRunner };
-  // The SDK captures a stack trace for each promise, which dominates the run time of a large program.
+  // Disable stack traces unless requested: the Pulumi SDK captures one for each promise, which is slow.
   const options = [
     ...(traces ? [] : ["--stack-trace-limit=1"]),
     "--min-semi-space-size=16",

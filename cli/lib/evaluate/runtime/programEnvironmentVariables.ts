@@ -8,10 +8,7 @@ const ciJobVariables =
 const credentialVariables =
   /(TOKEN|SECRET|PASSWORD|PASSPHRASE|CREDENTIALS?|ACCESS_KEY(_ID)?|API_?KEY|_AUTH)(_FILE|_URI)?$|^(DOCKER_AUTH_CONFIG|SSH_AUTH_SOCK)$/i;
 
-/**
- * Replaces a credential. A program that only passes the value on declares the same resources as with the real
- * credential.
- */
+/** Placeholder for a masked credential. A program that only forwards it still declares the same resources. */
 const placeholder = "not-shown-to-this-program";
 
 /**

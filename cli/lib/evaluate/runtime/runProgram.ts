@@ -16,7 +16,7 @@ export interface ProgramResult {
   readonly findings?: ProgramRecord | undefined;
 }
 
-/** File descriptor to which a program with an in-process monitor writes its record on exit. */
+/** File descriptor to which the child process writes the resources that the program has declared. */
 export const recordFd = 4;
 
 /** Runs a program until it exits. Its stdout goes to the file descriptor `output`. */

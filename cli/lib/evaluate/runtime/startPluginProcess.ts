@@ -6,7 +6,7 @@ import { UsageError } from "../../util/errors";
 
 /** A process that serves one of Pulumi's gRPC protocols. */
 export interface PluginProcess {
-  /** Host and port. */
+  /** The `host:port` address of the plugin's gRPC server. */
   readonly address: string;
   /** Returns the process's stderr so far. */
   errorOutput(): string;

@@ -40,7 +40,7 @@ function computeStep(pair: ResourcePair, names: GeneratedNames): PlanStep[] {
   const diff = diffResource(before, after, names);
   const step = { ...identity, before, after, ...diff };
   if (diff.replacedBy.length > 0) {
-    // Removing `protect` in this update can't allow a cascading replacement, as Pulumi deletes the resource first.
+    // Pulumi deletes a resource in a cascading replacement first, so removing `protect` in the same update is too late.
     const isCascaded = names.cascade.has(before.key);
     const isProtected = isCascaded || after.lifecycle?.isProtected;
     const isRejected = before.lifecycle?.isProtected && isProtected;

@@ -63,7 +63,7 @@ export interface StackSnapshot {
   readonly encrypted: Readonly<Record<string, string>>;
   /** The version of this package that the program uses, if known. */
   readonly release?: string;
-  /** The inputs that interrupted updates have changed, by front-end name. */
+  /** The inputs that earlier, interrupted updates have already changed, by front-end name. */
   readonly open?: Readonly<Record<string, readonly string[]>>;
   /** The duration of the last restart in this cluster in seconds, by front-end name. */
   readonly restarts?: Readonly<Record<string, number>>;
@@ -76,7 +76,7 @@ const fingerprintKey = "secret-fingerprint";
 /** Returns a keyed hash that stands in for a secret. Use the same random key for both sides of a comparison. */
 export function fingerprintSecret(text: string, key: string): JsonObject {
   const placeholders = text.match(placeholderPattern) ?? [];
-  // Keep placeholders out of the hash and compare them separately, because a resource alias can rename them.
+  // Hash the text without its placeholders, and compare those separately, because an alias can rename them.
   const rest = text.replace(placeholderPattern, placeholderPrefix);
   return createSecretMark(createHmac("sha256", key).update(rest).digest("hex"), placeholders);
 }
@@ -163,7 +163,7 @@ function getLifecycle({ custom, lifecycle = {} }: Registration, key: string): Li
   const ignored = lifecycle.ignoreChanges?.flatMap((path) =>
     path === "kubeconfig" ? [path, "activeCluster"] : path,
   );
-  // Pulumi ignores the other options on a component.
+  // For a component resource, Pulumi ignores all lifecycle options except these.
   if (!custom) return { isProtected, isRetained, ignoreChanges: ignored };
   const hashed = trigger === undefined ? trigger : fingerprintSecret(JSON.stringify(trigger), key);
   return { ...lifecycle, ignoreChanges: ignored, trigger: hashed };

@@ -55,7 +55,7 @@ function differsAt(
 ): boolean {
   if (first === undefined || isFingerprint(before)) return diffFields(before, after).length > 0;
   const [oldChildren, newChildren] = [getChildren(before), getChildren(after)];
-  // Adding or removing a parent as a whole doesn't count as a change of the path.
+  // Like Pulumi, don't count it as a change of the path if a parent object is added or removed as a whole.
   if (oldChildren === undefined || newChildren === undefined) return false;
   const keys = first === "*" ? Object.keys({ ...oldChildren, ...newChildren }) : [first];
   return keys.some((key) => differsAt(oldChildren[key], newChildren[key], rest));

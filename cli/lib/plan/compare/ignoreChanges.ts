@@ -13,7 +13,7 @@ export function applyIgnoreChanges(
   }, desired);
 }
 
-// Like Pulumi, this doesn't ignore array items that were added or removed.
+// Restores the previous value at a path. Like Pulumi, it doesn't undo added or removed array items.
 function restoreAt(
   desired: Json | undefined,
   previous: Json | undefined,

@@ -11,8 +11,8 @@ import { isRenamed, type ResourcePair } from "./matchOldAndNewResources";
 import { getResourceKey, formatResourceKey } from "./urnToResourceKey";
 
 /**
- * Maps generated names and values to their resources. Every evaluation generates different ones, so the comparison uses
- * the resource instead: "ConfigMap settings", or "ConfigMap settings (new)" if it is replaced.
+ * Replaces generated names and values, which differ in every evaluation, with a description of their resource, such as
+ * "ConfigMap settings", so that two evaluations can be compared.
  */
 export class GeneratedNames {
   /** Resource keys by generated name, before and after the change. */
@@ -81,7 +81,7 @@ function normalizeString(text: string, index: NameIndex): string {
     : formatResourceKey(index.renamed.get(key)?.key ?? key);
 }
 
-// A placeholder contains its resource's name. The value changes if the resource is replaced, but not if it is renamed.
+// Rewrites placeholders so that they compare equal if their resource is renamed, and unequal if it is replaced.
 function normalizePlaceholders(text: string, { keysByName, renamed, replaced }: NameIndex): string {
   if (!text.includes(placeholderPrefix)) return text;
   return text.replaceAll(identitySuffix, "").replace(placeholderPattern, (placeholder) => {

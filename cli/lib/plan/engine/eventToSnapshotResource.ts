@@ -27,7 +27,7 @@ export function toSnapshotResource(
   frontEnd: string | undefined,
 ): SnapshotResource | undefined {
   const state = side === "before" ? step.old : step.new;
-  // The engine sends null where its type declares undefined.
+  // The state may be null at run time, although Pulumi's event type declares it as undefined.
   if (!state) return undefined;
   const { inputs, generatedName } = extractGeneratedName(
     sanitizeInputs(asObject(state.inputs), side, listChangedPaths(step)),
@@ -65,7 +65,7 @@ function sanitizeInputs(
   side: StepSide,
   changed: readonly string[][],
 ): JsonObject {
-  // If a map is encrypted as a whole, only the engine's diff shows which of its keys change.
+  // If a map is secret as a whole, take the changed keys from the engine's diff, because its values are masked.
   const markSecret = (path: readonly string[]): Json => {
     const below = changed.filter((key) => key.length > path.length && overlapsAny(key, [path]));
     const fields = below.map(

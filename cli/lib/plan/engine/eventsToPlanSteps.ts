@@ -6,7 +6,7 @@ import { diffInputs, GeneratedNames } from "../compare/normalizeGeneratedValues"
 import { type StepOperation, type PlanStep, getStepIdentity } from "../compare/stepTypes";
 import { toSnapshotResource, type StepSide, findFrontEndName } from "./eventToSnapshotResource";
 
-// The other operations only read resources or clean up the state.
+// Maps Pulumi's operations to those that a plan shows. Reads and state cleanups aren't shown.
 const operations: Readonly<Partial<Record<OpType, StepOperation>>> = {
   create: "create",
   import: "create",

@@ -50,7 +50,7 @@ export function sortSteps({ steps }: Pick<StackPlan, "steps">): PlanStep[] {
 }
 
 function getSortKey({ kind, name, type }: PlanStep): string {
-  // The component comes first, because its inputs explain the other steps.
+  // Sort the OpenNebula component first, because its changed inputs explain the changes of the other resources.
   return `${kind === "OpenNebula" ? 0 : 1} ${kind} ${name} ${type}`;
 }
 

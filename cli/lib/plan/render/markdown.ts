@@ -26,7 +26,7 @@ export interface CommentLimit {
   readonly rest?: string;
 }
 
-/** Parts that share a title. If not all parts fit, those with the lowest rank are kept. */
+/** A titled section of the Markdown comment. If the comment is too long, parts with a high rank are dropped. */
 interface Section {
   readonly title: string;
   readonly parts: readonly { readonly text: string; readonly rank: number }[];

@@ -8,8 +8,8 @@ import { causesDowntime } from "./restart/detectPodRestart";
 /** The path of the oneadmin password in the credentials Secret. */
 export const passwordField = "stringData.oneadmin-password";
 
-// The credentials, each with its field and the `inputs` that set it. Both are checked, because a preview doesn't show a
-// value that the update generates.
+// Each credential, with its Secret field and the inputs that set it. Changes are detected in both, because a preview
+// doesn't show a value that the update generates.
 const credentials = [
   {
     secretSuffix: "-credentials",
@@ -35,7 +35,7 @@ const credentials = [
 ];
 
 export const credentialsRule: PlanRule = (change) => {
-  // Skip private keys whose change the restart, restore or certificate plan item already reports.
+  // Skip private keys whose change the plan already reports as part of a restart, restore or new certificate.
   const isCovered = (step: PlanStep): boolean =>
     (causesDowntime(change) && hasChangedInputs(change) && step.operation === "create") ||
     hasChangedInputs(change, "restore") ||
@@ -67,7 +67,7 @@ function describeKey(key: PlanStep): PlanItem | undefined {
   return text ? createItem("KeyChanged", text, [key], key.operation !== "create") : undefined;
 }
 
-/** The users of generated passwords, and the input groups that affect each password. */
+/** What each generated password is used for, and the inputs that affect it. */
 const passwordUsers = {
   backup: { label: "the backups", inputs: ["backup", "vmBackup"] },
   database: { label: "the database", inputs: ["database", "keyRotation"] },
@@ -75,7 +75,7 @@ const passwordUsers = {
 };
 
 function describePasswords(change: FrontEndChange): PlanItems {
-  // Skip passwords that change because of an input, if the backup or restart plan item already reports that.
+  // Skip passwords whose change the plan already reports as part of a backup change or a restart.
   const isCovered = (step: PlanStep): boolean =>
     hasChangedInputs(change, ...passwordUsers[getUser(step)].inputs) &&
     (causesDowntime(change) || getUser(step) === "backup");

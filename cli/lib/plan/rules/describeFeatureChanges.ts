@@ -16,9 +16,12 @@ interface Feature {
   readonly objects: RegExp;
   readonly enabled: Description;
   readonly disabled: Description;
-  /** Descriptions by changed input; "" is the fallback. Key suffix "+": objects only created; "-": any deleted. */
+  /**
+   * Plan text by changed input, with "" as the default. A key that ends in "+" applies if objects are only created, and
+   * one that ends in "-" if any object is deleted.
+   */
   readonly changes: Readonly<Record<string, Description>>;
-  /** The transition that is destructive, if any. */
+  /** Which change of the feature loses data or function, if any: enabling it or disabling it. */
   readonly loss?: "enabled" | "disabled";
 }
 
@@ -99,7 +102,7 @@ const features: readonly Feature[] = [
   },
 ];
 
-// The network and storage rules cover the objects of these kinds that have the front-end's name.
+// Kinds of the front-end's core objects. Their changes are reported as network or storage changes instead.
 const coreKinds = /^(OpenNebula|StatefulSet|Service|NetworkPolicy|PersistentVolumeClaim)$/;
 
 /** Reports features that are enabled, disabled or reconfigured. */
@@ -119,12 +122,12 @@ function describeFeature(change: FrontEndChange, feature: Feature): PlanItem | u
   return { ...item, restartNote: summary };
 }
 
-/** Returns "enabled", "disabled" or a key of `feature.changes`, and its description. */
+/** Returns whether a feature is enabled, disabled or reconfigured by the update, with a description for the plan. */
 function classifyChange(change: FrontEndChange, feature: Feature, steps: readonly PlanStep[]) {
   const inputs = listChangedInputs(change);
   const operations = new Set(steps.map(({ operation }) => operation));
   const sign = operations.has("delete") ? "-" : operations.has("create") ? "+" : "";
-  // Check that the feature's own input changed, because a feature that stays enabled can also gain or lose objects.
+  // Report a feature as toggled only if its own input changed: an enabled feature can also gain or lose objects.
   const isToggled = inputs.some((name) => feature.groups.includes(name.replace(/\.enabled$/, "")));
   if (isToggled && operations.size === 1 && sign !== "") {
     const transition = sign === "+" ? "enabled" : "disabled";

@@ -42,7 +42,7 @@ export function findPreflightSteps(change: FrontEndChange): PlanStep[] {
   return ["Pod", "Job"].flatMap((kind) => findStep(change, kind, "-trial") ?? []);
 }
 
-/** Reports the preflight pod if the StatefulSet is unchanged. */
+/** Reports that the preflight check pod runs, if the StatefulSet itself doesn't change. */
 export const preflightPodRule: PlanRule = (change) => {
   const steps = findPreflightSteps(change);
   if (steps.length === 0 || findStep(change, "StatefulSet") !== undefined) return [];

@@ -22,7 +22,7 @@ const enrollmentTexts = {
   delete: "the enrollment Job is removed, and existing hosts remain in OpenNebula",
 };
 
-// Without the `hypervisors` input, the Job only updates hosts that were added to OpenNebula manually.
+// Plan texts for a stack without the `hypervisors` input, where the Job only updates manually added hosts.
 const syncTexts = {
   create: "once the front-end is ready, a Job sends its address and settings to existing hosts",
   delete: "hypervisors keep their current settings, and `up` no longer updates them",
@@ -40,7 +40,7 @@ export const hypervisorsRule: PlanRule = (change) => {
   }
   const updates = listHostUpdates(job, config, key);
   const received = formatList(updates.map(({ label }) => label));
-  // Names only the inputs that can cause these updates, or all changed inputs if none of those changed.
+  // As the reason, name the inputs that can cause these host updates, or else all changed inputs.
   const related = updates.flatMap(({ inputs }) => inputs);
   const reasons = hasChangedInputs(change, ...related) ? related : [];
   const updateText = explainChange(change, `hypervisors receive ${received}`, [], ...reasons);
@@ -52,7 +52,7 @@ export const hypervisorsRule: PlanRule = (change) => {
     },
     describeHostUpgrade(config, steps),
   ];
-  // The Job also reruns after every restart, which needs no item.
+  // Don't report a rerun of the host enrollment Job that only follows from a restart of the front-end.
   if (restartsFrontEnd(change) || items.some(Boolean)) return items;
   // Say "may run" if only unknown values, such as an address, differ, because a preview counts them as changed.
   const isUnknown =
@@ -67,7 +67,7 @@ function describeJob(change: FrontEndChange, operation: "create" | "delete", ste
   const supporting = change.steps.filter(
     (step) => step.operation === operation && step.name.startsWith(`${change.name}-hypervisors`),
   );
-  // An empty inputs object means that the inputs are unknown.
+  // Check whether the component lists hypervisors. An empty object means that its inputs are unknown.
   const listsHosts = (getComponentInputs(change) ?? [change.declared]).some(
     (args = {}) => Object.keys(args).length === 0 || args["hypervisors"] !== undefined,
   );

@@ -20,7 +20,7 @@ export const networkRule: PlanRule = (change) =>
   ]);
 
 function describeNetworkPolicy(change: FrontEndChange, policy: PlanStep): PlanItems {
-  // Describe only the front-end's NetworkPolicy. The others belong to the database, metrics and ingress features.
+  // Describe only the front-end's NetworkPolicy here. Database, metrics and ingress policies are reported elsewhere.
   const component = ["spec", "podSelector", "matchLabels", "app.kubernetes.io/component"];
   const isFrontEndPolicy =
     policy.name === change.name && getInputStrings(policy, component).includes("front-end");
@@ -63,7 +63,7 @@ function describeService(change: FrontEndChange, service: PlanStep): PlanItems {
   const { kind, operation } = service;
   if (kind !== "Service" || (isHeadless && operation === "update")) return [];
   const name = `Service ${getObjectName(service)}`;
-  // Report only core Services as created or deleted. The rest belong to the database, metrics and ingress features.
+  // Report only the front-end's own Services here. Database, metrics and ingress Services are reported elsewhere.
   const isCore = ["", "-headless", "-udp"].some((suffix) => service.name === change.name + suffix);
   if (operation === "create") {
     return [isCore && createItem("ServiceChanged", `${name} is created.`, [service])];
@@ -90,7 +90,7 @@ function describeServiceUpdate(change: FrontEndChange, service: PlanStep): PlanI
   const [, type = "ClusterIP"] = getInputStrings(service, ["spec", "type"]);
   const isReconfigured = changesLoadBalancer(service) && type === "LoadBalancer";
   const reconfigured = isReconfigured ? "reconfigures its load balancer" : "";
-  // Each effect has the inputs that can cause it.
+  // The possible effects of a Service change, each with the inputs that can cause it.
   const effects = [
     { text: formatTypeChange(service), inputs: ["expose"] },
     { text: formatRangesChange(service), inputs: ["access", "expose"] },
@@ -141,7 +141,7 @@ function changesLoadBalancer(service: PlanStep): boolean {
 /** Describes a Service's port changes, such as "closes port 2616 (Sunstone)". UDP and TCP ports share a number. */
 function formatPortChanges(service: PlanStep): string[] {
   const changes = getFieldChanges(service, "spec.ports")
-    // Skip `targetPort` changes, which the plan rule for TLS reports.
+    // Skip `targetPort` changes, because the plan already reports them as a TLS change.
     .filter(({ path }) => !path.endsWith(".targetPort"))
     .map(({ path, before, after }) => {
       const name = /\[([^\]]+)\]/.exec(path)?.[1] ?? "";
@@ -166,7 +166,7 @@ function formatPortChanges(service: PlanStep): string[] {
 // Inputs that are expected to change the address.
 const addressInputs = /^(expose|hostname|hypervisors|monitorAddress)\b/;
 
-/** Reports a new front-end address that no input causes. Earlier releases defaulted to a DNS name. */
+/** Reports that the front-end's address changes although no input did, as after upgrading this package. */
 export const addressRule: PlanRule = (change) =>
   change.steps.flatMap((step) => {
     const address = step.changes.find(({ path }) =>

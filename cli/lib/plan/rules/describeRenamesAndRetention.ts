@@ -13,7 +13,7 @@ export function describeRenames(steps: readonly PlanStep[]): PlanItem | undefine
   if (renamed.length === 0) return undefined;
   const hasNewName = ({ before, name }: PlanStep): boolean => before?.name !== name;
   const verb = renamed.some(hasNewName) ? "Renamed" : "Moved";
-  // List the component first, because its children follow from it.
+  // Sort by depth, so that a renamed component is listed before the children that are renamed with it.
   const getDepth = ({ after }: PlanStep): number => after?.key.split("$").length ?? 0;
   const names = [...renamed]
     .sort((a, b) => getDepth(a) - getDepth(b))

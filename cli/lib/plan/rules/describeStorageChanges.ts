@@ -25,7 +25,7 @@ export const storageRule: PlanRule = (change) => {
   const datastores = findStep(change, "PersistentVolumeClaim", claimSuffix.datastores);
   return [
     ...change.steps.flatMap((step) => {
-      // Skip a newly created datastores PVC, because the plan item about copying the datastores reports it.
+      // Skip a new datastores PVC, because the plan already reports it where it describes copying the datastores.
       const isCore = step === data || (step === datastores && step.operation !== "create");
       if (isCore) return describePvc(change, step);
       const isOther = step.kind === "PersistentVolumeClaim" && step.operation === "update";
@@ -49,7 +49,7 @@ function describeDatabaseRestart(change: FrontEndChange): PlanItem | undefined {
 
 const volumesPath = "spec.template.spec.volumes";
 
-// What switching to another PVC means, by volume name.
+// Plan texts that explain what happens to the data when a volume switches to another PVC, by volume name.
 const switchEffects = {
   datastores:
     " for images and disks. No data is copied, so the new volume must already contain them.",
@@ -89,7 +89,7 @@ function toWarning(code: PlanItemCode, step: PlanStep, text: string): PlanItem {
 
 function describePvc(change: FrontEndChange, pvc: PlanStep): PlanItems {
   const name = getObjectName(pvc);
-  // Don't report a retained old PVC separately, because the plan item about switching volumes names both PVCs.
+  // Don't report the retained old PVC separately, because the plan's line about the switch names both PVCs.
   const isSwitched = findPvcSwitches(findStep(change, "StatefulSet"), "data").length > 0;
   if (pvc.operation === "delete" && isObjectRetained(pvc) && isSwitched) return [];
   const text = `The front-end uses PVC ${name}. Unless that PVC exists or a volume is reserved for it, the front-end starts on an empty volume, without users, hosts or images.`;
@@ -118,7 +118,7 @@ function describeResize(change: FrontEndChange, pvc: PlanStep): PlanItems {
       const text = `The update will fail: PVC ${name} can't shrink from ${quoteValue(before)} to ${quoteValue(after)}.`;
       return toWarning("UpdateRejected", pvc, text);
     }
-    // The sizes may be unparsable, or equal in different units.
+    // Report an expansion only if the size grows. The sizes may be invalid, or equal but in different units.
     if (!(from < to)) return undefined;
     const summary = `PVC ${name} is expanded from ${before} to ${after}`;
     const details = ["its StorageClass must allow volume expansion"];

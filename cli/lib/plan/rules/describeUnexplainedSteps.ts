@@ -11,7 +11,7 @@ import {
 } from "./restart/changedInputsAndRestartReason";
 import { explainChange, causesDowntime } from "./restart/detectPodRestart";
 
-// Kinds that only support other objects, which have plan items of their own.
+// Kinds that only support other objects, so that the plan doesn't describe their changes separately.
 const supportingKinds = [
   "ConfigMap",
   "Secret",
@@ -28,7 +28,7 @@ const supportingKinds = [
   "LocallySignedCert",
 ];
 
-// If more objects than this are created, they share one item.
+// Maximum number of created objects that the plan lists on separate lines. More are summarized in one line.
 const maxCreatedItems = 2;
 
 export function describeRemainingSteps(
@@ -37,7 +37,7 @@ export function describeRemainingSteps(
 ): PlanItems {
   const isRoutine = (step: PlanStep): boolean =>
     supportingKinds.includes(step.kind) || ["create", "update"].includes(step.operation);
-  // Omit routine steps if an input or the release changed and the restart item already names that as the reason.
+  // Omit changes to supporting objects if the plan already explains them by a changed input or package version.
   const hasReason = hasChangedInputs(change) || change.releases?.[0] !== change.releases?.[1];
   const remaining =
     hasReason && causesDowntime(change)

@@ -27,7 +27,7 @@ export const recoveryRule: PlanRule = (change) => {
   if (steps.length === 0 || before === undefined || after === undefined) return [];
   const [wasEnabled, isEnabled] = [before, after].map((args) => args["recovery"] !== undefined);
   const listHosts = (args: JsonObject) => [...getFailoverModes(args).keys()].sort().join();
-  // If hosts are added or removed and `recovery` isn't toggled, the plan item about those hosts is enough.
+  // If only the host list changed, don't report VM failover separately: the plan already lists those hosts.
   if (wasEnabled === isEnabled && listHosts(before) !== listHosts(after)) return [];
   const isLoss = wasEnabled === true && isEnabled === false;
   const code = isLoss ? "FeatureDisabled" : "FailoverChanged";

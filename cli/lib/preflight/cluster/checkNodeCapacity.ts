@@ -109,7 +109,9 @@ function assignPod(slots: readonly NodeSlot[], chosen: NodeSlot, { pod }: Desire
   return slots.map((slot) => (slot === chosen ? createSlot(slot.node, [...slot.pods, pod]) : slot));
 }
 
-/** Assigns pods to nodes and describes the first misfit. `order` 1 prefers the fullest node, -1 the emptiest. */
+/**
+ * Simulates scheduling and describes the first pod that fits on no node. `order` 1 prefers full nodes, -1 empty ones.
+ */
 function schedulePods(
   waiting: DesiredPod[],
   initial: NodeSlot[],

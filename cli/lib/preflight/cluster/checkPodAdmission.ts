@@ -132,7 +132,7 @@ const meshes = [
   { name: "linkerd", optOut: "annotations: { linkerd.io/inject: disabled }" },
 ];
 
-// Warns about a service mesh proxy, which waits for the client, while in SSH and MySQL the server sends first.
+// Warns about a service mesh sidecar, whose protocol detection stalls server-first protocols like SSH and MySQL.
 function checkMeshProxy(namespace: string, pod: JsonObject): PreflightFinding | undefined {
   const containers = ["containers", "initContainers"].flatMap((key) =>
     getObjects(pod, "spec", key),

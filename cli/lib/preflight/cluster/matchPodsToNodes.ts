@@ -121,7 +121,7 @@ export function matchesPodAffinity(
   };
   return (
     !getObjects(affinity, "podAntiAffinity", required).some(isNear) &&
-    // The first pod of a group with self-affinity has no pod to match yet.
+    // Like the scheduler, accept a pod whose affinity matches only itself, because it is the first of its group.
     getObjects(affinity, "podAffinity", required).every(
       (term) => isNear(term) || matchesTerm(pod, term, pod),
     )

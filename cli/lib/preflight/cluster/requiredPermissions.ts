@@ -8,7 +8,7 @@ export interface RequiredPermission {
   readonly apiVersion: string;
   readonly kind: string;
   readonly namespace: string | undefined;
-  /** Undefined if the permission is needed for all objects of the kind. */
+  /** Name of the object, or undefined if the permission is needed for all objects of the kind. */
   readonly name: string | undefined;
   readonly verb: string;
 }

@@ -7,7 +7,7 @@ import { type JsonObject, getObject, getObjects, getString, getStrings } from ".
 import type { PreflightContext } from "../contextAndClusterLookups";
 import { pass, fail, warn, type PreflightFinding } from "../createAndFormatFindings";
 
-// Matches the Prometheus alert, which fires 14 days before a certificate expires.
+// Days before a certificate expires from which to warn. The Prometheus alert uses the same threshold.
 const warningDays = 14;
 
 /** A user-supplied TLS Secret that the stack references. */

@@ -25,7 +25,7 @@ export function findPulumi(baseEnv: NodeJS.ProcessEnv): Executable {
   const directory = join(home, "versions", baseEnv["PULUMI_VERSION"] || launcherVersion, "bin");
   const file = join(directory, "pulumi");
   if (!isExecutable(file)) return { ...onPath, needsDownload: true };
-  // Add the CLI's directory to PATH as the launcher does, because the language hosts are there.
+  // Add the Pulumi CLI's directory to PATH, because its language host executables are installed beside it.
   return { file, env: { ...baseEnv, PATH: directory + delimiter + path }, needsDownload: false };
 }
 
@@ -33,7 +33,7 @@ export function findPulumi(baseEnv: NodeJS.ProcessEnv): Executable {
 function readLauncherVersion(path: string): string | undefined {
   const directory = path.split(delimiter).find((entry) => isExecutable(join(entry, "pulumi")));
   if (directory === undefined) return undefined;
-  // npm links to the launcher, also from a global directory; pnpm writes a shell script into node_modules/.bin.
+  // Find the npm package behind the `pulumi` command, which is a symlink with npm and a shell script with pnpm.
   const packages = [
     dirname(realpathSync(join(directory, "pulumi"))),
     ...(basename(directory) === ".bin" ? [join(directory, "..", "pulumi")] : []),

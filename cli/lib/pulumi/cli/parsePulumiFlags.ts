@@ -2,7 +2,7 @@
 export interface Flag {
   /** The long form, such as "--yes" for `-y`. Shorthands that Pulumi doesn't have stay as they were written. */
   readonly name: string;
-  /** Undefined if the flag was written without a value. */
+  /** The flag's value, or undefined if it was written without one. */
   readonly value?: string | undefined;
   /** True if the value was written as a separate argument. */
   readonly isSeparate?: boolean;
@@ -14,7 +14,7 @@ export interface CommandLine {
   readonly positionals: readonly string[];
 }
 
-// The flags of up, preview, refresh and destroy, and the global ones, as of Pulumi 3.277.
+// Maps the shorthands of `up`, `preview`, `refresh` and `destroy` to their long flags, as of Pulumi 3.277.
 const shorthands: Readonly<Record<string, string>> = {
   C: "--cwd",
   Q: "--fully-qualify-stack-names",
@@ -151,7 +151,7 @@ export function readFlagVariables(
     const text = env[`PULUMI_OPTION_${name.slice(2).replaceAll("-", "_").toUpperCase()}`];
     if (!text || present.some((flag) => flag.name === name)) return [];
     if (booleanFlags.has(name)) return /^(1|true)$/i.test(text) ? [{ name }] : [];
-    // Non-boolean flags are lists, encoded as one line of CSV.
+    // Pulumi reads a PULUMI_OPTION_* variable of a non-boolean flag as one line of CSV.
     return [...text.matchAll(/"((?:[^"]|"")*)"|[^,]+/g)].map(([field, quoted]) => ({
       name,
       value: quoted?.replaceAll('""', '"') ?? field,

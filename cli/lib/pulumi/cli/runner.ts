@@ -84,7 +84,7 @@ export const pulumi: PulumiCli = {
       events.read();
     }, 200);
     try {
-      // This variable enables --event-log. Pulumi's Automation API sets it as well.
+      // PULUMI_DEBUG_COMMANDS enables the --event-log flag. Pulumi's Automation API sets it for the same reason.
       const execOptions = { cwd, env: { ...env, PULUMI_DEBUG_COMMANDS: "true" } };
       const argv = userLog === undefined ? [...args, "--event-log", log] : args;
       const result = await (options.captureOutput === true
@@ -230,7 +230,7 @@ function toSpawnError({ code, message }: Pick<ExecFileException, "code" | "messa
 
 /** Converts a failed command's result to an error with Pulumi's message. */
 export function toPulumiError({ stderr, stdout, code }: ProcessResult): Error {
-  // The npm package `pulumi` uses this prefix instead of "error:" if its download fails.
+  // If the npm package `pulumi` fails to download the CLI, its message starts with "pulumi:" instead of "error:".
   const download = /^pulumi: (.+)$/m.exec(stderr)?.[1];
   if (download !== undefined) {
     return new PulumiUnavailableError(
@@ -244,6 +244,6 @@ export function toPulumiError({ stderr, stdout, code }: ProcessResult): Error {
 
 /** Parses the JSON document that a command printed. */
 export function parseJsonOutput({ stdout }: ProcessResult): Json {
-  // If the npm package `pulumi` downloads Pulumi, the output of the download comes first.
+  // Skip to the JSON, because the npm package `pulumi` prints download progress before the command's output.
   return JSON.parse(stdout.slice(Math.max(0, stdout.search(/^[[{]/m)))) as Json;
 }

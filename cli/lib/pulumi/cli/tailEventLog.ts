@@ -30,7 +30,7 @@ export class EventLogReader {
     const file = openSync(this.file, "r");
     try {
       const { size } = fstatSync(file);
-      // `pulumi up` truncates the file between its preview and the update.
+      // Read from the start again if the file shrank: `pulumi up` truncates it between its preview and the update.
       if (size < this.position) {
         [this.position, this.partialLine, this.decoder] = [0, "", new StringDecoder()];
       }

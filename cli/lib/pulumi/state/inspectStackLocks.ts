@@ -52,7 +52,7 @@ export function mayBeActive({ host, pid }: StackLock): boolean {
     // EPERM means that the process exists and belongs to another user.
     return error instanceof Error && "code" in error && error.code !== "ESRCH";
   }
-  // The PID may have been reused by another program.
+  // Check the process name too, because the lock holder's PID may have been reused by another program.
   const name = `/proc/${pid}/comm`;
   return !existsSync(name) || readFileSync(name, "utf8").startsWith("pulumi");
 }

@@ -71,7 +71,7 @@ export function withPassphrase(execOptions: ExecOptions): ExecOptions {
   return useLocalBackend(execOptions);
 }
 
-/** Replaces the passphrase in the environment with the generated one. Returns undefined unless both exist. */
+/** Returns the environment with the project's generated passphrase in place of the user's, if both exist. */
 export function withGeneratedPassphrase({ cwd, env }: ExecOptions): ExecOptions | undefined {
   const file = getPassphraseFile(env);
   if (!hasPassphrase(env) || !existsSync(file)) return undefined;

@@ -63,7 +63,7 @@ function isInterruptedJob(operation: JsonObject): boolean {
 export async function clearInterruptedJobs(backend: Backend): Promise<number> {
   const state = await backend.exportState();
   const pending = getObjects(state, "deployment", "pending_operations");
-  // An import drops all pending operations, but Pulumi must still warn about the others.
+  // Leave the state unchanged if other operations are pending too, because `stack import` would drop them all.
   if (pending.length === 0 || !pending.every(isInterruptedJob)) return 0;
   await backend.importState(state);
   return pending.length;

@@ -26,9 +26,9 @@ export class Backend {
   constructor(
     readonly pulumi: PulumiCli,
     readonly stack: string,
-    /** Includes the environment variables that select the backend. */
+    /** Options for running Pulumi, including the environment variables that select this backend. */
     readonly execOptions: ExecOptions,
-    /** Undefined if the stack doesn't exist yet. */
+    /** The stack's configuration, or undefined if the stack doesn't exist yet. */
     readonly configuration?: StackConfiguration,
   ) {}
 

@@ -1,13 +1,13 @@
 import type { ProcessResult } from "../cli/runner";
 import type { Backend } from "./stackBackendClient";
 
-/** The number of plan items in all of a stack's updates, and how many of them matched the update. */
+/** Running totals over all of a stack's updates: how many changes were planned, and how many happened as planned. */
 export interface PlanTotals {
   readonly planned: number;
   readonly matched: number;
 }
 
-// Stack tags are stored in the backend, so all users of the stack share them.
+// Stack tag with the plan accuracy totals. Tags are stored in the backend, so all users of the stack share them.
 const totalsTag = "opennebula-kubernetes:plans";
 
 /** Reads the plan accuracy totals. Returns undefined if no update has recorded them yet. */
@@ -18,7 +18,7 @@ export async function readPlanTotals(backend: Backend): Promise<PlanTotals | und
   return { matched: Number(matched), planned: Number(planned) };
 }
 
-// Stored in a tag because `twin` and `up` may be run by different users.
+// Stack tag with the downtime that the `twin` upgrade test measured, so that any user's next `up` can read it.
 const forecastTag = "opennebula-kubernetes:outages";
 
 /** API downtime in seconds, by front-end name. */
@@ -48,7 +48,7 @@ export async function consumeDowntimeForecasts(backend: Backend): Promise<Downti
   return found;
 }
 
-// Restart time depends on the cluster, so plans quote the last measurement.
+// Stack tag with the last measured restart duration, which plans use as their downtime estimate.
 const restartTag = "opennebula-kubernetes:restarts";
 
 /** Reads the duration of each front-end's last restart. */
@@ -73,8 +73,8 @@ export async function addPlanTotals(
   await backend.query(["stack", "tag", "set", totalsTag, sum]);
 }
 
-// The tag for the inputs that an update changes. Pulumi records a front-end's new inputs first, so after an interruption
-// the state no longer shows which inputs changed.
+// Stack tag with the inputs that a running update changes. Pulumi records the new inputs at the start, so after an
+// interruption the state alone no longer shows which ones changed.
 const unfinishedTag = "opennebula-kubernetes:unfinished";
 const maxTagBytes = 256;
 
@@ -109,7 +109,7 @@ export async function clearUnfinished(backend: Backend): Promise<void> {
   await backend.query(["stack", "tag", "rm", unfinishedTag]);
 }
 
-// The tag for the stack's cluster, which the state doesn't identify if the current kubeconfig context selects it.
+// Stack tag with the ID of the stack's cluster. The state doesn't record it if the current context selects it.
 const clusterTag = "opennebula-kubernetes:cluster";
 
 /** A cluster's unique ID, and its API server URL for messages. */

@@ -30,7 +30,7 @@ export function getRestartReason(change: FrontEndChange, changes: readonly Field
 function formatOtherReason(change: FrontEndChange, changes: readonly FieldChange[]): string {
   const [before = "", after = ""] = change.releases ?? [];
   if (before !== after) return `opennebula-kubernetes changes from ${before} to ${after}`;
-  // No input explains the restart, so name the changed fields. The cause is a transform or an undetected release.
+  // No input change explains the restart, so name the changed pod fields. A transform or a package upgrade causes this.
   const isImageOnly = changes.every(({ path }) => /ontainers\[[^\]]+\]\.image$/.test(path));
   if (isImageOnly) return "the image changes";
   return `the pod spec changes (${formatShortList([...new Set(changes.map(formatPodField))])})`;
@@ -39,7 +39,7 @@ function formatOtherReason(change: FrontEndChange, changes: readonly FieldChange
 // Input groups that never affect the pod.
 const nonPodGroups = ["hypervisors", "enrolment", "backup", "access", "ingress", "gateway"];
 
-// Inputs that don't affect the pod on their own.
+// Inputs that change the pod only in combination with other inputs.
 const indirectInputs =
   /^(storage\.(size|retain|storageClass|accessMode)|showback\.(enabled|schedule)|keyRotation\.(hostKey|backupPassword)Generations|expose\.loadBalancerSourceRanges|createNamespace|publicUrl|startTimeoutSeconds)$/;
 
@@ -127,7 +127,7 @@ function getInputChanges(change: FrontEndChange): readonly FieldChange[] {
 function isDefaultValue(path: string, value: Json | undefined): boolean {
   if (value === undefined) return true;
   const fieldPath = path.replace(/\[[^\]]*\]/g, "");
-  // Compare only `plainGroups` member by member. Any other input group has an effect just by being present.
+  // Compare an input object field by field only if it is in `plainGroups`. Others enable a feature by being present.
   const isPlain = plainGroups.test(fieldPath) && isObject(value) && !isFingerprint(value);
   if (!isPlain) return isDefault(fieldPath, value);
   return Object.keys(value).every((key) => isDefaultValue(`${fieldPath}.${key}`, value[key]));
@@ -158,7 +158,7 @@ function listInputNames({ path, before, after }: FieldChange): string[] {
   const [name = "", member] = fieldPath.split(".");
   if (member !== undefined) return [`${name}.${member}`];
   if (featureGroups.includes(name)) return [name];
-  // Name an added or removed group by its non-default members.
+  // For an input object that is added or removed, list its fields that differ from their defaults.
   const group = before ?? after;
   const isGroup = isObject(group) && !isFingerprint(group) && fieldPath === path;
   const isAddedOrRemoved = isGroup && (before === undefined || after === undefined);

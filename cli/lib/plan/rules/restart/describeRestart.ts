@@ -60,7 +60,7 @@ export const restartRule: PlanRule = (change) => {
 
 /** Lists the client-facing services that are enabled both before and after the update. */
 function listAffectedServices(change: FrontEndChange): string[] {
-  // Fall back to the declared inputs if the component has no step, as after an interrupted update.
+  // If the component resource itself is unchanged, as after an interrupted update, use the program's inputs.
   const inputs = getComponentInputs(change) ?? [change.declared];
   const ifEnabled = (service: string, label: string): string[] =>
     inputs.some((args) => getValue(args, "services", service, "enabled") === false) ? [] : [label];
@@ -68,8 +68,8 @@ function listAffectedServices(change: FrontEndChange): string[] {
 }
 
 /**
- * Returns the steps that follow from a pod change and need no item: the preflight and placeholder pods, the startup
- * Job, the headless Service, and the showback CronJob unless its schedule changes.
+ * Returns the routine steps that accompany every pod change, which the plan doesn't list: the preflight and placeholder
+ * pods, the startup Job, the headless Service, and the showback CronJob unless its schedule changes.
  */
 function findDependentSteps(change: FrontEndChange): PlanStep[] {
   const headless = findStep(change, "Service", "-headless");

@@ -27,7 +27,7 @@ export function getNoRestartNote(change: FrontEndChange): string[] {
   return causesDowntime(change) ? [] : ["no pods restart"];
 }
 
-/** Formats a summary, the changed inputs among `groups` (default: all) as its reason, and the details. */
+/** Formats a plan item as "SUMMARY because INPUT changes. DETAILS". `groups` limits the inputs that are named. */
 export function explainChange(
   change: FrontEndChange,
   summary: string,
