@@ -34,7 +34,7 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
   },
   login: {
     description: "Print the Sunstone URL, user name and password",
-    load: async () => (await import("./login/command.js")).runLogin,
+    load: async () => (await import("./showLogin/command.js")).runLogin,
   },
   status: {
     description: "Show the status of the front-end, hypervisors and backups",
@@ -42,7 +42,7 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
   },
   check: {
     description: "Check that OpenNebula is consistent with its hypervisors, and repair it",
-    load: async () => (await import("./check/command.js")).runConsistencyCheck,
+    load: async () => (await import("./consistencyCheck/command.js")).runConsistencyCheck,
   },
   one: {
     description: "Run an OpenNebula command, such as `one onehost list`",

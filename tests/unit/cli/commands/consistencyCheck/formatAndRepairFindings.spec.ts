@@ -3,8 +3,8 @@ import {
   getCheckExitCode,
   addStackToHints,
   formatCheckResult,
-} from "../../../../../cli/commands/check/formatFindings";
-import { repairFindings } from "../../../../../cli/commands/check/repairFindings";
+} from "../../../../../cli/commands/consistencyCheck/formatFindings";
+import { repairFindings } from "../../../../../cli/commands/consistencyCheck/repairFindings";
 import { createEntrypointRunner } from "../../../../../cli/lib/frontend/execEntrypointCommand";
 import {
   formatFindingCounts,

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { runSmokeTest } from "../../../../../cli/commands/check/runSmokeTest";
+import { runSmokeTest } from "../../../../../cli/commands/consistencyCheck/runSmokeTest";
 import { parseCheckResult } from "../../../../../cli/lib/frontend/parseConsistencyFindings";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { createTempDir } from "../../../../support/util/tempDir";

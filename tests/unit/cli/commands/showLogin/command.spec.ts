@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { runLogin } from "../../../../../cli/commands/login/command";
-import { verifyLogins } from "../../../../../cli/commands/login/verifyPassword";
+import { runLogin } from "../../../../../cli/commands/showLogin/command";
+import { verifyLogins } from "../../../../../cli/commands/showLogin/verifyPassword";
 import { ApiError } from "../../../../../cli/lib/kubernetes/apiClient";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../components/util";
