@@ -1,3 +1,4 @@
+require 'set'
 require_relative '../runtime/reality'
 require_relative 'backup_image'
 require_relative 'datastore'
@@ -15,7 +16,7 @@ module VmBackup
         missed = Reality.missed(cloud)
         return [] if missed.empty?
 
-        ids = known.flat_map(&:snapshots).compact.map { |id| id[0, 8] }
+        ids = known.flat_map(&:snapshots).compact.to_set { |id| id[0, 8] }
         places(cloud, known).flat_map { |place| in_repository(cloud, *place, missed, &unreadable).reject { |backup| ids.include?(backup.snapshots.first) } }
       end
 
