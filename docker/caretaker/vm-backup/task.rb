@@ -2,6 +2,7 @@ require 'time'
 require_relative '../agreement/comparison'
 require_relative '../runtime/commands'
 require_relative '../runtime/lock'
+require_relative '../site-restore/vm_summary'
 require_relative 'datastore'
 require_relative 'export'
 require_relative 'overview'
@@ -82,7 +83,7 @@ module VmBackup
       backups = Backups.of(@cloud).map do |backup|
         { **backup.to_h.slice(:machine, :time, :megabytes, :repository, :snapshots), name: names[backup.machine], here: backup.datastore == place }
       end
-      { cloud: cloud_id, backups: backups }
+      { cloud: cloud_id, backups: SiteRestore::VmSummary.attach(@cloud, backups) }
     end
 
     command 'settings', 'for a Job, with the settings on stdin: creates the objects that backups need'
