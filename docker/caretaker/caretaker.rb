@@ -12,6 +12,7 @@ module Caretaker
     'patch' => %w[maintenance patch],
     'back-up' => %w[vm-backup],
     'restore' => %w[vm-backup restore],
+    'site-restore' => %w[site-restore],
     'copy' => %w[copies copy],
     'prove' => %w[proof prove],
     'undo' => %w[undo]

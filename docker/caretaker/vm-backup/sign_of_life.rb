@@ -41,11 +41,19 @@ module VmBackup
       end
     end
 
+    # Asks the guest once. Returns the source of its answer, or nil.
+    def ask
+      machine = Machine.new(@cloud.show('vm', @id))
+      raise Problem, 'the restored VM was deleted' if machine.done?
+
+      look(machine)
+    end
+
     private
 
     def look(machine)
       host = machine.text('HISTORY_RECORDS/HISTORY[last()]/HOSTNAME')
-      words = %w[DEPLOY_ID TEMPLATE/NIC/BRIDGE TEMPLATE/NIC/MAC].map { |path| machine.text(path).to_s }
+      words = %w[DEPLOY_ID TEMPLATE/NIC/BRIDGE TEMPLATE/NIC/MAC].map { |path| machine.text(path) || 'none' }
       return unless host && machine.active? && words.all?(/\A[\w:.-]+\z/)
 
       answer = Command.ssh(host, 'bash', '-s', '--', *words, input: LOOK, tries: 1)

@@ -1,0 +1,111 @@
+require 'fileutils'
+require 'securerandom'
+require 'tmpdir'
+require_relative '../vm-backup/restorer'
+require_relative 'marker'
+require_relative 'snapshot_extractor'
+
+module SiteRestore
+  # Copies the disks of a backup into persistent images. The complete images of an earlier run are reused.
+  class DiskImporter
+    # `images` has the image ID for each disk ID.
+    Import = Struct.new(:contents, :images)
+    MEBIBYTE = 1 << 20
+
+    def initialize(cloud, plan, scratch)
+      @cloud = cloud
+      @plan = plan
+      @scratch = scratch
+      @extractor = SnapshotExtractor.new(plan.source)
+    end
+
+    # `marker` has the fields that identify the VM's restore.
+    def import(entry, marker)
+      return Import.new(@extractor.read_metadata(entry.backup), index_by_disk(entry.images)) if entry.restored || complete?(entry)
+
+      delete_images(entry)
+      VmBackup::SavedDisk.refuse_full(@scratch, 0, entry.bytes)
+      Dir.mktmpdir('vm-', @scratch) do |directory|
+        contents = @extractor.extract(entry.backup, directory)
+        raise Problem, 'the backup has no disks. Restore an earlier backup' if contents.disks.empty?
+
+        fields = { **marker, 'snapshot' => entry.backup.snapshots.last, 'disks' => contents.disks.size }
+        Import.new(contents, contents.disks.sort.to_h { |number, disk| [number, create_image(entry, number, disk, fields)] })
+      end
+    end
+
+    private
+
+    def index_by_disk(images)
+      images.to_h { |image| [image.marker['disk'].to_i, image.id] }
+    end
+
+    def complete?(entry)
+      entry.images.any? && entry.images.all? do |image|
+        marker = image.marker
+        stored = marker['direct'] ? File.exist?(image.source) : true
+        stored && image.state == ImageState::READY && marker['snapshot'] == entry.backup.snapshots.last && marker['disks'].to_i == entry.images.size
+      end
+    end
+
+    # The images have this restore's signed marker, and OpenNebula refuses to delete an image that a VM uses.
+    def delete_images(entry)
+      entry.images.each { |image| @cloud.call('image.delete', image.id, image.state == ImageState::LOCKED) }
+      ids = entry.images.map(&:id)
+      deadline = Time.now + VmBackup::Attempt::PATIENCE
+      until ids.keep_if { |id| @cloud.exists?('image', id) }.empty?
+        raise Problem, "image #{ids.first} of an interrupted restore can't be deleted. Delete it with `oneimage delete --force`" if Time.now > deadline
+
+        sleep 0.5
+      end
+    end
+
+    def create_image(entry, number, disk, fields)
+      datastore = entry.datastores[number]
+      name = choose_name(entry, number, fields)
+      allocate = lambda do |attributes, extra = {}|
+        marker = Marker.encode(name, { **fields, 'disk' => number, **extra })
+        template = { 'NAME' => name, 'TYPE' => number.zero? ? 'OS' : 'DATABLOCK', 'PERSISTENT' => 'YES', **marker, **attributes }
+        # The plan has checked the space that the data needs. OpenNebula would check the disk's virtual size.
+        Integer(@cloud.call('image.allocate', Cloud.template(template), datastore.id, true))
+      end
+      return await_driver(allocate.call(entry.backup.driver_place(disk))) unless disk.is_a?(String)
+
+      info = SnapshotExtractor.inspect_disk(disk, number)
+      return move_into_datastore(disk, info, datastore, allocate) if direct?(datastore, info)
+
+      VmBackup::DiskServer.offer(disk) { |server| await_driver(allocate.call('PATH' => server.address)) }
+    end
+
+    # Image names are unique for each owner, so a second process that restores the same VM fails instead of creating a duplicate.
+    def choose_name(entry, number, fields)
+      digest = OpenSSL::Digest::SHA256.hexdigest(fields.values_at('cloud', 'vm', 'scope').join(' '))[0, 8]
+      names = (1..).lazy.map { |count| VmBackup::Names.fitted(entry.name, "-disk-#{number}-#{digest}#{"-#{count}" if count > 1}") }
+      names.find { |name| !@plan.image_names.key?(name.downcase) }
+    end
+
+    # Returns true if the datastore is a directory on the same file system and needs no format conversion.
+    def direct?(datastore, info)
+      attributes = datastore.attributes
+      return false unless attributes['DS_MAD'] == 'fs' && attributes['BRIDGE_LIST'].to_s.empty? && !attributes['NFS_AUTO_ENABLE'].to_s.casecmp?('YES')
+
+      FileUtils.mkdir_p(datastore.path)
+      ['', info['format']].include?(attributes['DRIVER'].to_s) && File.stat(datastore.path).dev == File.stat(@scratch).dev
+    end
+
+    # Renaming the file saves the second copy that OpenNebula's driver would make. The image is registered first, so that a kill leaves no orphaned file.
+    def move_into_datastore(path, info, datastore, allocate)
+      target = File.join(datastore.path, SecureRandom.hex(16))
+      File.open(path, &:fsync)
+      id = allocate.call({ 'SOURCE' => target, 'FORMAT' => info['format'], 'SIZE' => info['virtual-size'].fdiv(MEBIBYTE).ceil }, { 'direct' => true })
+      File.rename(path, target)
+      File.open(datastore.path, &:fsync)
+      id
+    end
+
+    def await_driver(id)
+      VmBackup::Restorer.new(@cloud).await(id)
+      id
+    end
+  end
+end

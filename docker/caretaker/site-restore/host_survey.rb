@@ -1,0 +1,61 @@
+require_relative '../check/hypervisors'
+require_relative '../placement/room'
+
+module SiteRestore
+  # Asks the hosts over SSH which VMs they run. Offline hosts are never contacted, because they may be the first site's.
+  class HostSurvey
+    DATASTORES = '/var/lib/one/datastores'.freeze
+
+    # `directories` lists the VM directories to look for, by host name.
+    def initialize(cloud, request, directories)
+      @request = request
+      @hosts = cloud.list('host').map { |element| [Placement::Room.new(element), element] }
+      unknown = request.target_hosts - @hosts.map { |host, _| host.name }
+      raise Problem, "--target-host #{unknown.first} isn't an OpenNebula host. Run `onehost list` for the host names" if unknown.any?
+
+      asked = @hosts.map(&:first).reject { |host| host.offline? || (request.isolated && !target?(host)) }
+      answers = Command.parallel(asked, at_once: Check::Hypervisors::AT_ONCE) { |host| ask(host, directories.fetch(host.name, [])) }
+      @answers = asked.map(&:name).zip(answers).to_h.compact
+      @running = @answers.flat_map { |name, answer| answer.sightings.map { |sighting| [sighting.machine, name] } }.to_h
+    end
+
+    # The hosts that can take restored VMs, each with its XML element.
+    def targets
+      @hosts.select { |host, _| host.monitored? && responds?(host.name) && target?(host) }
+    end
+
+    def unavailable_hosts
+      @hosts.map(&:first).reject { |host| responds?(host.name) }
+    end
+
+    def responds?(host_name)
+      @answers.key?(host_name)
+    end
+
+    # Returns why a VM in this cloud's database isn't lost, or nil. Such a VM has newer data than its backup.
+    def find_survivor_reason(id, state, summary)
+      return "it is running on #{@running[id]}" if @running.key?(id)
+
+      undeployed = [MachineState::STOPPED, MachineState::UNDEPLOYED].include?(state)
+      return 'it is undeployed, and the front-end has its disks' if undeployed && Dir["#{DATASTORES}/#{summary['directory']}/disk.*"].any?
+
+      answer = @answers[summary['host']] or return
+      has_disks = undeployed || answer.runs?(id) != false || answer.folders.nil? || answer.folders.any? { |folder| folder.place == summary['directory'] }
+      "its host #{summary['host']} is available" if has_disks
+    end
+
+    private
+
+    def target?(host)
+      @request.target_hosts.empty? || @request.target_hosts.include?(host.name)
+    end
+
+    # Returns nil if the host doesn't respond. The plan then lists the host as unavailable.
+    def ask(host, directories)
+      Check::Hypervisors.answer(host.name, directories, tries: 1)
+    rescue Problem => e
+      warn "#{host.name} is unavailable: #{e.message}"
+      nil
+    end
+  end
+end

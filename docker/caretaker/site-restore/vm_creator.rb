@@ -1,0 +1,89 @@
+require_relative '../runtime/final_step'
+require_relative 'inventory'
+require_relative 'template_builder'
+
+module SiteRestore
+  # Creates a restored VM on hold, with its owner, addresses and permissions. Every step can be repeated after a kill.
+  class VmCreator
+    # The operation of one.vm.recover that terminates a VM in the database and runs no driver.
+    DELETE_FROM_DATABASE = 5
+
+    def initialize(cloud, plan, isolation)
+      @cloud = cloud
+      @plan = plan
+      @builder = TemplateBuilder.new(cloud, plan, isolation)
+    end
+
+    # Returns the VM's ID, and yields a note for everything that differs from the original.
+    def create(entry, import, marker, &note)
+      built = @builder.build(entry, import)
+      built.notes.each(&note) unless entry.restored
+      id = entry.restored&.id || allocate(entry, built.template, marker, &note)
+      TemplateBuilder.append(built.attributes, Marker.encode(id, marker))
+      @cloud.call('vm.update', id, built.attributes.to_xml, Cloud::REPLACE)
+      return id if @plan.request.isolated
+
+      @cloud.call('vm.chmod', id, *entry.summary['permissions'])
+      assign_vm(id, entry.owner)
+      import.images.each_value { |image| assign_image(image, entry, &note) }
+      id
+    end
+
+    private
+
+    def allocate(entry, template, marker)
+      TemplateBuilder.append(template, Marker.encode(Inventory::UNALLOCATED, marker))
+      delete_original(entry) if entry.original && !@plan.request.isolated
+      begin
+        Integer(@cloud.call('vm.allocate', template.to_xml, true))
+      rescue Cloud::Refusal => e
+        raise unless VmBackup::Restorer::TAKEN.match?(e.message)
+        raise Problem, "its address is in use (#{e.message}). Release the address, or use --new-addresses" unless @plan.request.new_addresses?
+
+        yield 'its addresses are in use, so it gets new ones'
+        VmBackup::Addresses.drop(template)
+        Integer(@cloud.call('vm.allocate', template.to_xml, true))
+      end
+    end
+
+    # The original's record holds the leases and the quota that the restored VM needs. The disks are already copied at this point.
+    def delete_original(entry)
+      original = VmBackup::Machine.new(@cloud.show('vm', entry.id))
+      return if original.done?
+
+      declared = -> { 'the first site was not declared lost' unless @plan.request.site_lost? }
+      FinalStep.take("replacing VM #{entry.id}", ours: declared, still_so: -> { find_change(entry, original) }, memory: FinalStep::FINE,
+                                                 way_back: FinalStep::FINE) do
+        @cloud.call('vm.unlock', entry.id) if original.lock
+        @cloud.call('vm.recover', entry.id, DELETE_FROM_DATABASE)
+      end
+    end
+
+    # Copying can take hours. Meanwhile the original may have failed over, or an administrator may have enabled its host again.
+    def find_change(entry, original)
+      return "it has moved to #{original.host}" if original.host != entry.summary['host']
+
+      lost = @plan.lost_hosts.find { |host| host.name == original.host }
+      return "its host #{lost.name} is no longer offline" if lost && !Enrolment::Host.new(@cloud.show('host', lost.id)).offline?
+      return if lost || @cloud.list('host').none? { |host| host.at_xpath('NAME').text == original.host }
+
+      "it may be running on #{original.host}" unless Check::Hypervisors.runs?(original.host, entry.id) == false
+    end
+
+    def assign_vm(id, owner)
+      @cloud.call('vm.chown', id, *owner)
+    rescue Cloud::Refusal => e
+      raise Problem, "VM #{id} stays on hold, because it can't be assigned to its owner: #{e.message}. Fix the cause, then run the restore again"
+    end
+
+    # A full datastore quota is no reason to keep the VM down.
+    def assign_image(id, entry)
+      begin
+        @cloud.call('image.chown', id, *entry.owner)
+      rescue Cloud::Refusal => e
+        yield "image #{id} remains owned by oneadmin: #{e.message}"
+      end
+      @cloud.update('image', id, Marker::ATTRIBUTE => "VM #{entry.id}, backup of #{entry.backup.text}")
+    end
+  end
+end
