@@ -6,11 +6,13 @@ import { checkReplicas } from "../../lib/frontend/readReplicaHealth";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/connectStackAndCluster";
 import { parseStackArguments, resolveStackOptions } from "../../lib/pulumi/parseStackOptions";
+import { createTerminalPrompter } from "../../lib/terminal/prompt";
 import { createSafeOutput, escapeControlCharacters } from "../../lib/terminal/sanitizedOutput";
 import { UsageError } from "../../lib/util/errors";
 import { type OutputStreams, VmBackupClient } from "./execVmBackupInPod";
 import { exportVm } from "./exportVmToDirectory";
 import { parseVmBackupRequest } from "./options";
+import { restoreAllVms } from "./restoreAllVms";
 import { restoreFile } from "./restoreSingleFile";
 import { vmBackupSpec } from "./subcommandSpecs";
 
@@ -27,7 +29,7 @@ export async function runVmBackup(
   if (line.help || line.positionals.length === 0) {
     return { text: formatGroupHelp(vmBackupSpec, args), code: 0 };
   }
-  const { action, args: remoteArgs } = parseVmBackupRequest(line);
+  const { action, args: remoteArgs, siteRestore } = parseVmBackupRequest(line);
   const options = await resolveStackOptions(line, context);
   const { stack, cluster } = await openStack(options, context);
   const [frontEnd, second] = await listFrontEndPods(cluster.api, stack);
@@ -41,6 +43,11 @@ export async function runVmBackup(
     );
   }
   await checkReplicas(cluster.api, frontEnd, context.log);
+  if (siteRestore !== undefined) {
+    const { log, execOptions } = context;
+    const target = { api: cluster.api, frontEnd, cwd: execOptions.cwd };
+    return restoreAllVms(line, siteRestore, { ...target, prompter: createTerminalPrompter(), log });
+  }
   const client = new VmBackupClient(cluster.api, frontEnd);
   if (remoteArgs.some((arg) => /^--(from-copy|as-of)\b/.test(arg))) {
     await client.useSecondaryRepository();

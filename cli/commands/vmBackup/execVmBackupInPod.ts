@@ -1,21 +1,16 @@
 import { PassThrough, type Writable } from "node:stream";
-import { getRetainedPasswordsName } from "../../../components/backup";
 import { CodedError } from "../../../components/util";
 import { entrypoint } from "../../lib/frontend/execEntrypointCommand";
 import type { FrontEndPod } from "../../lib/frontend/listFrontEndPods";
 import type { KubeApi } from "../../lib/kubernetes/apiClient";
 import { TextSink } from "../../lib/kubernetes/execStreams";
-import { hasLabels, sortNewestFirst } from "../../lib/kubernetes/objectMetadataHelpers";
-import { UsageError } from "../../lib/util/errors";
-import { asObject, tryParseJson, getObject, getString } from "../../lib/util/json";
+import { readCopySource } from "../../lib/siteRestore/readBackupSources";
 
 /** Destinations for the stdout and stderr of a command in the pod. */
 export interface OutputStreams {
   readonly output: Writable;
   readonly errors: Writable;
 }
-
-const decodeBase64 = (text: string): string => Buffer.from(text, "base64").toString();
 
 /** Runs the `vm-backup` entrypoint command in a front-end's pod. */
 export class VmBackupClient {
@@ -27,27 +22,9 @@ export class VmBackupClient {
     private readonly frontEnd: FrontEndPod,
   ) {}
 
-  /** Switches to the secondary repository. Its credentials are in a Secret that the pod doesn't mount. */
+  /** Switches to the secondary repository. */
   async useSecondaryRepository(): Promise<void> {
-    const { name, namespace } = this.frontEnd;
-    const selector = {
-      "app.kubernetes.io/instance": name,
-      "app.kubernetes.io/component": "vm-backup-copy",
-    };
-    const secrets = await this.api.list("v1", "Secret", namespace);
-    const [newest] = sortNewestFirst(secrets.filter((secret) => hasLabels(secret, selector)));
-    const settings = getString(newest, "data", "settings.json");
-    // Also read the previous passwords, which are needed to open a repository version from before a password rotation.
-    const ref = { apiVersion: "v1", kind: "Secret", name: getRetainedPasswordsName({ name }) };
-    const passwords = getObject(await this.api.find({ ...ref, namespace }), "data");
-    if (settings === undefined) {
-      throw new UsageError(
-        "BackupCopyNotConfigured",
-        `Front-end ${name} has no secondary repository for VM backups. Set vmBackup.copy, or omit --from-copy.`,
-      );
-    }
-    const kept = Object.keys(passwords).map((key) => decodeBase64(getString(passwords, key) ?? ""));
-    this.input = JSON.stringify({ ...asObject(tryParseJson(decodeBase64(settings))), kept });
+    this.input = JSON.stringify(await readCopySource(this.api, this.frontEnd));
   }
 
   /** Like `run`, but returns stderr, and throws `EntrypointFailed` if the exit code isn't 0. */

@@ -1,18 +1,27 @@
 import { checkSubcommandOptions, selectSubcommand } from "../../lib/args/subcommands";
 import type { parseStackArguments } from "../../lib/pulumi/parseStackOptions";
+import type { SiteRestoreRequest } from "../../lib/siteRestore/protocol";
 import { UsageError } from "../../lib/util/errors";
+import {
+  parseSiteRestoreRequest,
+  rejectSiteRestoreOptions,
+  type SiteRestoreLine,
+} from "./siteRestoreOptions";
 import { vmBackupSpec } from "./subcommandSpecs";
 
 type Action = keyof typeof vmBackupSpec.subcommands;
 type Line = Pick<
   ReturnType<typeof parseStackArguments<typeof vmBackupSpec.options>>,
   "positionals" | (typeof forwardedOptions)[number]
->;
+> &
+  SiteRestoreLine;
 
 export interface VmBackupRequest {
   readonly action: Action;
   /** Arguments for the `vm-backup` entrypoint command. */
   readonly args: readonly string[];
+  /** The options of `restore --all`, which doesn't use that entrypoint command. */
+  readonly siteRestore?: SiteRestoreRequest;
 }
 
 const forwardedOptions = ["in-place", "disk", "bridge", "from-copy", "as-of"] as const;
@@ -28,9 +37,11 @@ const required: Readonly<Record<Action, readonly string[]>> = {
 export function parseVmBackupRequest(line: Line): VmBackupRequest {
   const [, ...positionals] = line.positionals;
   const action = selectSubcommand(vmBackupSpec, line.positionals);
+  checkSubcommandOptions(vmBackupSpec, action, line);
+  if (line.all) return { action, args: [], siteRestore: parseSiteRestoreRequest(line) };
+  rejectSiteRestoreOptions(line);
   const missing = required[action][positionals.length];
   if (missing) throw new UsageError("MissingArgument", `Specify ${missing} after ${action}.`);
-  checkSubcommandOptions(vmBackupSpec, action, line);
   const options = forwardedOptions.flatMap((name) => {
     const value = line[name];
     if (value === true) return [`--${name}`];

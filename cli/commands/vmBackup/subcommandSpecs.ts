@@ -1,6 +1,7 @@
 import { flag, option } from "../../lib/args/commandSpec";
 import { type CommandGroupSpec, formatSubcommandNames } from "../../lib/args/subcommands";
 import { stackOption } from "../../lib/pulumi/parseStackOptions";
+import { siteRestoreOptions } from "./siteRestoreOptions";
 
 const subcommands = {
   list: {
@@ -10,12 +11,13 @@ const subcommands = {
     synonyms: ["get", "ls", "show", "status"],
   },
   restore: {
-    usage: "VM [TIME] [--in-place] [--disk ID]",
+    usage: "VM [TIME] [--in-place] [--disk ID] | --all [TIME]",
     description:
       "Restore a backup as a new VM, or recreate a deleted VM. With --in-place, overwrite the disks of the existing VM, which\n" +
-      "loses their current content. With --disk, restore only that disk.",
+      "loses their current content. With --disk, restore only that disk. With --all, show a plan for all VMs of a lost\n" +
+      "site, and restore them after confirmation.",
     example: "restore web 2026-01-31T12:00",
-    exclusiveOptions: ["in-place", "disk"],
+    exclusiveOptions: ["in-place", "disk", ...Object.keys(siteRestoreOptions)],
     synonyms: ["recover", "revert", "undelete"],
   },
   file: {
@@ -56,6 +58,7 @@ export const vmBackupSpec = {
     bridge: option("NAME", "network bridge for the VM on the target host"),
     "from-copy": flag("read from the secondary backup repository"),
     "as-of": option("TIME", "read from the secondary repository as it was at this time"),
+    ...siteRestoreOptions,
     stack: stackOption,
   },
   notes: `VM is a name or an ID. TIME is in UTC, such as 2026-01-31T12:00, and defaults to the newest backup.
