@@ -1,11 +1,12 @@
 import { randomBytes } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { watchUntil, kubectl, readJsonPath } from "../kubernetes/kubectl";
 import type { SkipReason } from "../mocha/prerequisites";
 import { runForOutput } from "../util/runCommand";
 
 const groupLabel = "testbed/group";
-const bridge = "tb-hosts";
+const bridges = ["tb-hosts", "tb-pods"];
 
 /** The reason why worker nodes are unavailable, or undefined if they are available. */
 export function workerNodesGap(): SkipReason {
@@ -27,12 +28,14 @@ async function runNodeCommand(action: string, name: string): Promise<void> {
 }
 
 /**
- * Gives the workers' gateway a fixed MAC address. A Linux bridge otherwise uses the lowest address of its ports, so the
- * failure or return of one node could cut the healthy nodes off from DNS and the API server until their ARP entries expire.
+ * Fixes the MAC addresses of the first node's bridges. A Linux bridge otherwise uses the lowest address of its ports, so
+ * any node or pod that comes or goes could cut the others off from their gateway until their ARP entries expire.
  */
-async function pinGatewayAddress(): Promise<void> {
-  await runForOutput("sysctl", ["-qw", `net.ipv4.conf.${bridge}.arp_notify=1`]);
-  await runForOutput("ip", ["link", "set", bridge, "address", "02:00:00:00:08:01"]);
+async function pinGatewayAddresses(): Promise<void> {
+  for (const bridge of bridges) {
+    const address = readFileSync(`/sys/class/net/${bridge}/address`, "utf8").trim();
+    await runForOutput("ip", ["link", "set", bridge, "address", address]);
+  }
 }
 
 /** Worker nodes of the test bed that belong to one test and can lose their power or network. */
@@ -44,7 +47,7 @@ export class WorkerNodes {
 
   /** Starts nodes whose names begin with the prefix, and waits until they are Ready. */
   static async add(prefix: string, count: number): Promise<WorkerNodes> {
-    await pinGatewayAddress();
+    await pinGatewayAddresses();
     const nodes = new WorkerNodes(`${prefix}-${randomBytes(2).toString("hex")}`);
     try {
       while (nodes.names.length < count) await nodes.addNode();
