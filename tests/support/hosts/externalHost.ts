@@ -12,14 +12,10 @@ import { dockerCommand, docker, eventually } from "../image/docker";
 import type { SkipReason } from "../mocha/prerequisites";
 import { projectRoot } from "../projectFiles";
 import { runForOutput, runCommand, type CommandResult } from "../util/runCommand";
+import { getTestbedCommand, runTestbed } from "./testbed";
 
 const oneadminUid = 9869;
 const home = "/var/lib/one";
-
-function getTestbedCommand(): string | undefined {
-  const directory = process.env["TESTBED"] ?? "";
-  return directory === "" ? undefined : join(directory, "testbed");
-}
 
 /** Returns a skip reason if hosts outside the cluster are unavailable. */
 export function getExternalHostSkipReason(): SkipReason {
@@ -46,8 +42,8 @@ export class ExternalHost {
   static async add(hasFiles = true): Promise<ExternalHost> {
     const name = `kvm-${randomBytes(3).toString("hex")}`;
     const root = hasFiles ? await unpackImage() : "";
-    await runHostCommand("add", name);
-    const line = (await runHostCommand("list"))
+    await runTestbed("host", "add", name);
+    const line = (await runTestbed("host", "list"))
       .split("\n")
       .find((entry) => entry.startsWith(`${name} `));
     return new ExternalHost(name, line?.split(" ")[1] ?? "", root);
@@ -169,7 +165,7 @@ export class ExternalHost {
   }
 
   async remove(): Promise<void> {
-    await runHostCommand("rm", this.name);
+    await runTestbed("host", "rm", this.name);
     if (this.root !== "") await removeRoot(this.root);
   }
 
@@ -179,10 +175,6 @@ export class ExternalHost {
       seconds: 60,
     });
   }
-}
-
-function runHostCommand(...args: string[]): Promise<string> {
-  return runForOutput(getTestbedCommand() ?? "", ["host", ...args]);
 }
 
 /** Unpacks the hypervisor image into a tmpfs, because writing and deleting so many files on disk is slow. */

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { getTestbedCommand, runTestbed } from "../hosts/testbed";
 import { watchUntil, kubectl, readJsonPath } from "../kubernetes/kubectl";
 import type { SkipReason } from "../mocha/prerequisites";
 import { runForOutput } from "../util/runCommand";
@@ -10,7 +10,7 @@ const bridges = ["tb-hosts", "tb-pods"];
 
 /** The reason why worker nodes are unavailable, or undefined if they are available. */
 export function workerNodesGap(): SkipReason {
-  return (process.env["TESTBED"] ?? "") === ""
+  return getTestbedCommand() === undefined
     ? "TESTBED doesn't name a test bed, which provides the worker nodes"
     : undefined;
 }
@@ -21,10 +21,7 @@ export function findNodeOf(namespace: string, pod: string): Promise<string> {
 }
 
 async function runNodeCommand(action: string, name: string): Promise<void> {
-  const testbed = join(process.env["TESTBED"] ?? "", "testbed");
-  // The test bed picks the next free address and pod range without a lock of its own.
-  const lock = action === "add" ? ["flock", "--close", testbed] : [];
-  await runForOutput("env", [...lock, testbed, "node", action, name], { seconds: 300 });
+  await runTestbed("node", action, name);
 }
 
 /**
