@@ -97,7 +97,8 @@ module Enrolment
 
     # One that was away while the front-end's key changed gets the present one by a former one.
     def ask(name, tries)
-      look = -> { Command.ssh(name, "#{VERSION}; #{LEASE}; #{Numbers::LOOK}", tries: tries) }
+      # `echo` ends the line with the package version, because the other facts must each start a line.
+      look = -> { Command.ssh(name, "#{VERSION}; echo; #{LEASE}; #{Numbers::LOOK}", tries: tries) }
       answer = look.call
       answer.refused? && FormerKeys.bring(name) ? look.call : answer
     end
