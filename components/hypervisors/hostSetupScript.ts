@@ -47,7 +47,7 @@ export function buildHostSetupScript(
       known_hosts: known_hosts.join("\n"),
       timeout: String(packages.timeoutSeconds),
     };
-    return assembleScript(packages, variables, [...lease, "prepare-host"]);
+    return assembleScript(packages, variables, ["storage-clients", ...lease, "prepare-host"]);
   });
 }
 
