@@ -96,6 +96,16 @@ class InPlaceTest < Minitest::Test
     assert_nil restore(SAVED, 1).last
   end
 
+  def test_a_ceph_disk_needs_no_space_on_the_host_but_a_second_copy_on_the_front_end
+    @free, needed = 0, []
+    @oned.add_machine(43, 'db', host: 0, state: 8, template: own(SAVED))
+    @oned.objects['vm'][43].records.last['TM_MAD'] = 'ceph'
+    VmBackup::SavedDisk.stub(:refuse_full, ->(_folder, _number, bytes) { needed << bytes }) do
+      capture_io { VmBackup::InPlace.new(Cloud.new(@oned)).run(43, VmBackup::Backup.new(200, nil, 43), 1) }
+    end
+    assert_equal [['vm.restore 43 200 -1 1'], [2]], [words, needed]
+  end
+
   def test_what_has_come_of_a_backup_that_cannot_be_read_goes
     image = { 'DISK_ID' => 1, 'IMAGE_ID' => '8', 'PERSISTENT' => 'YES', 'SOURCE' => '/var/lib/one/datastores/1/0a' }
     @oned.add_machine(43, 'db', host: 0, state: 8, template: { 'DISK' => [image] }, plays: { 'fails' => 'no room' })

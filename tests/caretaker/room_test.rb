@@ -38,6 +38,21 @@ class RoomTest < Minitest::Test
     assert_equal 4, reasons([6] * 6, free: 16, hosts: 3, source: 'nas:/machines').size
   end
 
+  # The `rbd diff` output has the format of Ceph 16.
+  def test_the_exports_of_ceph_disks_count
+    extents = [{ offset: 0, length: 12 * MB, exists: 'true' }, { offset: 12 * MB, length: 40 * MB, exists: 'false' }]
+    in_cloud(machines: 1, hosts: 1) do |cloud|
+      Image.load('vm-backup/round')
+      cloud.machines[1].template['DISK'].update('TYPE' => 'RBD', 'SOURCE' => 'one/one-3', 'CLONE' => 'YES', 'CEPH_USER' => 'libvirt')
+      rbd = "[[ $* == '--id libvirt diff '*' one/one-3-1-0' ]] && echo '#{JSON.generate(extents)}'; exit"
+      playing('rbd' => rbd, 'df' => "echo '/dev/sda1 #{20 * MB}'; exit") do
+        machines = VmBackup::Machine.living(api(cloud))
+        assert_match(/needs 2\d MB, but only 21 MB are free/, VmBackup::Room.reasons(machines)[1])
+        assert_empty VmBackup::Room.reasons(machines, increments: true)
+      end
+    end
+  end
+
   def test_copies_may_go_to_another_disk
     file = Image.path('/var/lib/one/remotes/etc/datastore/datastore.conf')
     FileUtils.mkdir_p(File.dirname(file))

@@ -21,13 +21,16 @@ module VmBackup
       end
     end
 
-    def self.removals(machine)
+    # Returns the name and the `rbd` login options of each RBD image of a VM.
+    def self.list_images(machine)
       machine.ceph_disks.filter_map do |disk|
         login = OPTIONS.filter_map { |name, option| [option, disk[name]] unless disk[name].to_s.empty? }
-        next unless [*login.map(&:last), disk[:image]].all?(PLAIN)
-
-        "#{[*login.flatten, 'snap', 'rm', "#{disk[:image]}@one_backup"].join(' ')}\n"
+        [disk[:image], *login.flatten] if [*login.map(&:last), disk[:image]].all?(PLAIN)
       end
+    end
+
+    def self.removals(machine)
+      list_images(machine).map { |image, *login| "#{[*login, 'snap', 'rm', "#{image}@one_backup"].join(' ')}\n" }
     end
     private_class_method :removals
   end

@@ -41,12 +41,14 @@ module VmBackup
       images = saved.images.slice(*disks.map(&:number))
       # It keeps its former disks until all of the new ones have come. On LVM, and of a raw disk, each is there in two formats for a while.
       bytes = disks.sum { |one| one.size * (machine.lvm? || machine.raw?(one.number) ? 2 : 1) }
-      full = Room.lack(machine, bytes) and raise Problem, "#{machine.name} is left unchanged because #{full}: free up space on the host"
+      # Ceph disks take no space on the host. OpenNebula converts them to raw on the front-end, which takes one more copy there.
+      copies = (backup.increment ? 2 : 1) + (machine.ceph? ? 1 : 0)
+      full = !machine.ceph? && Room.lack(machine, bytes) and raise Problem, "#{machine.name} is left unchanged because #{full}: free up space on the host"
       # Nobody needs to switch it off for nothing.
       Attempt.run(@cloud) do |attempt|
         attempt.read(backup)
         # OpenNebula reads one after the other there, and joins increments.
-        disks.each { |one| SavedDisk.refuse_full(attempt.folder, one.number, one.size * (backup.increment ? 2 : 1)) }
+        disks.each { |one| SavedDisk.refuse_full(attempt.folder, one.number, one.size * copies) }
         step(machine, images, backup) { attempt.switched_off(machine) && stop(machine) if runs }
         begin
           step(show(id), images, backup, off: true) { replace(machine, backup, disks, disk) }

@@ -158,6 +158,11 @@ module VmBackup
       drivers.any? { |driver| driver.include?('lvm') }
     end
 
+    # True if the VM's system datastore is on Ceph.
+    def ceph?
+      text('HISTORY_RECORDS/HISTORY[last()]/TM_MAD') == 'ceph'
+    end
+
     # Advice after a failed backup, if OpenNebula leaves something dangerous behind.
     def advice
       return unless lvm?

@@ -1,4 +1,5 @@
 require_relative '../check/hypervisors'
+require_relative 'ceph_snapshots'
 require_relative 'progress'
 
 module VmBackup
@@ -23,11 +24,12 @@ module VmBackup
 
     class << self
       # Reasons why there is no room for the backups of these machines, by their numbers.
-      def reasons(machines)
+      def reasons(machines, increments: false)
         return {} if Simulation::Probe.present
 
         groups = machines.group_by(&:host).reject { |host, _| host.nil? }
-        copies = Command.parallel(groups.to_a) { |host, own| ask(host, own) }.flatten
+        # A full backup has two copies of each Ceph disk on the host: the raw export and its conversion to qcow2.
+        copies = Command.parallel(groups.to_a) { |host, own| ask(host, own, rbd_copies: increments ? 1 : 2) }.flatten
         copies.group_by { |copy| copy.shared? ? copy.place : [copy.machine.host, copy.place] }.values.map { |own| full(own) }.reduce({}, :merge)
       end
 
@@ -40,8 +42,9 @@ module VmBackup
       private
 
       # A failed check doesn't prevent the backup.
-      def ask(host, machines, base = written(DRIVERS)[FOLDER, 1])
-        request = { room: machines.map { |machine| [machine.place, machine.saved_files] }, base: base }
+      def ask(host, machines, base = written(DRIVERS)[FOLDER, 1], rbd_copies: 0)
+        room = machines.map { |machine| [machine.place, machine.saved_files, rbd_copies.zero? ? [] : CephSnapshots.list_images(machine)] }
+        request = { room: room, base: base, rbd_copies: rbd_copies }
         answer = JSON.parse(Check::Hypervisors.run(host, SCRIPT, request))
         known = machines.to_h { |machine| [machine.place, machine] }
         answer['room'].to_a.filter_map { |place, bytes, source, free| Copy.new(known[place], bytes, source, free) if known[place] && !source.empty? }

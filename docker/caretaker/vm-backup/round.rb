@@ -101,7 +101,7 @@ module VmBackup
       # A check locks machines whose disks aren't merged, and unlocks them when they are.
       Overlays.merge(reasons.keys.select(&:running?))
       whole = safe(machines - reasons.keys).then { |safe| leave_out(safe, hidden(safe)) }
-      leave_out(whole, Room.reasons(whole)).tap { |ready| Nvram.note(@cloud, ready) }
+      leave_out(whole, Room.reasons(whole, increments: @job.increments?)).tap { |ready| Nvram.note(@cloud, ready) }
     end
 
     # Machines that nobody has left out.
