@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Applies the sed scripts in patches/ to OpenNebula's drivers. Each script lists its targets in a "# Files:" line.
+# A target that ends in "?" is optional, because only some OpenNebula versions have that file.
 
 # patch_drivers REMOTES: prints one line for each target that is missing or that its patch doesn't match
 patch_drivers() {
@@ -7,8 +8,9 @@ patch_drivers() {
   for patch in "$LIBRARY"/configuration/patches/*.sed; do
     read -ra targets <"$patch"
     for target in "${targets[@]:2}"; do
+      [[ $target != *'?' || -e $1/${target%'?'} ]] || continue
       # shellcheck disable=SC2231 # Targets may be patterns.
-      for file in "$1"/$target; do
+      for file in "$1"/${target%'?'}; do
         # Patterns also match the Bash stubs of drivers that don't support the action.
         [[ $target != *'*'* || ! -f $file ]] || is_ruby_script "$file" || continue
         apply_patch "$patch" "$file" || echo "the patch ${patch##*/} doesn't match ${file#"$1"/}"

@@ -134,6 +134,47 @@ describe("OpenNebula's patched restore drivers", () => {
     });
   }
 
+  it("upload a Ceph disk from the image volume through a host that responds", async () => {
+    const driver = `#!/usr/bin/env ruby
+      require 'securerandom'
+      ceph_ds = Struct.new(:bridge_list, :pick_bridge).new(%w[kvm1 kvm2], 'kvm1')
+      upload = {
+        :br => ceph_ds.pick_bridge,
+      }
+      puts upload[:br], <<~EOS
+        tmpdir="$(mktemp -dt disk0.XXXX)"
+      EOS`;
+    const { stdout } = await scripts.script(
+      `. $LIBRARY/load configuration/patches
+      mkdir -p remotes/tm/ceph programs
+      printf '%s\\n' "$DRIVER" >remotes/tm/ceph/restore
+      printf '%s\\n' '#!/bin/sh' '[ "$2" = "$LIVE_HOST" ]' >programs/ssh && chmod +x programs/ssh
+      patch_drivers remotes >/dev/null
+      for host in kvm3 kvm2 none; do PATH=$PWD/programs:$PATH LIVE_HOST=$host ruby remotes/tm/ceph/restore kvm3:/vm; done`,
+      "",
+      { DRIVER: driver },
+    );
+    expect(stdout.match(/^kvm\d$/gm)).to.deep.equal(["kvm3", "kvm2", "kvm1"]);
+    expect(stdout).to.match(/^tmpdir=\S*\/var\/lib\/one\/datastores\/vm-backup\/[\da-f-]{36};/m);
+  });
+
+  it("fail an incremental Ceph backup whose export fails", async () => {
+    const driver = `LocalCommand = Class.new { def self.run(code) = Struct.new(:code, :stderr).new(code, 'no space') }
+      command, diff_cmd = ARGV.map(&:to_i)
+      LocalCommand.run(command)
+      LocalCommand.run(diff_cmd)`;
+    const { stdout } = await scripts.script(
+      `. $LIBRARY/load configuration/patches
+      mkdir -p remotes/tm/lib
+      printf '%s\\n' "$DRIVER" >remotes/tm/lib/backup_rbd.rb
+      patch_drivers remotes >/dev/null
+      for codes in '0 0' '1 0' '0 1'; do ruby remotes/tm/lib/backup_rbd.rb $codes 2>/dev/null && echo stored || echo failed; done`,
+      "",
+      { DRIVER: driver },
+    );
+    expect(stdout).to.equal("stored\nfailed\nfailed\n");
+  });
+
   const patchStubDrivers = async (change: string): Promise<string> => {
     const { stdout, stderr } = await scripts.script(
       `. $LIBRARY/load configuration/patches
@@ -152,6 +193,12 @@ describe("OpenNebula's patched restore drivers", () => {
   it("report nothing if every patch matches, also through symlinks", async () => {
     const link = "rm -r remotes/tm/qcow2 && ln -s shared remotes/tm/qcow2";
     expect(await patchStubDrivers(link)).to.equal("");
+  });
+
+  it("report an optional file only if it exists and doesn't match", async () => {
+    expect(await patchStubDrivers("touch remotes/tm/lib/backup_rbd.rb")).to.equal(
+      "the patch ceph-stop-on-export-error.sed doesn't match tm/lib/backup_rbd.rb\n",
+    );
   });
 
   it("report each file that is missing or that a patch doesn't match", async () => {
