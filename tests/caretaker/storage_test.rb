@@ -27,6 +27,14 @@ class StorageTest < Minitest::Test
     end
   end
 
+  # OpenNebula's NFS automount leaves a datastore unmounted on every host that has deployed no VM there yet.
+  def test_the_only_host_with_a_mount_is_not_the_faulty_one
+    in_cloud do |cloud|
+      %w[kvm1 kvm2].each { |host| File.delete(cloud.path(host, FolderCloud::SHARED)) }
+      assert_equal([%w[kvm1], %w[kvm2]], check(cloud)[:findings].select { |one| one[:kind] == 'other-storage' }.map { |one| one[:hosts] })
+    end
+  end
+
   # A folder of the host, or a device.
   def test_a_disk_beside_those_on_lvm_is_not_missed
     in_cloud do |cloud|

@@ -25,13 +25,13 @@ module Check
 
     private
 
-    # Most hosts have the right one, or else those where machines are.
+    # Most hosts have the right one, or else those where machines are. Hosts without the directory never have it.
     def of(datastore, all)
       groups = all.each_with_object([]) do |one, found|
         group = found.find { |others| others.first.last.same?(one.last) }
         group ? group << one : found << [one]
       end
-      right, *others = groups.sort_by { |group| [-group.size, group.first.last.first ? 0 : 1] }
+      right, *others = groups.sort_by { |group| [group.first.last.inode ? 0 : 1, -group.size, group.first.last.first ? 0 : 1] }
       others.flatten(1).map { |host, mount| other(datastore, host, mount, right.map(&:first)) }
     end
 
