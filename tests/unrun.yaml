@@ -29,9 +29,9 @@ security/users.md:
 hosts/shared-storage.md:
   "Shared storage: NFS, Ceph and LVM": &function it only defines a shell function
   NFS: &storage it needs the user's own storage
-  NFS, 2: *packages
-  NFS, 3: *storage
-  Ceph RBD: *packages
+  Ceph RBD: *storage
+  Ceph RBD, 2: *storage
+  Ceph RBD, 3: *packages
   LVM on a SAN: *packages
   Place VMs on the new datastore: *packages
 backup/front-end.md:

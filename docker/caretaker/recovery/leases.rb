@@ -1,3 +1,4 @@
+require_relative '../mounts/nfs_datastore'
 require_relative '../runtime/clock'
 require_relative '../runtime/cloud'
 require_relative 'host'
@@ -48,6 +49,7 @@ module Recovery
     # One look at these hosts.
     def look(hosts)
       stores = @cloud.list('datastore').select { |store| shared?(store) }
+      @automounted = stores.select { |store| Mounts::NfsDatastore.automounted?(store) }.map { |store| path(store) }
       files = hosts.to_h { |host| [host, file(host, stores)] }
       @views = hosts.zip(Command.parallel(hosts) { |host| view(host, files[host]) }).to_h.compact
       holders = @views.select { |_, view| view.held? && !view.file_missing? }.to_h { |host, view| [view.file, host.name] }
@@ -72,7 +74,11 @@ module Recovery
     # Path of the file for a host; nil if its cluster has no such datastore.
     def file(host, stores)
       store = stores.find { |each| each.xpath('CLUSTERS/ID').any? { |id| id.text.to_i == host.cluster_id } }
-      store && File.join(store.at_xpath('BASE_PATH').text.squeeze('/'), FILE)
+      store && path(store)
+    end
+
+    def path(store)
+      File.join(store.at_xpath('BASE_PATH').text.squeeze('/'), FILE)
     end
 
     # Nil if the host doesn't answer.
@@ -139,7 +145,8 @@ module Recovery
     end
 
     def make(host, file, holders)
-      made = Leases.ask(host, 'make', file)
+      # A lease file in the local directory would keep an automounted datastore from being mounted there.
+      made = Leases.ask(host, 'make', file, *('mount' if @automounted.include?(file)))
       return report(host, "#{file} can't be created: #{made.reason}") unless made.success?
 
       # The other hosts are asked again at the next look.

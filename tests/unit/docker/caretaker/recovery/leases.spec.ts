@@ -41,6 +41,8 @@ interface Poll {
   readonly records?: readonly string[];
   /** Transfer driver of the shared datastore 101. */
   readonly driver?: string;
+  /** The NFS_AUTO_ENABLE attribute of datastore 101. */
+  readonly automount?: string;
 }
 
 /** Prints, for each poll in LOOKS, the commands that are sent to hosts and the records that are stored. */
@@ -53,7 +55,7 @@ const pollScript = `
     def initialize(driver) = @driver = driver
     def call(method, *values)
       return "#{puts "host #{values[0]}: #{Nokogiri::XML(values[1]).text.strip.sub(/ \\d{9,} /, " BOOTED ")}"}" if method == "one.host.update"
-      "<P><DATASTORE><ID>101</ID><TYPE>1</TYPE><TM_MAD>#{@driver}</TM_MAD><BASE_PATH>/var/lib/one//datastores/101</BASE_PATH><CLUSTERS><ID>0</ID></CLUSTERS><TEMPLATE><SHARED>YES</SHARED></TEMPLATE></DATASTORE></P>"
+      "<P><DATASTORE><ID>101</ID><TYPE>1</TYPE><TM_MAD>#{@driver}</TM_MAD><BASE_PATH>/var/lib/one//datastores/101</BASE_PATH><CLUSTERS><ID>0</ID></CLUSTERS><TEMPLATE><SHARED>YES</SHARED><NFS_AUTO_ENABLE>#{$look["automount"]}</NFS_AUTO_ENABLE></TEMPLATE></DATASTORE></P>"
     end
   end
   Recovery::Leases.define_singleton_method(:ask) do |host, *words|
@@ -83,6 +85,11 @@ const cases: readonly (readonly [string, Poll, readonly string[]])[] = [
     "use a lease file that exactly one host creates",
     { answers: { kvm1: [missing, 0], kvm2: [missing, 0] } },
     [`kvm1: make ${file}`, `kvm1: hold ${file} 1`],
+  ],
+  [
+    "use a lease file on an automounted datastore only once it is mounted",
+    { answers: { kvm1: [missing, 0] }, automount: "YES" },
+    [`kvm1: make ${file} mount`, `kvm1: hold ${file} 1`],
   ],
   [
     "are acquired if the lease file exists",
