@@ -41,7 +41,7 @@ export const levels: readonly Level[] = [
     jobs: 2,
     findSkipReason: getClusterSkipReason,
     resource: "cluster",
-    slowSpecs: ["externalHost", "frontEnd", "tlsAndAccess"],
+    slowSpecs: ["externalHost", "frontEnd", "nodeFailure"],
   },
   {
     name: "engine",

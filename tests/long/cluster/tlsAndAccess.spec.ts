@@ -1,21 +1,21 @@
 import { expect } from "chai";
-import type { OpenNebulaArgs } from "../../index";
-import { ClientPod } from "../support/cluster/clientPod";
+import type { OpenNebulaArgs } from "../../../index";
+import { ClientPod } from "../../support/cluster/clientPod";
 import {
   loadBalancerIpAnnotation,
   getLoadBalancerSkipReason,
-} from "../support/cluster/loadBalancer";
-import { exposedServices } from "../support/cluster/replicaSettings";
-import { TestFrontEnd } from "../support/cluster/testFrontEnd";
-import { getExternalHostSkipReason, type ExternalHost } from "../support/hosts/externalHost";
-import { firstSequenceNumber, MonitorLog } from "../support/hosts/monitoringSimulation";
-import { eventually } from "../support/image/docker";
-import { applyManifests, kubectl, readJsonPath } from "../support/kubernetes/kubectl";
-import { getRestartCounts } from "../support/kubernetes/podStatus";
-import { Cleanup } from "../support/mocha/cleanup";
-import { skipBecause } from "../support/mocha/skip";
-import { findExecutableOnPath } from "../support/util/findExecutable";
-import { runCommand } from "../support/util/runCommand";
+} from "../../support/cluster/loadBalancer";
+import { exposedServices } from "../../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
+import { getExternalHostSkipReason, type ExternalHost } from "../../support/hosts/externalHost";
+import { firstSequenceNumber, MonitorLog } from "../../support/hosts/monitoringSimulation";
+import { eventually } from "../../support/image/docker";
+import { applyManifests, kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
+import { getRestartCounts } from "../../support/kubernetes/podStatus";
+import { Cleanup } from "../../support/mocha/cleanup";
+import { skipBecause } from "../../support/mocha/skip";
+import { findExecutableOnPath } from "../../support/util/findExecutable";
+import { runCommand } from "../../support/util/runCommand";
 
 const clientPorts = [2633, 2634, 2616, 2474];
 const hypervisorPorts = [22, 4124, 5030];

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { usePod } from "./support/suiteHooks";
+import { usePod } from "../../image/support/suiteHooks";
 
 describe("custom files in remotes", () => {
   const pod = usePod();

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { eventually } from "../support/image/docker";
-import { runEnrollment } from "./support/enrollment";
-import { ApiServer } from "./support/fakeApiServer";
-import type { Environment } from "./support/pod";
-import { TestFrontEnd } from "./support/testFrontEnd";
+import { eventually } from "../../support/image/docker";
+import { runEnrollment } from "../../image/support/enrollment";
+import { ApiServer } from "../../image/support/fakeApiServer";
+import type { Environment } from "../../image/support/pod";
+import { TestFrontEnd } from "../../image/support/testFrontEnd";
 
 describe("hypervisor enrollment", () => {
   const cloud = TestFrontEnd.forSuite();

@@ -1,9 +1,9 @@
-import type { StackSnapshot } from "../../../cli/lib/plan/compare/createRedactedSnapshot";
+import type { StackSnapshot } from "../../../../cli/lib/plan/compare/createRedactedSnapshot";
 import {
   expectCompletePlan,
   snapshotWith,
   typicalChanges,
-} from "../../support/plan/typicalChanges";
+} from "../../../support/plan/typicalChanges";
 
 describe("plan for every pair of typical changes", function () {
   this.timeout(600_000);

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { projectRoot } from "../../support/projectFiles";
-import { runCommand } from "../../support/util/runCommand";
-import { TempDir, createTempDir } from "../../support/util/tempDir";
+import { projectRoot } from "../../../support/projectFiles";
+import { runCommand } from "../../../support/util/runCommand";
+import { TempDir, createTempDir } from "../../../support/util/tempDir";
 
 const templateDir = join(projectRoot, "examples", "template");
 const readTemplateFile = (name: string): string => readFileSync(join(templateDir, name), "utf8");

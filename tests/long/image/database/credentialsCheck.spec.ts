@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { runSqlAsRoot, mariaDbEnvironment, startMariaDb } from "../support/mariaDb";
-import type { RunningContainer } from "../support/runningContainer";
-import { usePod } from "../support/suiteHooks";
+import { runSqlAsRoot, mariaDbEnvironment, startMariaDb } from "../../../image/support/mariaDb";
+import type { RunningContainer } from "../../../image/support/runningContainer";
+import { usePod } from "../../../image/support/suiteHooks";
 
 const resetUser = "ALTER USER oneadmin IDENTIFIED BY 'Database-1' REQUIRE NONE";
 const environment = {
