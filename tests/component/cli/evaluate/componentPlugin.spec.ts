@@ -16,8 +16,7 @@ import { minimal } from "../../../support/scenarios";
 
 const stack = buildResourceRequest("pulumi:pulumi:Stack", "p-s", { custom: false });
 
-describe("the component as a plugin", function () {
-  this.timeout(60_000);
+describe("the component as a plugin", () => {
   let monitor: MockMonitor;
   let service: Awaited<ReturnType<typeof serveMonitor>>;
   let plugin: ComponentPlugin;
