@@ -1,9 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Command } from "commander";
 import { packageName, packageRoot } from "../components/util";
 import { suggestCommand, commandRegistry } from "./commands/registry";
-import { buildCommand, commandName, resolveSubcommand } from "./lib/args/commanderAdapter";
+import { commandName, resolveSubcommand } from "./lib/args/commanderAdapter";
 import { pulumi } from "./lib/pulumi/cli/runner";
 import {
   type CommandResult,
@@ -12,6 +11,7 @@ import {
 } from "./lib/pulumi/commandContext";
 import { exitOnOutputError, print, warn } from "./lib/terminal/sanitizedOutput";
 import { UsageError } from "./lib/util/errors";
+import { buildProgram, formatProgramHelp } from "./rootCommand";
 
 /** Runs a command line, prints the result, and exits. */
 export function run(args: readonly string[]): void {
@@ -70,26 +70,6 @@ export async function dispatch(
   // `pulumi help` is forwarded to Pulumi.
   const wantsHelp = args.length === 1 && args.every(isHelp) && name !== "pulumi";
   return handler(wantsHelp ? ["--help"] : args, context);
-}
-
-/** Builds the root command. Each subcommand declares its own options once it is loaded. */
-function buildProgram(): Command {
-  const program = buildCommand("")
-    .usage("<command> [options]")
-    .description("Run the OpenNebula front-end on Kubernetes.")
-    .option("-v, --version", "print the version");
-  for (const [name, { description, aliases = [] }] of Object.entries(commandRegistry)) {
-    program.command(name).description(description).aliases(aliases);
-  }
-  return program;
-}
-
-function formatProgramHelp(): string {
-  return `${buildProgram().helpInformation()}
-Example: ${commandName} status --stack live
-
-Add --help to a command to list its options. Without --stack, commands use the selected stack.
-`;
 }
 
 function readPackageVersion(): string {

@@ -39,6 +39,17 @@ const externals: Plugin = {
   },
 };
 
+/** Leaves out the commands, which the registry imports lazily. The top-level help needs only their descriptions. */
+const withoutCommands: Plugin = {
+  name: "without-commands",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^\./ }, ({ kind, path }) =>
+      kind === "dynamic-import" ? { path, namespace: "omitted" } : undefined,
+    );
+    bundler.onLoad({ filter: /./, namespace: "omitted" }, () => ({ contents: "" }));
+  },
+};
+
 /** Bundles the 2 MB of the Kubernetes client's 50 MB that the CLI uses, which load in 0.1 s instead of 1 s. */
 async function bundleKubernetesClient(): Promise<void> {
   // The compiler's own output is a small file of re-exports.
@@ -65,6 +76,12 @@ async function main(): Promise<void> {
     "./components/yaml/index.ts",
   ];
   await build({ ...common, entryPoints, format: "cjs", plugins: [externals] });
+  await build({
+    ...common,
+    entryPoints: ["./cli/rootCommand.ts"],
+    format: "cjs",
+    plugins: [withoutCommands, externals],
+  });
   await bundleKubernetesClient();
   writeFileSync(join(root, "bin", ".bundled"), "");
 }

@@ -42,6 +42,7 @@ describe("npm package", () => {
         "provider.js",
         "cli/main.js",
         "cli/run.js",
+        "cli/rootCommand.js",
         "cli/lib/util/compileCache.js",
         "components/kubeClient/clientNode.mjs",
         "cli/lib/evaluate/runtime/nodeRunner.js",

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { eventually } from "../../support/image/docker";
 import { runEnrollment } from "../../image/support/enrollment";
 import { ApiServer } from "../../image/support/fakeApiServer";
 import type { Environment } from "../../image/support/pod";
 import { TestFrontEnd } from "../../image/support/testFrontEnd";
+import { eventually } from "../../support/image/docker";
 
 describe("hypervisor enrollment", () => {
   const cloud = TestFrontEnd.forSuite();

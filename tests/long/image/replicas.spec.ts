@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { eventually } from "../../support/image/docker";
 import { buildReplicaEnvironment, usePod } from "../../image/support/suiteHooks";
+import { eventually } from "../../support/image/docker";
 
 const [first, second] = [buildReplicaEnvironment(0), buildReplicaEnvironment(1)];
 
