@@ -25,8 +25,7 @@ describe("A pod with an empty database", () => {
   });
 });
 
-describe("The backup passwords on the data volume", function () {
-  this.timeout(60_000);
+describe("The backup passwords on the data volume", () => {
   const scripts = new BackupScripts();
 
   it("open the repository after the namespace and the state were lost", async () => {
