@@ -40,6 +40,10 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
     description: "Show the status of the front-end, hypervisors and backups",
     load: async () => (await import("./status/command.js")).runStatus,
   },
+  logs: {
+    description: "Print or follow the log of a service or Job",
+    load: async () => (await import("./logs/command.js")).runLogs,
+  },
   check: {
     description: "Check that OpenNebula is consistent with its hypervisors, and repair it",
     load: async () => (await import("./consistencyCheck/command.js")).runConsistencyCheck,
@@ -104,7 +108,6 @@ const equivalents: Readonly<Record<string, readonly string[]>> = {
   "vm-backup restore": ["restore"],
   "pulumi config": ["config"],
   "pulumi stack": ["stack"],
-  "kubectl -n one logs one-0 -c oned": ["logs"],
 };
 
 /** Returns the command that the user probably means by an unknown name, unless the name looks like a typo. */

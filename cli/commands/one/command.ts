@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { formatHelp } from "../../lib/args/parse";
+import { selectFrontEnd } from "../../lib/frontend/locateFrontEnd";
 import { checkReplicas } from "../../lib/frontend/readReplicaHealth";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
 import { TextSink } from "../../lib/kubernetes/execStreams";
@@ -7,10 +8,8 @@ import { findCommandPod } from "../../lib/kubernetes/findFrontEndExecPod";
 import { getName } from "../../lib/kubernetes/objectMetadataHelpers";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/connectStackAndCluster";
-import { listFrontEndStatefulSets, type DesiredState } from "../../lib/pulumi/evaluateDesiredState";
+import { listFrontEndStatefulSets } from "../../lib/pulumi/evaluateDesiredState";
 import { frontEndOption, parseStackOptions, stackOption } from "../../lib/pulumi/parseStackOptions";
-import { UsageError } from "../../lib/util/errors";
-import { formatList } from "../../lib/util/messageFormatting";
 import { SanitizedTerminal } from "./sanitizeTerminalOutput";
 import { splitArguments } from "./splitAndExpandArguments";
 import { wrapPipedInput } from "./wrapPipedInput";
@@ -40,7 +39,7 @@ export async function runOne(
   const options = await parseStackOptions(spec, optionArgs, context);
   if (options === undefined || command.length === 0) return { text: formatHelp(spec), code: 0 };
   const { stack, cluster } = await openStack(options, context);
-  const statefulSet = selectFrontEnd(stack, options["front-end"]);
+  const statefulSet = selectFrontEnd(listFrontEndStatefulSets(stack), options["front-end"]);
   const pod = await findCommandPod(cluster.api, statefulSet);
   await checkReplicas(cluster.api, { name: getName(statefulSet) ?? "", pod }, context.log);
   // Warn about slowness only for `list` and `show`, because other commands may run long or wait for input.
@@ -51,27 +50,6 @@ export async function runOne(
   const code = await execAttached(cluster.api, pod, command, supportsStdinClose(cluster.version));
   clearTimeout(timer);
   return { text: "", code };
-}
-
-function selectFrontEnd(stack: DesiredState, name: string | undefined) {
-  const frontEnds = listFrontEndStatefulSets(stack);
-  const named =
-    name === undefined ? frontEnds : frontEnds.filter((object) => getName(object) === name);
-  const [found, ...others] = named;
-  const names = formatList(frontEnds.map((object) => getName(object) ?? ""));
-  if (found === undefined) {
-    throw new UsageError(
-      "FrontEndNotFound",
-      `The stack has no front-end ${name ?? ""}. Its front-ends: ${names || "none"}.`,
-    );
-  }
-  if (others.length > 0) {
-    throw new UsageError(
-      "AmbiguousFrontEnd",
-      `The stack has the front-ends ${names}. Select one with --front-end.`,
-    );
-  }
-  return found;
 }
 
 /** Returns true if the API server can close the stdin of an exec session, which requires Kubernetes 1.30. */

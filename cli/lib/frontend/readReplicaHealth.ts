@@ -35,6 +35,14 @@ export async function checkReplicas(
 const formatOutage = (replica: Replica): string => toSingleLine(describeOutage(replica) ?? "");
 const isOnFailedNode = ({ outage }: Replica): boolean => outage?.cause === "nodeDown";
 
+/** Returns true if a replica's node is down. False if only the other replicas miss the pod, as in a network partition. */
+export function isNodeConfirmedDown(replica: Replica): boolean {
+  const isReady = replica.pod?.status?.conditions?.some(
+    ({ type, status }) => type === "Ready" && status === "True",
+  );
+  return isOnFailedNode(replica) && !(replica.isUnreachable && isReady === true);
+}
+
 /** Returns a one-line message for each replica whose node is down. */
 export function describeNodeOutages(replicas: readonly Replica[]): string[] {
   return replicas.filter(isOnFailedNode).map(formatOutage);

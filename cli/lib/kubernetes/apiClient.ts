@@ -1,3 +1,4 @@
+import type { Readable } from "node:stream";
 import {
   type Authenticator,
   type ClientNode as kubernetes,
@@ -20,6 +21,7 @@ import {
   describeConnectionError,
 } from "./apiResponsesAndErrors";
 import { applyBackpressure, type ExecSocket, type ExecStreams, TextSink } from "./execStreams";
+import { type LogQuery, requestLogStream } from "./logStream";
 import { getName, getNamespace } from "./objectMetadataHelpers";
 
 export { ApiError } from "./apiResponsesAndErrors";
@@ -204,6 +206,11 @@ export class KubeApi {
     const core = this.kubeconfig.makeApiClient(this.client.CoreV1Api);
     const read = () => core.readNamespacedPodLog({ name, namespace, ...options });
     return this.send(read).catch(ignoreMissingLog);
+  }
+
+  /** Opens a container's log as a stream of bytes, which `signal` closes. Throws if the container has no log. */
+  openLog(pod: ObjectRef, query: LogQuery, signal?: AbortSignal): Promise<Readable> {
+    return this.send(() => requestLogStream(this.client, this.kubeconfig, pod, query, signal));
   }
 
   get portForward(): kubernetes.PortForward {

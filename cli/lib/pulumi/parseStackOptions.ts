@@ -35,7 +35,7 @@ const commonOptions = {
 export type StackCommandOptions<Spec extends CommandSpec> = StackArguments<Spec["options"]> &
   StackOptions;
 
-type StackArguments<Specs extends OptionSpecs> = ParsedArguments<Specs> &
+export type StackArguments<Specs extends OptionSpecs> = ParsedArguments<Specs> &
   OptionValues<typeof commonOptions>;
 
 /** Creates the handler of a command that reads a stack. The handler prints the help, or calls `run`. */

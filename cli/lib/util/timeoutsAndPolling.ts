@@ -1,4 +1,5 @@
 import { setTimeout } from "node:timers/promises";
+import { CodedError } from "../../../components/util";
 
 /** Resolves to the result of `promise`, or to `fallback` if it rejects or takes longer than `seconds`. */
 export function withTimeoutFallback<T, Fallback>(
@@ -8,6 +9,20 @@ export function withTimeoutFallback<T, Fallback>(
 ) {
   const timeout = setTimeout(seconds * 1000, fallback, { ref: false });
   return Promise.race([promise.catch(() => fallback), timeout]);
+}
+
+/** Awaits `promise`, or rejects with the code "Timeout" as soon as `signal` aborts. */
+export function rejectOnTimeout<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => {
+      reject(new CodedError("Timeout", "no response within the time limit"));
+    };
+    if (signal.aborted) onAbort();
+    signal.addEventListener("abort", onAbort);
+    void promise.then(resolve, reject).finally(() => {
+      signal.removeEventListener("abort", onAbort);
+    });
+  });
 }
 
 /** Awaits `promise`, calling `onTick` with the elapsed seconds at each interval until it settles. */

@@ -65,7 +65,6 @@ const rejectedLines: Readonly<Record<string, readonly (readonly [string, string]
     ["template", "Did you mean manifests?"],
     ["uninstall", "Did you mean destroy?"],
     ["delete demo", "Did you mean demo --delete?"],
-    ["logs", "Did you mean kubectl -n one logs one-0 -c oned?"],
     ["config set replicas 3", "Did you mean pulumi config?"],
     ["drain kvm1", "Did you mean hypervisors drain?"],
     ["restore web", "Did you mean vm-backup restore?"],
