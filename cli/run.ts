@@ -1,6 +1,4 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { packageName, packageRoot } from "../components/util";
+import { packageName } from "../components/util";
 import { suggestCommand, commandRegistry } from "./commands/registry";
 import { commandName, resolveSubcommand } from "./lib/args/commanderAdapter";
 import { pulumi } from "./lib/pulumi/cli/runner";
@@ -11,6 +9,7 @@ import {
 } from "./lib/pulumi/commandContext";
 import { exitOnOutputError, print, warn } from "./lib/terminal/sanitizedOutput";
 import { UsageError } from "./lib/util/errors";
+import { readPackageVersion } from "./lib/util/packageVersion";
 import { buildProgram, formatProgramHelp } from "./rootCommand";
 
 /** Runs a command line, prints the result, and exits. */
@@ -70,11 +69,6 @@ export async function dispatch(
   // `pulumi help` is forwarded to Pulumi.
   const wantsHelp = args.length === 1 && args.every(isHelp) && name !== "pulumi";
   return handler(wantsHelp ? ["--help"] : args, context);
-}
-
-function readPackageVersion(): string {
-  const manifest = readFileSync(join(packageRoot(), "package.json"), "utf8");
-  return (JSON.parse(manifest) as { version: string }).version;
 }
 
 function isHelp(arg: string): boolean {

@@ -96,6 +96,10 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
     description: "Create a bundle for an air-gapped installation",
     load: async () => (await import("./airGapBundle/command.js")).runBundle,
   },
+  "support-bundle": {
+    description: "Collect redacted logs and state in one archive for a bug report",
+    load: async () => (await import("./supportBundle/command.js")).runSupportBundle,
+  },
 };
 
 /** Maps our commands to other tools' names for them. Spelling alone would suggest `destroy` for "deploy". */
@@ -108,6 +112,7 @@ const equivalents: Readonly<Record<string, readonly string[]>> = {
   "vm-backup restore": ["restore"],
   "pulumi config": ["config"],
   "pulumi stack": ["stack"],
+  "support-bundle": ["diagnostics", "must-gather", "report", "support"],
 };
 
 /** Returns the command that the user probably means by an unknown name, unless the name looks like a typo. */

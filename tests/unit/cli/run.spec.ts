@@ -65,6 +65,7 @@ const rejectedLines: Readonly<Record<string, readonly (readonly [string, string]
     ["template", "Did you mean manifests?"],
     ["uninstall", "Did you mean destroy?"],
     ["delete demo", "Did you mean demo --delete?"],
+    ["must-gather", "Did you mean support-bundle?"],
     ["config set replicas 3", "Did you mean pulumi config?"],
     ["drain kvm1", "Did you mean hypervisors drain?"],
     ["restore web", "Did you mean vm-backup restore?"],

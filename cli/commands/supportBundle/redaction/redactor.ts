@@ -1,0 +1,100 @@
+import { escapeControlCharacters } from "../../../lib/terminal/sanitizedOutput";
+import { getString, isObject, type Json } from "../../../lib/util/json";
+import { buildSecretPatterns, type SecretPattern } from "./encodedForms";
+import { isPublicWord, isSecretName, mask, maskLabeledSecrets } from "./secretNames";
+
+/** Shorter secrets would match ordinary text everywhere, so they are masked only next to their name. */
+const minSecretLength = 4;
+/** Longer secrets are split, because the size of a regular expression is limited. */
+const maxSecretLength = 200;
+
+/** Matches a line break in plain text or JSON, including the timestamp that starts the next log line. */
+const lineBreak = /\\+n|\n(?:\d{4}-\S+ )?/g;
+/** Matches base64 text that an encoder wrapped after 60 or more characters. */
+const wrappedBase64 = new RegExp(
+  String.raw`(?<![\w+/])(?:[\w+/]{60,}(?:${lineBreak.source}))+[\w+/]+`,
+  "g",
+);
+
+/** Removes secrets from text and JSON: known values in any encoding, and unknown values by the name next to them. */
+export class Redactor {
+  private readonly patterns: readonly SecretPattern[];
+
+  constructor(secrets: Iterable<string>) {
+    const parts = new Set([...secrets].flatMap(splitSecret));
+    // Match longer secrets first, so that a secret that starts with another secret is masked completely.
+    this.patterns = [...parts].flatMap(buildSecretPatterns).sort((a, b) => b.length - a.length);
+  }
+
+  /** Redacts text, and escapes the control characters that a terminal would interpret. */
+  redactText(text: string): string {
+    const plain = escapeControlCharacters(text);
+    return this.createMasker(plain)(plain);
+  }
+
+  /** Redacts the keys and strings of a JSON value, and masks the fields whose name suggests a secret. */
+  redactJson(value: Json): Json {
+    const maskText = this.createMasker(JSON.stringify(value));
+    const visit = (part: Json, name = ""): Json => {
+      if (typeof part === "string") {
+        return part !== "" && isSecretName(name) ? mask : maskText(part);
+      }
+      if (Array.isArray(part)) return part.map((item) => visit(item, name));
+      if (!isObject(part)) return part;
+      // The value of an environment variable or of a `settings` entry is named by a sibling field.
+      const label = getString(part, "name") ?? getString(part, "path") ?? "";
+      const entries = Object.entries(part).map(([key, item]) => {
+        return [maskText(key), visit(item, key === "value" ? label : key)] as const;
+      });
+      return Object.fromEntries(entries);
+    };
+    return visit(value);
+  }
+
+  /** Returns a function that masks the secrets in any part of `document`. */
+  private createMasker(document: string): (text: string) => string {
+    const unwrap = (block: string) => block.replace(lineBreak, "");
+    const unwrapped = document.match(wrappedBase64)?.map(unwrap) ?? [];
+    const mayContain = indexSubstrings([document, ...unwrapped].join("\n"));
+    const candidates = this.patterns.filter(({ anchor }) => mayContain(anchor));
+    const known = new RegExp(candidates.map(({ source }) => source).join("|") || "(?!)", "g");
+    const maskText = (text: string) => maskLabeledSecrets(text.replace(known, mask));
+    const maskBlock = (block: string) => (maskText(unwrap(block)) === unwrap(block) ? block : mask);
+    return (text) => maskText(text.replace(wrappedBase64, maskBlock));
+  }
+}
+
+function splitSecret(secret: string): string[] {
+  return secret
+    .split(/\r?\n/)
+    .map((line) => line.trim())
+    .filter(
+      (line) => line.length >= minSecretLength && !isPublicWord(line) && !line.startsWith("-----"),
+    )
+    .flatMap((line) => {
+      const characters = Array.from(line);
+      const size = Math.ceil(characters.length / Math.ceil(characters.length / maxSecretLength));
+      const length = Math.ceil(characters.length / size);
+      return Array.from({ length }, (_, index) =>
+        characters.slice(index * size, (index + 1) * size).join(""),
+      );
+    });
+}
+
+/**
+ * Builds a Bloom filter of a text's 4-character substrings, and returns a test that is false only for strings that the
+ * text lacks. One pass then replaces a search of each log for each of thousands of patterns.
+ */
+function indexSubstrings(text: string): (part: string) => boolean {
+  const bits = Math.min(24, Math.ceil(Math.log2(text.length + 1)) + 6);
+  const seen = new Uint8Array(2 ** bits);
+  const visitHashes = (source: string, visit: (hash: number) => unknown): boolean => {
+    for (let index = 0, window = 0; index < source.length; index++) {
+      window = (window << 8) | (source.charCodeAt(index) & 0xff);
+      if (index >= 3 && !visit(Math.imul(window, 0x9e3779b1) >>> (32 - bits))) return false;
+    }
+    return true;
+  };
+  visitHashes(text, (hash) => (seen[hash] = 1));
+  return (part) => visitHashes(part, (hash) => seen[hash]);
+}

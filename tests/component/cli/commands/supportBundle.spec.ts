@@ -1,0 +1,240 @@
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { mock } from "node:test";
+import { expect } from "chai";
+import { load } from "js-yaml";
+import { collectLogs } from "../../../../cli/commands/supportBundle/collectLogs";
+import { Collector } from "../../../../cli/commands/supportBundle/collector";
+import { runSupportBundle } from "../../../../cli/commands/supportBundle/command";
+import { KubeApi } from "../../../../cli/lib/kubernetes/apiClient";
+import { type DesiredState, toDesiredState } from "../../../../cli/lib/pulumi/evaluateDesiredState";
+import { getObject, type JsonObject, mapObject } from "../../../../cli/lib/util/json";
+import { pollUntil } from "../../../../cli/lib/util/timeoutsAndPolling";
+import { leaderLabel } from "../../../../components/kubernetes";
+import { OpenNebula } from "../../../../index";
+import type { CliHarness } from "../../../support/cli/cliHarness";
+import { buildFrontEndStatefulSet, buildKubeObject } from "../../../support/cli/desiredState";
+import { buildCanaryVariants, listSecretInputs } from "../../../support/cli/secretCanaries";
+import { encodeEveryWay, findLeaks, readBundle } from "../../../support/cli/supportBundleArchive";
+import {
+  buildNodeOfPod,
+  buildRunningPod,
+  type FakeLogServer,
+  startLogServer,
+} from "../../../support/kubernetes/fakeLogServer";
+import { evaluateFunction } from "../../../support/pulumi/evaluateInProcess";
+
+describe("`support-bundle`", () => {
+  let cli: CliHarness;
+  let cluster: FakeLogServer;
+  const variants = buildCanaryVariants();
+  const restarted = { container: { restartCount: 2, lastState: { terminated: { exitCode: 1 } } } };
+  const [hostSecret, storeSecret, oddSecret, podSecret] = [
+    "CanaryOfHost",
+    "CanaryOfStore",
+    "CanaryOfOddName",
+    "CanaryOfVolume",
+  ];
+
+  beforeEach(async () => {
+    ({ cli, cluster } = await startLogServer());
+    // The fake API server has no exec. tests/long/cluster/supportBundle.spec.ts runs the scripts in a real pod.
+    mock.method(KubeApi.prototype, "output", (_: unknown, __: string, command: string[]) =>
+      Promise.resolve(JSON.stringify(respondToScript(command))),
+    );
+  });
+  afterEach(() => {
+    mock.restoreAll();
+    cluster.stop();
+  });
+
+  function respondToScript(command: readonly string[]): unknown {
+    if (!command.join().includes("Diagnostics")) {
+      return [{ name: "kvm1.example.net", state: "err", error: "No route" }];
+    }
+    if (command.at(-1) !== "cloud") {
+      const check = JSON.stringify({
+        findings: [{ severity: "danger", sentence: "VM 1 runs twice." }],
+      });
+      const secrets = { "/var/lib/one/.one/sunstone_auth": `serveradmin:${podSecret}\n` };
+      return { raft: { TERM: "7" }, files: { "/run/one/check.json": check }, secrets };
+    }
+    const host = [
+      {
+        NAME: "kvm1",
+        TEMPLATE: { IPMI_PASSWORD: hostSecret, BMC: { LOGIN: oddSecret }, VERSION: "7.4.0" },
+      },
+    ];
+    return {
+      host,
+      datastore: [{ TEMPLATE: { NETAPP_PASS: storeSecret } }],
+      errors: { vm: "oned hangs" },
+    };
+  }
+
+  async function collect(line = "-n one", stack: DesiredState | Error = new Error("No program")) {
+    const name = `bundle-${readdirSync(cli.directory).length}.tar.gz`;
+    const { code, text } = await cli.runWithState(
+      runSupportBundle,
+      stack,
+      `-o ${name} ${line}`.trim(),
+    );
+    expect(code, text).to.equal(0);
+    const file = join(cli.directory, name);
+    const files = await readBundle(file);
+    return { file, text, files, summary: files["summary.txt"] };
+  }
+
+  function addReplicas(failedNode?: number, annotations = {}): void {
+    cluster.objects.push({ ...buildFrontEndStatefulSet(), spec: { replicas: 3 } });
+    for (const ordinal of [0, 1, 2]) {
+      const options =
+        ordinal === 1 ? { labels: { ...leaderLabel }, annotations, ...restarted } : {};
+      cluster.objects.push(
+        buildRunningPod(`one-${ordinal}`, ["oned", "sshd"], options),
+        buildNodeOfPod(`one-${ordinal}`, ordinal !== failedNode),
+      );
+    }
+  }
+
+  /** Converts a manifest to the object that `kubectl apply` leaves in the cluster. */
+  function toAppliedObject(manifest: JsonObject): JsonObject {
+    const { stringData, ...object } = manifest;
+    const annotations = {
+      "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(manifest),
+    };
+    const data = mapObject(getObject(stringData), (text) =>
+      typeof text === "string" ? Buffer.from(text).toString("base64") : text,
+    );
+    return {
+      ...object,
+      ...(stringData && { data }),
+      metadata: { ...getObject(object, "metadata"), annotations },
+    };
+  }
+
+  it("is tested with a canary in every secret input of the schema", () => {
+    const planted = Object.values(variants).flatMap(({ canaries }) =>
+      canaries.map(({ path }) => path),
+    );
+    expect([...new Set(planted)], "add new secret inputs to secretCanaries.ts").to.have.members(
+      listSecretInputs(),
+    );
+  });
+
+  for (const [variant, { args, canaries }] of Object.entries(variants)) {
+    it(`has no canary of a front-end with ${variant}, although logs and events print them`, async () => {
+      const evaluation = await evaluateFunction(
+        () => new OpenNebula("one", args),
+        {},
+        { withSecrets: true },
+      );
+      cluster.objects.push(
+        ...evaluation.files.map(({ text }) => toAppliedObject(load(text) as JsonObject)),
+      );
+      cluster.objects.push(buildRunningPod("one-0", ["oned", "sshd"], restarted));
+      const markers = [
+        ...canaries.flatMap((canary) => canary.markers),
+        hostSecret,
+        storeSecret,
+        oddSecret,
+        podSecret,
+      ];
+      for (const line of ["", "-n one"]) {
+        // The registry password never reaches the cluster, so only the stack knows it.
+        const printed = canaries.filter(
+          ({ path }) => line === "" || path !== "image.build.password",
+        );
+        const values = [...printed.map(({ value }) => value), hostSecret, storeSecret, podSecret];
+        const message = `kvm1.example.net: ${values.flatMap(encodeEveryWay).join(" and ")}\n`;
+        expect(findLeaks({ message }, markers).length).to.be.at.least(markers.length - 2);
+        cluster.onLog = (_, __, response) => void response.end(message);
+        cluster.objects.push(
+          buildKubeObject("Event", "e", { message, involvedObject: { name: "one-0" } }),
+        );
+        const { files, text } = await collect(line, toDesiredState(evaluation));
+        cluster.objects.pop();
+        expect(findLeaks({ ...files, text }, markers)).to.deep.equal([]);
+        expect(files["logs/one-0/oned.previous.log"]).to.match(/^kvm1.example.net: \[secret\] and/);
+        expect(files["events.txt"]).to.contain("kvm1.example.net: [secret]");
+        expect(files["kubernetes/Secret.yaml"]).to.contain('password: "[secret]"');
+        if (line === "") expect(files["inputs.yaml"]).to.contain("hostname: one.example.net");
+      }
+    });
+  }
+
+  it("collects the other replicas if a node is down, and never contacts that node", async () => {
+    addReplicas(0);
+    const { file, files, summary } = await collect();
+    expect(statSync(file).mode & 0o777).to.equal(0o600);
+    expect(cluster.requests.filter((request) => request.includes("pods/one-0/"))).to.deep.equal([]);
+    expect(files["logs/one-1/oned.previous.log"]).to.equal("previous log of one-1/oned\n");
+    expect(files["replicas/one-2.yaml"]).to.contain('TERM: "7"');
+    expect(files["opennebula/host-details.yaml"]).to.contain("VERSION: 7.4.0");
+    for (const fact of [
+      "node-of-one-0 is NotReady",
+      "2 restarts of oned",
+      "err: No route",
+      "runs twice",
+      "vms.yaml: oned hangs",
+    ]) {
+      expect(summary).to.contain(fact);
+    }
+    expect(cluster.requests.filter((request) => !request.startsWith("GET "))).to.deep.equal([]);
+  });
+
+  it("collects a replica that only the other replicas can't reach", async () => {
+    addReplicas(undefined, { "opennebula-kubernetes/unreachable-replicas": "one-2" });
+    const { files, summary } = await collect();
+    expect(summary).to.contain("Replica one-2 is unavailable");
+    expect(files).to.include.keys("logs/one-2/oned.log", "replicas/one-2.yaml");
+  });
+
+  it("lists what RBAC denies, and warns that it couldn't search for the Secrets' values", async () => {
+    addReplicas();
+    cluster.rejects = (request) => {
+      const [denied] = /secrets|nodes|statefulsets|events|one-2\/log/.exec(request) ?? [];
+      return denied === undefined ? undefined : { code: 403, message: `${denied} is forbidden` };
+    };
+    const { files, text, summary } = await collect();
+    expect(files).to.include.keys(
+      "logs/one-0/oned.log",
+      "kubernetes/Pod.yaml",
+      "opennebula/hosts.yaml",
+    );
+    expect(summary).to.match(
+      /Event objects, Node objects, Secret objects, StatefulSet objects, .*one-2\/sshd.log.*: permission denied/,
+    );
+    expect(text).to.contain("Warning: Kubernetes Secrets couldn't be read");
+  });
+
+  it("keeps the end of a huge log, and the received lines of a log that hangs", async () => {
+    const controller = new AbortController();
+    const collector = new Collector(controller.signal);
+    cluster.onLog = (source, _, response) => {
+      if (source === "one-0/oned") response.write("before the hang\nhalf a li");
+      else response.end(`${"an old line\n".repeat(100_000)}the newest line\n`);
+    };
+    const pods = [buildRunningPod("one-0", ["oned", "sshd"])];
+    const collecting = collectLogs(collector, await cluster.api(), pods, { tailLines: 10 });
+    await pollUntil(60, 20, () => Promise.resolve(collector.texts.size > 0));
+    controller.abort();
+    await collecting;
+    expect(collector.texts.get("logs/one-0/oned.log")).to.equal("before the hang\n");
+    expect(collector.texts.get("logs/one-0/sshd.log"))
+      .to.match(/^an old line\n[^]*the newest line\n$/)
+      .and.to.have.lengthOf.at.most(2 ** 20);
+    expect(collector.failures.map(({ item }) => item)).to.deep.equal(["logs/one-0/oned.log"]);
+    expect(collector.truncations.map(({ item }) => item)).to.deep.equal(["logs/one-0/sshd.log"]);
+  });
+
+  it("doesn't overwrite a file", async () => {
+    const { code, text } = await cli.runWithState(
+      runSupportBundle,
+      new Error("No program"),
+      "-o Pulumi.yaml",
+    );
+    expect(code).to.equal(2);
+    expect(text).to.contain("already exists");
+  });
+});
