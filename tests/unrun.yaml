@@ -47,6 +47,8 @@ hosts/add-hosts.md:
   Add a host from a script: *asks
 operations/troubleshooting.md:
   View status, logs and events: *cluster
+  Read the log of a service or Job: *cluster
+  Create a support bundle: *cluster
   A host is in error state: *reads
   A host is in error state, 2: *reads
   The data volume is full: *cluster
