@@ -8,10 +8,10 @@ const args = { version: "7.2.0", image: { reference: "registry.example.net/one:7
 
 // Each of these previews ends at the component's own hook, before any child is planned.
 describe("the component's guards under the real engine", () => {
-  let stack: RoutedStack;
+  const stack = new RoutedStack();
 
   before(async () => {
-    stack = await RoutedStack.create();
+    await stack.initialize();
     const root = "urn:pulumi:test::routes::pulumi:pulumi:Stack::routes-test";
     await stack.importState([
       { urn: root, type: "pulumi:pulumi:Stack", custom: false },

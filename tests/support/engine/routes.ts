@@ -90,7 +90,7 @@ const projects = {
   // As after `pulumi package add`, Pulumi starts the package's folder as a plugin.
   python: {
     runtime: { name: "python", options: { toolchain: "pip", virtualenv: "venv" } },
-    plugins: { providers: [{ name: packageName, path: projectRoot }] },
+    plugins: { providers: [{ name: packageName, path: `../node_modules/${packageName}` }] },
   },
 };
 
@@ -98,12 +98,11 @@ const projects = {
 export class RoutedStack {
   private readonly scratch = new TempDir(createTempDir());
 
-  static async create(): Promise<RoutedStack> {
+  /** Writes the projects and creates the stack. */
+  async initialize(): Promise<void> {
     useInstalledEngine();
-    const stack = new RoutedStack();
-    stack.writeProjects();
-    await stack.succeed("typescript", ["stack", "init", "test"]);
-    return stack;
+    this.writeProjects();
+    await this.succeed("typescript", ["stack", "init", "test"]);
   }
 
   /** Installs Pulumi's Python SDK for the route "python". */
@@ -114,7 +113,7 @@ export class RoutedStack {
     await runForOutput(join(cwd, "venv", "bin", "python"), pip, { cwd, seconds: 600 });
   }
 
-  /** Makes the Node programs use the package in a compiled checkout. */
+  /** Makes the programs and the wrapper use the package in a compiled checkout. */
   installPackage(checkout: string): void {
     const link = this.scratch.resolve("node_modules", packageName);
     rmSync(link, { force: true });
@@ -141,7 +140,8 @@ export class RoutedStack {
       PULUMI_NODEJS_TRANSPILE_ONLY: "true",
       ...variables,
     };
-    const wrapper = ["node", join(projectRoot, "bin", "cli", "main.js"), ...args, "--stack=test"];
+    const cli = this.scratch.resolve("node_modules", packageName, "bin", "cli", "main.js");
+    const wrapper = ["node", cli, ...args, "--stack=test"];
     const [command = "", ...rest] =
       route === "wrapper"
         ? wrapper
@@ -153,8 +153,12 @@ export class RoutedStack {
   }
 
   /** Runs a Pulumi command that must succeed, and returns its output. */
-  async succeed(route: Route, args: readonly string[]): Promise<string> {
-    const { code, output } = await this.run(route, args);
+  async succeed(
+    route: Route,
+    args: readonly string[],
+    variables: NodeJS.ProcessEnv = {},
+  ): Promise<string> {
+    const { code, output } = await this.run(route, args, variables);
     if (code !== 0) throw new Error(`${route}: ${args.join(" ")} failed:\n${output}`);
     return output;
   }
