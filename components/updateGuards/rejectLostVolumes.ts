@@ -37,19 +37,27 @@ export function rejectTerminatingClaims(
   const claim = terminating.find((candidate) => !hasSpare || !data.includes(candidate));
   if (claim === undefined) return;
   const { name, volumeName = "" } = claim;
-  const owner = /-database-\d+$/.test(name) ? `${frontEnd.name}-database` : frontEnd.name;
-  const retain = '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}';
-  const commands = [
-    shell`kubectl patch pv ${volumeName} --type merge -p ${retain}`,
-    shell`kubectl -n ${namespace} scale statefulset ${owner} --replicas=0`,
-    shell`kubectl -n ${namespace} wait --for=delete pvc ${name} --timeout=5m`,
-    describeReattachment(volumeName),
-    "pulumi up --refresh",
-  ];
+  const claimRef = { name, namespace, volumeName };
+  const commands = [...listClaimRescueCommands(frontEnd.name, claimRef), "pulumi up --refresh"];
   throw new GuardError(
     "ClaimTerminating",
     `PVC ${name} is terminating, and disappears when its pod stops. To keep its data, run these commands before anything restarts:\n  ${commands.join("\n  ")}`,
   );
+}
+
+/** Returns the commands that let a terminating PVC disappear, and reserve its volume for the next PVC of that name. */
+export function listClaimRescueCommands(
+  frontEnd: string,
+  { name, namespace, volumeName }: Readonly<Record<"name" | "namespace" | "volumeName", string>>,
+): string[] {
+  const owner = /-database-\d+$/.test(name) ? `${frontEnd}-database` : frontEnd;
+  const retain = '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}';
+  return [
+    shell`kubectl patch pv ${volumeName} --type merge -p ${retain}`,
+    shell`kubectl -n ${namespace} scale statefulset ${owner} --replicas=0`,
+    shell`kubectl -n ${namespace} wait --for=delete pvc ${name} --timeout=5m`,
+    describeReattachment(volumeName),
+  ];
 }
 
 /** Rejects an update that would start an empty cloud because no data PVC of a front-end that has run is left. */

@@ -1,4 +1,4 @@
-import { shell } from "../../../components/util";
+import { listClaimRescueCommands } from "../../../components/updateGuards";
 import { commandName } from "../args/parse";
 import { type JsonObject, getString } from "../util/json";
 import { getInstanceName } from "./findFrontEndExecPod";
@@ -13,14 +13,8 @@ export function describeTerminatingPvc(pvc: JsonObject | undefined): string | un
   if (pvc === undefined || volume === undefined || !isTerminating(pvc)) return undefined;
   const [name = "", namespace = ""] = [getName(pvc), getNamespace(pvc)];
   const frontEnd = getInstanceName(pvc) ?? "";
-  const statefulSet = /-database-\d+$/.test(name) ? `${frontEnd}-database` : frontEnd;
-  const formatPatch = (spec: object): string =>
-    shell`kubectl patch pv ${volume} --type merge -p ${JSON.stringify({ spec })}`;
   const commands = [
-    formatPatch({ persistentVolumeReclaimPolicy: "Retain" }),
-    shell`kubectl -n ${namespace} scale statefulset ${statefulSet} --replicas=0`,
-    shell`kubectl -n ${namespace} wait --for=delete pvc ${name} --timeout=5m`,
-    formatPatch({ claimRef: { uid: null, resourceVersion: null } }),
+    ...listClaimRescueCommands(frontEnd, { name, namespace, volumeName: volume }),
     `${commandName} up --refresh`,
   ];
   return (

@@ -1,9 +1,9 @@
 import { componentType } from "../../../../components/util";
 import { listUnrelatedWorkloads } from "../../../lib/frontend/listUnrelatedWorkloads";
 import type { KubeApi } from "../../../lib/kubernetes/apiClient";
-import { isFrontEnd } from "../../../lib/kubernetes/findFrontEndExecPod";
 import { getName } from "../../../lib/kubernetes/objectMetadataHelpers";
-import { getObject, getString, getValue } from "../../../lib/util/json";
+import { listStateFrontEnds } from "../../../lib/pulumi/state/readStackState";
+import { getString, getValue } from "../../../lib/util/json";
 import { formatShortList } from "../../../lib/util/messageFormatting";
 import type { UpContext } from "../upContextType";
 import { getVolumeOutcome } from "./predictVolumeDeletion";
@@ -39,11 +39,8 @@ export async function findUnintendedLoss(
     );
   }
   // Exclude the front-ends that aren't being destroyed, so that their pods count as other workloads.
-  const remaining = stateResources
-    .filter((resource) => !deleted.includes(resource))
-    .map((resource) => getObject(resource, "inputs"))
-    .filter(isFrontEnd)
-    .map(getName);
+  const kept = stateResources.filter((resource) => !deleted.includes(resource));
+  const remaining = listStateFrontEnds(kept).map(getName);
   const names = frontEnds.map(({ name }) => name).filter((name) => !remaining.includes(name));
   return findSharedNamespace(api, namespaces, names);
 }

@@ -6,27 +6,30 @@ export function listDestroyTargets(
   { options: pulumiArgs }: Pick<UpOptions, "options">,
   resources: readonly JsonObject[],
 ): JsonObject[] {
-  const [targets, excluded] = [/^(--target|-t)$/, /^(--exclude|-x)$/].map((name) =>
+  const [targets = [], excluded = []] = [/^(--target|-t)$/, /^(--exclude|-x)$/].map((name) =>
     getFlagValues(pulumiArgs, name).map(toUrnPattern),
   );
-  const matches = (patterns: readonly RegExp[] = [], resource: JsonObject): boolean =>
-    patterns.some((pattern) => pattern.test(getString(resource, "urn") ?? ""));
-  const selected =
-    targets === undefined || targets.length === 0
-      ? resources
-      : withDependents(
-          resources.filter((resource) => matches(targets, resource)),
-          resources,
-        );
+  const getUrn = (resource: JsonObject): string => getString(resource, "urn") ?? "";
+  const matches = (patterns: readonly RegExp[], resource: JsonObject): boolean =>
+    patterns.some((pattern) => pattern.test(getUrn(resource)));
+  const dependencies = new Map(resources.map((resource) => [resource, listDependencies(resource)]));
+  const dependsOn = (resource: JsonObject, other: JsonObject): boolean =>
+    dependencies.get(resource)?.includes(getUrn(other)) === true;
+  // Pulumi either deletes the dependents of a target too (--target-dependents), or rejects the command.
+  const selected = collectTransitively(
+    resources.filter((resource) => targets.length === 0 || matches(targets, resource)),
+    (target) => resources.filter((other) => dependsOn(other, target)),
+  );
   const excludesProtected = pulumiArgs.includes("--exclude-protected");
-  const retained = withDependencies(
+  // Pulumi keeps the dependencies of an excluded resource, such as the namespace of a PVC.
+  const retained = collectTransitively(
     resources.filter(
       (resource) =>
         matches(excluded, resource) || (excludesProtected && resource["protect"] === true),
     ),
-    resources,
+    (kept) => resources.filter((other) => dependsOn(kept, other)),
   );
-  return selected.filter((resource) => !retained.has(resource));
+  return resources.filter((resource) => selected.has(resource) && !retained.has(resource));
 }
 
 function getFlagValues(pulumiArgs: readonly string[], name: RegExp): string[] {
@@ -46,39 +49,11 @@ function toUrnPattern(urn: string): RegExp {
   return new RegExp(`^${parts.join("")}$`, "s");
 }
 
-/** Adds all transitive dependents. Pulumi either deletes them too (--target-dependents) or rejects the command. */
-function withDependents(
-  selected: readonly JsonObject[],
-  resources: readonly JsonObject[],
-): JsonObject[] {
-  const found = new Set(selected);
-  const urns = new Set(selected.map((resource) => getString(resource, "urn")));
-  for (let size = -1; size < found.size;) {
-    size = found.size;
-    for (const resource of resources) {
-      if (found.has(resource) || !listDependencies(resource).some((urn) => urns.has(urn))) continue;
-      found.add(resource);
-      urns.add(getString(resource, "urn"));
-    }
-  }
-  return resources.filter((resource) => found.has(resource));
-}
-
-/**
- * Adds all transitive dependencies, such as the namespace of a PVC. Pulumi keeps them along with an excluded resource.
- */
-function withDependencies(
-  kept: readonly JsonObject[],
-  resources: readonly JsonObject[],
-): ReadonlySet<JsonObject> {
-  const found = new Set(kept);
+/** Returns the start items and all items that `listNext` reaches from them. */
+function collectTransitively<T>(start: readonly T[], listNext: (item: T) => T[]): Set<T> {
+  const found = new Set(start);
   // Iterating over a Set also visits the items that are added during the loop.
-  for (const resource of found) {
-    const dependencies = listDependencies(resource);
-    for (const other of resources) {
-      if (dependencies.includes(getString(other, "urn") ?? "")) found.add(other);
-    }
-  }
+  for (const item of found) for (const next of listNext(item)) found.add(next);
   return found;
 }
 

@@ -1,15 +1,12 @@
 import { componentType } from "../../../../components/util";
 import type { KubeApi } from "../../../lib/kubernetes/apiClient";
-import { findCommandPod, isFrontEnd } from "../../../lib/kubernetes/findFrontEndExecPod";
-import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
+import { findCommandPod } from "../../../lib/kubernetes/findFrontEndExecPod";
+import { listStateFrontEnds } from "../../../lib/pulumi/state/readStackState";
+import { type JsonObject, getObjects, getString } from "../../../lib/util/json";
 import { formatShortList } from "../../../lib/util/messageFormatting";
 
-const scheduleCommand = [
-  "ruby",
-  "/usr/local/lib/opennebula-kubernetes/caretaker.rb",
-  "leave",
-  "--later",
-] as const;
+const agentScript = "/usr/local/lib/opennebula-kubernetes/caretaker.rb";
+const scheduleCommand = ["ruby", agentScript, "leave", "--later"] as const;
 const cancelCommand = ["rm", "-f", "/run/one/leaving"] as const;
 
 /**
@@ -20,11 +17,8 @@ export async function scheduleMonitoringStop(
   api: Pick<KubeApi, "exec" | "list"> | undefined,
   stateResources: readonly JsonObject[],
 ): Promise<string> {
-  const statefulSets = stateResources
-    .map((resource) => getObject(resource, "inputs"))
-    .filter(isFrontEnd);
   const unreachable = await Promise.all(
-    statefulSets.map((statefulSet) => requestStop(api, statefulSet)),
+    listStateFrontEnds(stateResources).map((statefulSet) => requestStop(api, statefulSet)),
   );
   const names = unreachable.flatMap((hosts) => hosts ?? listEnrolledHosts(stateResources));
   if (names.length === 0) return "";
@@ -40,12 +34,9 @@ export async function cancelMonitoringStop(
   stateResources: readonly JsonObject[],
 ): Promise<void> {
   if (api === undefined) return;
-  const statefulSets = stateResources
-    .map((resource) => getObject(resource, "inputs"))
-    .filter(isFrontEnd);
   // Ignore errors: if the pod is gone, so is the marker file that requests the stop.
   await Promise.allSettled(
-    statefulSets.map(async (statefulSet) =>
+    listStateFrontEnds(stateResources).map(async (statefulSet) =>
       api.exec(await findCommandPod(api, statefulSet), "sshd", cancelCommand),
     ),
   );

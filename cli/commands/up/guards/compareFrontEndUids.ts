@@ -49,7 +49,7 @@ export function identifyFrontEnds(
       const matches = await Promise.all(siblings.map((sibling) => compareUid(api, sibling)));
       const hasMatch = matches.includes("same");
       const isAbsent = match === "missing" && !hasMatch && !matches.includes("unknown");
-      return { name, isSame: match === "missing" ? undefined : hasMatch, isAbsent: isAbsent };
+      return { name, isSame: match === "missing" ? undefined : hasMatch, isAbsent };
     }),
   );
 }

@@ -1,10 +1,10 @@
 import { componentType, shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
 import { toObjectRef } from "../../../lib/kubernetes/apiClient";
-import { isFrontEnd } from "../../../lib/kubernetes/findFrontEndExecPod";
 import { getName } from "../../../lib/kubernetes/objectMetadataHelpers";
 import type { PlanStep } from "../../../lib/plan/compare/stepTypes";
-import { getObject, getString } from "../../../lib/util/json";
+import { listStateFrontEnds } from "../../../lib/pulumi/state/readStackState";
+import { getString } from "../../../lib/util/json";
 import { formatList } from "../../../lib/util/messageFormatting";
 import type { UpdatePlan } from "../plan/buildUpdatePlan";
 import type { UpContext } from "../upContextType";
@@ -14,20 +14,11 @@ import type { UpContext } from "../upContextType";
  * accidental change of the component's name or parent.
  */
 export async function checkFrontEndDeletion(
-  {
-    cluster,
-    stateResources,
-    backend: { stack },
-  }: Pick<UpContext, "backend" | "cluster" | "stateResources">,
+  { cluster, stateResources, backend }: Pick<UpContext, "backend" | "cluster" | "stateResources">,
   { steps }: UpdatePlan,
 ): Promise<string | undefined> {
-  const deleted = steps.filter(
-    ({ type, operation }) => type === componentType && operation === "delete",
-  );
-  for (const { name } of deleted) {
-    const statefulSet = stateResources
-      .map((resource) => getObject(resource, "inputs"))
-      .find((object) => isFrontEnd(object) && getName(object) === name);
+  for (const name of listComponents(steps, "delete")) {
+    const statefulSet = listStateFrontEnds(stateResources).find((set) => getName(set) === name);
     // If the cluster is unreachable, assume that the front-end is running.
     const isGone =
       cluster && statefulSet && (await cluster.api.find(toObjectRef(statefulSet))) === undefined;
@@ -38,7 +29,7 @@ export async function checkFrontEndDeletion(
         getString(resource, "urn")?.endsWith(`::${name}`) === true,
     );
     const urn = getString(component, "urn") ?? "";
-    const command = shell`destroy --stack ${stack} --target ${urn} --target-dependents`;
+    const command = shell`destroy --stack ${backend.stack} --target ${urn} --target-dependents`;
     return (
       `\`up\` doesn't delete a running front-end, but ${describeChange(name, steps)} ` +
       `To delete ${name}, run ${commandName} ${command}, and then \`up\` again.`
@@ -47,10 +38,14 @@ export async function checkFrontEndDeletion(
   return undefined;
 }
 
+function listComponents(steps: readonly PlanStep[], operation: PlanStep["operation"]): string[] {
+  return steps
+    .filter((step) => step.type === componentType && step.operation === operation)
+    .map(({ name }) => name);
+}
+
 function describeChange(name: string, steps: readonly PlanStep[]): string {
-  const created = steps
-    .filter(({ type, operation }) => type === componentType && operation === "create")
-    .map((step) => step.name);
+  const created = listComponents(steps, "create");
   if (created.includes(name)) {
     return `${name} has a different parent in the program. Add an alias for its previous parent.`;
   }

@@ -1,5 +1,4 @@
 import { stripVTControlCharacters } from "node:util";
-import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/apiClient";
 import { hasLabels, sortNewestFirst } from "../../../lib/kubernetes/objectMetadataHelpers";
 import { truncate, escapeControlCharacters } from "../../../lib/terminal/sanitizedOutput";
@@ -25,9 +24,7 @@ export class JobLogPoller {
     private readonly now: () => number = () => performance.now(),
   ) {}
 
-  readonly onEvent = (event: EngineEvent): void => {
-    this.awaited.onEvent(event);
-  };
+  readonly onEvent = this.awaited.onEvent;
 
   /** Reports each Job's latest log line if it is new, and repeats an unchanged line every minute. */
   async poll(): Promise<void> {

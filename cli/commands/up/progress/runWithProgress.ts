@@ -30,9 +30,7 @@ export function runWithProgress(
   events: EngineEventCollector,
   context: CommandContext,
 ): Promise<ObserveResult> {
-  return run.display === "details"
-    ? runWithDetails(run, events, context)
-    : runWithSummary(run, events, context);
+  return (run.display === "details" ? runWithDetails : runWithSummary)(run, events, context);
 }
 
 const interruptMessages = {
