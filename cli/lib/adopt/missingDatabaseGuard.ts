@@ -29,6 +29,9 @@ interface Program {
 /**
  * Rejects an update that would create an empty cloud in place of one whose database is lost, for example after the
  * namespace was deleted. Also rejects an update while a PVC is terminating.
+ *
+ * The component has the same guard, but can compare only the volumes that an earlier update recorded. This check also
+ * covers a state without that record, and lets the CLI exit with code 2 before Pulumi starts.
  */
 export async function checkDatabaseExists(
   api: Cluster,
