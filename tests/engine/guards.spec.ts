@@ -1,7 +1,8 @@
 import { expect } from "chai";
 import { componentType, packageName } from "../../components/util";
-import { RoutedStack } from "../support/engine/routes";
+import { pythonCommands, RoutedStack } from "../support/engine/routes";
 import { kubectl, serializeList, removeNamespace } from "../support/kubernetes/kubectl";
+import { skipWithout } from "../support/mocha/skip";
 
 const name = "guards-test";
 const args = { version: "7.2.0", image: { reference: "registry.example.net/one:7.2.0" } };
@@ -31,12 +32,16 @@ describe("the component's guards under the real engine", () => {
 
   after(() => removeNamespace(name));
 
-  for (const route of ["typescript", "plugin", "inline"] as const) {
-    it(`reject a downgrade in the preview: ${route}`, async () => {
-      stack.declare({ name: "one", args });
-      const { code, output } = await stack.run(route, ["preview"]);
-      expect(output).to.contain('"7.2.0" is older than the deployed "7.4.0"');
-      expect(code).not.to.equal(0);
+  for (const route of ["typescript", "python", "inline"] as const) {
+    describe(`through ${route}`, () => {
+      if (route === "python") skipWithout(...pythonCommands);
+
+      it("reject a downgrade in the preview", async () => {
+        stack.declare({ name: "one", args });
+        const { code, output } = await stack.run(route, ["preview"]);
+        expect(output).to.contain('"7.2.0" is older than the deployed "7.4.0"');
+        expect(code).not.to.equal(0);
+      });
     });
   }
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { DeployedCloud } from "../../support/engine/deployedCloud";
-import type { Program, Route } from "../../support/engine/routes";
+import { type Program, pythonCommands, type Route } from "../../support/engine/routes";
 import { ControlPlane, controlPlaneCommands } from "../../support/kubernetes/controlPlane";
 import { watchUntil, kubectl, removeNamespace } from "../../support/kubernetes/kubectl";
 import { skipBecause, skipWithout } from "../../support/mocha/skip";
@@ -60,7 +60,7 @@ for (const route of ["wrapper", "typescript", "python"] as const) {
     this.timeout(3_600_000);
     const cloud = new DeployedCloud(route);
     let upgrade: { readonly objects: string[]; readonly output: string } | undefined;
-    if (route === "python") skipWithout("pulumi-language-python");
+    if (route === "python") skipWithout(...pythonCommands);
 
     before(async () => {
       await cloud.deploy(previousRelease ?? projectRoot);

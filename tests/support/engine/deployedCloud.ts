@@ -31,7 +31,6 @@ export class DeployedCloud {
       backup: { schedule: "0 0 1 1 *", repository: { volume: { size: "1Gi" } } },
     });
     await this.stack.initialize();
-    if (this.route === "python") await this.stack.installPython();
     this.stack.installPackage(checkout);
     await this.succeed(["up", "--yes", "--skip-preview"]);
     this.stack.installPackage(projectRoot);

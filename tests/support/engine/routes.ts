@@ -2,12 +2,18 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { componentType, packageName } from "../../../components/util";
 import { projectRoot } from "../projectFiles";
-import { type CommandResult, runForOutput, runCommand } from "../util/runCommand";
+import { type CommandResult, runCommand } from "../util/runCommand";
 import { TempDir, createTempDir } from "../util/tempDir";
 import { buildEngineEnv, useInstalledEngine } from "./engineProject";
 
 /** How a user runs the component. "plugin" reaches it as other languages do, without needing their language host. */
 export type Route = "wrapper" | "typescript" | "python" | "plugin" | "inline";
+
+/** A Python interpreter that has Pulumi's SDK, as `.ci/tools` installs it. */
+const python = "python-with-pulumi";
+
+/** The commands that the route "python" needs on PATH. */
+export const pythonCommands = ["pulumi-language-python", python];
 
 /** What the program of every route declares. */
 export interface Program {
@@ -89,7 +95,7 @@ const projects = {
   inline: { runtime: javascript },
   // As after `pulumi package add`, Pulumi starts the package's folder as a plugin.
   python: {
-    runtime: { name: "python", options: { toolchain: "pip", virtualenv: "venv" } },
+    runtime: "python",
     plugins: { providers: [{ name: packageName, path: `../node_modules/${packageName}` }] },
   },
 };
@@ -103,14 +109,6 @@ export class RoutedStack {
     useInstalledEngine();
     this.writeProjects();
     await this.succeed("typescript", ["stack", "init", "test"]);
-  }
-
-  /** Installs Pulumi's Python SDK for the route "python". */
-  async installPython(): Promise<void> {
-    const cwd = this.scratch.resolve("python");
-    await runForOutput("python3", ["-m", "venv", "venv"], { cwd, seconds: 600 });
-    const pip = ["-m", "pip", "install", "--quiet", "--no-compile", "pulumi"];
-    await runForOutput(join(cwd, "venv", "bin", "python"), pip, { cwd, seconds: 600 });
   }
 
   /** Makes the programs and the wrapper use the package in a compiled checkout. */
@@ -136,6 +134,7 @@ export class RoutedStack {
       ...buildEngineEnv(this.scratch.path),
       PATH: [this.scratch.resolve("bin"), process.env["PATH"]].join(delimiter),
       PULUMI_STACK: "test",
+      PULUMI_PYTHON_CMD: python,
       PULUMI_NODEJS_TYPESCRIPT: String(route === "wrapper" || route === "typescript"),
       PULUMI_NODEJS_TRANSPILE_ONLY: "true",
       ...variables,
