@@ -2,12 +2,14 @@ import { expect } from "chai";
 import { DeployedCloud } from "../../support/engine/deployedCloud";
 import { type Program, pythonCommands, type Route } from "../../support/engine/routes";
 import { ControlPlane, controlPlaneCommands } from "../../support/kubernetes/controlPlane";
-import { watchUntil, kubectl, removeNamespace } from "../../support/kubernetes/kubectl";
+import { watchUntil, kubectl } from "../../support/kubernetes/kubectl";
 import { skipBecause, skipWithout } from "../../support/mocha/skip";
-import { projectRoot } from "../../support/projectFiles";
 
-/** A compiled checkout of the previous release, with which the front-end is deployed first. */
-const previousRelease = process.env["OPENNEBULA_TEST_PREVIOUS_RELEASE"];
+/** A compiled checkout of the previous release, and optionally the image built from that checkout. */
+const previous = {
+  checkout: process.env["OPENNEBULA_TEST_PREVIOUS_RELEASE"],
+  image: process.env["OPENNEBULA_TEST_PREVIOUS_IMAGE"],
+};
 const up = ["up", "--yes"];
 const upWithoutPreview = [...up, "--skip-preview"];
 const upWithRefresh = [...up, "--refresh"];
@@ -53,69 +55,80 @@ const rejections: Readonly<Record<string, Rejection>> = {
   "destroying the protected component": { command: destroy, message: isProtected },
 };
 
-// Each route has its own deployment. Each scenario but the last leaves it running with its data, so `-g` can select any
-// routes and scenarios, as in `-g "through python.*deleted namespace"`.
+// The scenarios of a route share one deployment, which is replaced after a failure. `-g` can therefore select any routes
+// and scenarios, as in `-g "through python.*deleted namespace"`.
 for (const route of ["wrapper", "typescript", "python"] as const) {
   describe(`destructive scenarios through ${route}`, function () {
     this.timeout(3_600_000);
     const cloud = new DeployedCloud(route);
-    let upgrade: { readonly objects: string[]; readonly output: string } | undefined;
     if (route === "python") skipWithout(...pythonCommands);
 
-    before(async () => {
-      await cloud.deploy(previousRelease ?? projectRoot);
-      if (previousRelease === undefined) return;
-      upgrade = { objects: await cloud.listObjects(), output: await cloud.succeed(up) };
+    afterEach(async function () {
+      if (this.currentTest?.isFailed() === true) await cloud.remove();
     });
 
-    beforeEach(() => {
-      cloud.declare();
-    });
+    after(() => cloud.remove());
 
-    after(() => removeNamespace(cloud.name));
-
-    it("replaces nothing in the update from the previous release", async function () {
-      if (upgrade === undefined) skipBecause(this, "OPENNEBULA_TEST_PREVIOUS_RELEASE is not set");
-      expect(await cloud.listObjects(), upgrade.output).to.include.members(upgrade.objects);
-      await cloud.expectData();
+    it("replaces only Jobs and pods in updates from the previous release", async function () {
+      if (previous.checkout === undefined) {
+        skipBecause(this, "OPENNEBULA_TEST_PREVIOUS_RELEASE is not set");
+      }
+      await cloud.deploy({ ...previous, checkout: previous.checkout });
+      const objects = await cloud.listObjects();
+      // The first update keeps the previous image, as for a user who pins `image.reference`.
+      for (const update of ["package", "image"]) {
+        if (update === "image") cloud.declare();
+        const output = await cloud.succeed(up);
+        expect(await cloud.listObjects(), `${update}: ${output}`).to.include.members(objects);
+        await cloud.expectData();
+      }
       // The provider sometimes records a Service as it was before its update.
       await cloud.succeed(["refresh", "--yes", "--skip-preview"]);
       await cloud.succeed(["preview", "--expect-no-changes"]);
     });
 
-    it("retains the volumes before the first backup", async () => {
-      const volumes = await cloud.listVolumes();
-      expect(await cloud.read(reclaimPolicy, "pv", ...volumes)).to.equal("Retain Retain");
-    });
-
-    for (const [scenario, { change, command, message }] of Object.entries(rejections)) {
-      it(`rejects ${scenario}`, async () => {
-        const objects = await cloud.listObjects();
-        cloud.declare(change);
-        await cloud.expectRejection(command, message);
-        expect(await cloud.listObjects()).to.deep.equal(objects);
-        await cloud.expectData();
+    describe("on a running front-end", () => {
+      beforeEach(async () => {
+        if (cloud.name === "") await cloud.deploy();
+        cloud.declare();
       });
-    }
 
-    it("allows an update of the protected component", async () => {
-      const hostname = "one.example.net";
-      cloud.setArgs({ hostname });
-      await cloud.succeed(upWithoutPreview);
-      expect(await cloud.read("{.spec}", "pod", `${cloud.name}-0`)).to.contain(hostname);
+      describeUpdates(cloud);
+      describeOtherCluster(cloud, route);
+      describeDeletedClaim(cloud);
+      describeDeletedNamespace(cloud, route);
+    });
+  });
+}
+
+function describeUpdates(cloud: DeployedCloud): void {
+  it("retains the volumes before the first backup", async () => {
+    const volumes = await cloud.listVolumes();
+    expect(await cloud.read(reclaimPolicy, "pv", ...volumes)).to.equal("Retain Retain");
+  });
+
+  for (const [scenario, { change, command, message }] of Object.entries(rejections)) {
+    it(`rejects ${scenario}`, async () => {
+      const objects = await cloud.listObjects();
+      cloud.declare(change);
+      await cloud.expectRejection(command, message);
+      expect(await cloud.listObjects()).to.deep.equal(objects);
       await cloud.expectData();
     });
+  }
 
-    describeOtherCluster(cloud, route);
-    describeDeletedClaim(cloud);
-    describeDeletedNamespace(cloud, route);
+  it("allows an update of the protected component", async () => {
+    const hostname = "one.example.net";
+    cloud.setArgs({ hostname });
+    await cloud.succeed(upWithoutPreview);
+    expect(await cloud.read("{.spec}", "pod", `${cloud.name}-0`)).to.contain(hostname);
+    await cloud.expectData();
   });
 }
 
 function describeOtherCluster(cloud: DeployedCloud, route: Route): void {
   describe("in another cluster", () => {
     skipWithout(...controlPlaneCommands);
-    const { stack } = cloud;
     const other = new ControlPlane();
     const variables = { KUBECONFIG: other.kubeconfigFile };
     const isOtherCluster = /deployed to another cluster/;
@@ -131,7 +144,7 @@ function describeOtherCluster(cloud: DeployedCloud, route: Route): void {
     it("rejects destroying the protected component", async () => {
       // Even a rejected `destroy` may remove a default provider that no resource uses.
       const listResources = async () =>
-        (await stack.exportState())
+        (await cloud.stack.exportState())
           .map((resource) => ("urn" in resource ? String(resource.urn) : ""))
           .filter((urn) => !urn.includes("::pulumi:providers:"));
       const resources = await listResources();
@@ -142,6 +155,7 @@ function describeOtherCluster(cloud: DeployedCloud, route: Route): void {
 
     // A delete hook would make every `destroy` without `--run-program` fail, so only the wrapper can reject this.
     it("keeps the data when `destroy` runs without `protect`", async () => {
+      const { stack } = cloud;
       const [state, objects] = [await stack.exportState(), await cloud.listObjects()];
       await stack.importState(state.map((resource) => ({ ...resource, protect: false })));
       try {
@@ -174,7 +188,7 @@ function describeDeletedClaim(cloud: DeployedCloud): void {
     it("starts no empty cloud on the new volume, and recovers as advised", async () => {
       await cloud.kubectl("delete", "pod", `${cloud.name}-0`);
       const refuses = (line: string) => line.includes("the data volume is empty");
-      const messages = "{.status.containerStatuses[*]..terminated.message}";
+      const messages = "{.status..terminated.message}";
       await watchUntil("oned refuses to start", refuses, 900, messages, "-n", cloud.name, "pods");
       await recover(cloud, await cloud.expectRejection(up, /was replaced/));
     });
@@ -214,13 +228,13 @@ function describeDeletedNamespace(cloud: DeployedCloud, route: Route): void {
     });
 
     it("starts a new cloud on request, and lets `retain: false` delete only its volume", async () => {
-      const previous = await cloud.listVolumes();
+      const released = await cloud.listVolumes();
       await cloud.kubectl("delete", "namespace", cloud.name);
       const accept =
         route === "wrapper" ? ["--new-cloud"] : ["--replace", `**::${cloud.name}-volume-record`];
       await cloud.succeed([...upWithRefresh, ...accept]);
       expect(await cloud.exec("ls", "/var/lib/one")).not.to.contain("canary");
-      const volumes = [...(await cloud.listVolumes()), ...previous];
+      const volumes = [...(await cloud.listVolumes()), ...released];
       const readPolicies = () => cloud.read(reclaimPolicy, "pv", ...volumes);
       expect(await readPolicies()).to.equal("Retain Retain Retain Retain");
       cloud.declare({ args: { storage: { size: "2Gi", retain: false } } });

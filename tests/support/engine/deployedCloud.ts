@@ -1,35 +1,49 @@
 import { randomBytes } from "node:crypto";
 import { expect } from "chai";
 import { getTestImage } from "../image/testImage";
-import { kubectl, readJsonPath, runJob } from "../kubernetes/kubectl";
+import { kubectl, readJsonPath, removeNamespace, runJob } from "../kubernetes/kubectl";
 import { projectRoot } from "../projectFiles";
 import { runForOutput } from "../util/runCommand";
 import { type Program, type Route, RoutedStack } from "./routes";
 
+/** A version of the package, and the container image to deploy with it. */
+interface Release {
+  /** Path of a compiled checkout. */
+  readonly checkout: string;
+  /** Reference of the image. The default is the shared test image. */
+  readonly image?: string | undefined;
+}
+
 /** A protected front-end with marked data, in a Namespace that its program declares. One route runs all commands. */
 export class DeployedCloud {
-  /** Name of the front-end and its namespace. It is random, so that no retained volume of another run matches it. */
-  readonly name = `data-loss-${randomBytes(2).toString("hex")}`;
-  readonly dataClaim = `data-${this.name}-0`;
-  readonly backupClaim = `${this.name}-backup`;
-  readonly stack = new RoutedStack();
+  /** Name of the front-end and its namespace. Empty while nothing is deployed. */
+  name = "";
+  stack = new RoutedStack();
   private args: object = {};
   private data = "";
 
   constructor(private readonly route: Route) {}
 
-  /** Deploys with the package in a compiled checkout. Later commands use this repository's package. */
-  async deploy(checkout: string): Promise<void> {
+  get dataClaim(): string {
+    return `data-${this.name}-0`;
+  }
+
+  /** Deploys a new stack with a release. Later commands use this repository's package and the shared test image. */
+  async deploy({ checkout, image }: Release = { checkout: projectRoot }): Promise<void> {
+    await this.remove();
+    // The name is random, so that no retained volume of an earlier deployment matches it.
+    this.name = `data-loss-${randomBytes(3).toString("hex")}`;
     const { reference, version } = await getTestImage();
     const off = { enabled: false };
     this.setArgs({
       version,
       image: { reference },
       createNamespace: false,
-      services: { fireedge: off, oneflow: off, onegate: off, hem: off },
+      services: { fireedge: off, guacd: off, oneflow: off, onegate: off, hem: off },
       storage: { size: "2Gi" },
       backup: { schedule: "0 0 1 1 *", repository: { volume: { size: "1Gi" } } },
     });
+    this.declare({ args: { image: { reference: image ?? reference } } });
     await this.stack.initialize();
     this.stack.installPackage(checkout);
     await this.succeed(["up", "--yes", "--skip-preview"]);
@@ -37,6 +51,15 @@ export class DeployedCloud {
     await this.exec("sh", "-c", "head -c 32 /dev/urandom >/var/lib/one/canary");
     await this.query("CREATE TABLE canary AS SELECT hex(randomblob(16))");
     this.data = await this.readData();
+  }
+
+  /** Deletes the namespace with its volumes, and abandons the stack. */
+  async remove(): Promise<void> {
+    if (this.name === "") return;
+    await removeNamespace(this.name);
+    this.name = "";
+    this.stack = new RoutedStack();
+    this.args = {};
   }
 
   /** Changes inputs of the component for all later commands. */
@@ -88,15 +111,15 @@ export class DeployedCloud {
     return log;
   }
 
-  /** Returns the UIDs of the front-end's long-lived objects. */
+  /** Returns the UIDs of the objects in the namespace, except Jobs and pods, which a restart replaces. */
   async listObjects(): Promise<string[]> {
-    const kinds = "statefulset,pvc,secret,service,cronjob";
+    const kinds = "statefulset,pvc,secret,configmap,service,cronjob,sa,role,rolebinding";
     return (await this.read("{.items[*].metadata.uid}", kinds)).split(" ");
   }
 
   /** Returns the names of the PersistentVolumes of the data PVC and the backup PVC. */
   async listVolumes(): Promise<string[]> {
-    const claims = [this.dataClaim, this.backupClaim];
+    const claims = [this.dataClaim, `${this.name}-backup`];
     return (await this.read("{.items[*].spec.volumeName}", "pvc", ...claims)).split(" ");
   }
 
