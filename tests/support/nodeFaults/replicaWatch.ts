@@ -1,7 +1,9 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
+import { isDeepStrictEqual } from "node:util";
 import { eventually } from "../image/docker";
 import { requireInitialized } from "../mocha/requireInitialized";
+import type { Timeline } from "./timeline";
 
 /** What Kubernetes says about a replica's pod. */
 export interface Replica {
@@ -26,7 +28,10 @@ export class ReplicaWatch {
   private readonly replicas = new Map<string, Replica>();
   private readonly abort = new AbortController();
 
-  constructor(private readonly namespace: string) {
+  constructor(
+    private readonly namespace: string,
+    private readonly timeline: Timeline,
+  ) {
     this.watch();
   }
 
@@ -68,7 +73,11 @@ export class ReplicaWatch {
       const [name = "", node = "", address = "", label, ready, deleted] = line.split(",");
       if (!/^one-\d$/.test(name)) return;
       const isReady = ready === "True" && deleted === "";
-      this.replicas.set(name, { name, node, address, leads: label === "true", ready: isReady });
+      const replica = { name, node, address, leads: label === "true", ready: isReady };
+      if (!isDeepStrictEqual(replica, this.replicas.get(name))) {
+        this.timeline.record("kubernetes", JSON.stringify(replica));
+      }
+      this.replicas.set(name, replica);
     });
     // The API server ends every watch after a while.
     child.on("error", () => undefined);

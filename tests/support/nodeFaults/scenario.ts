@@ -12,6 +12,7 @@ import { requireInitialized } from "../mocha/requireInitialized";
 import type { Fault, Outage, Strike } from "./faults";
 import { MonitoringTraffic } from "./monitoringTraffic";
 import { type Replica, ReplicaWatch } from "./replicaWatch";
+import { Timeline } from "./timeline";
 import { WorkerNodes } from "./workerNodes";
 import { allKinds, type KindName, WriteLoad } from "./writeLoad";
 
@@ -52,8 +53,12 @@ const patienceSeconds = 90;
 /** All nodes share a few CPUs. At their default priority, oned's drivers would miss the 10 s that they have to start. */
 const quickStart = [{ file: "/etc/one/defaultrc", path: "PRIORITY", value: "0" }];
 
+/** Matches oned's configuration dump, the startup of its drivers, and the beacons of MonitoringTraffic. */
+const routineLogLine = /\/oned ([A-Z_]+=|-{5})|\[(DrM|Lis|VMM|HKM|PLM|MKP)\]\[I\]|unknown host/;
+
 /** Three replicas on three worker nodes, with clients and monitoring traffic, whose nodes can be made to fail. */
 export class Scenario {
+  readonly timeline = new Timeline();
   readonly writes: WriteLoad;
   readonly replicas: ReplicaWatch;
   private readonly monitoring: MonitoringTraffic;
@@ -66,9 +71,9 @@ export class Scenario {
   ) {
     const { isStub } = frontEnd.image;
     this.kinds = isStub ? ["user"] : allKinds;
-    this.replicas = new ReplicaWatch(frontEnd.namespace);
+    this.replicas = new ReplicaWatch(frontEnd.namespace, this.timeline);
     this.monitoring = new MonitoringTraffic(requireInitialized(frontEnd.address));
-    this.writes = new WriteLoad(frontEnd);
+    this.writes = new WriteLoad(frontEnd, this.timeline);
     this.writes.start(isStub ? ["user"] : ["template", "user", "document"], 1000);
   }
 
@@ -175,18 +180,23 @@ export class Scenario {
     return { leads: read("STATE") === 3, term: read("TERM"), index: read("LOG_INDEX") };
   }
 
-  /** Returns what oned and the raft container of all replicas have logged since a time, in chronological order. */
+  /** Returns the timeline and the logs of oned and the raft containers from a time on, in chronological order. */
   async readLogs(since: Date): Promise<string> {
     const flags = ["-n", this.frontEnd.namespace, `--since-time=${since.toISOString()}`];
     const logs = this.replicas.all.flatMap(({ name }) =>
-      ["oned", "raft"].map(async (container) => {
-        const log = await kubectl(["logs", ...flags, "--timestamps", name, "-c", container]);
-        return log.split("\n").map((line) => line.replace(" ", ` ${name}/${container} `));
-      }),
+      ["oned", "raft"].flatMap((container) =>
+        // After a power failure, the previous container has the log up to the failure.
+        ["--previous=true", "--previous=false"].map(async (instance) => {
+          const options = [...flags, "--timestamps", instance, "-c", container];
+          const lines = (await kubectl(["logs", name, ...options])).split("\n");
+          return lines.map((line) => line.replace(" ", ` ${name}/${container} `));
+        }),
+      ),
     );
     const results = await Promise.allSettled(logs);
     const lines = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
-    return lines.sort().join("\n").trim();
+    const relevant = lines.filter((line) => !routineLogLine.test(line));
+    return [...relevant, ...this.timeline.listSince(since)].sort().join("\n").trim();
   }
 
   /** Stops the traffic. */
@@ -210,12 +220,14 @@ export class Scenario {
   /** Returns the time at which the last node was lost. */
   private async strike(victims: readonly Victim[], staggerSeconds: number): Promise<number> {
     for (const [index, victim] of victims.entries()) {
-      const { node, outage } = victim;
+      const { name, node, outage } = victim;
       this.unrestored.add(victim);
       if (index > 0) await sleep(staggerSeconds * 1000);
+      this.timeline.record("test", `${outage} of ${node} with ${name}`);
       if (outage === "power failure") await this.nodes.powerOff(node);
       else if (outage === "partition") await this.nodes.partition(node);
       else await this.nodes.drain(node);
+      this.timeline.record("test", `${node} is out of service`);
     }
     return Date.now();
   }
@@ -224,11 +236,13 @@ export class Scenario {
   private async restore(victim: Victim): Promise<number> {
     const { name, node, outage } = victim;
     this.unrestored.delete(victim);
+    this.timeline.record("test", `${node} returns`);
     if (outage === "power failure") await this.nodes.powerOn(node);
     else if (outage === "partition") await this.nodes.heal(node);
     else await this.nodes.uncordon(node);
     const answers = async (): Promise<boolean> => (await this.readRaftState(name)) !== undefined;
     await eventually(`oned answers in ${name}`, answers, 600, 200);
+    this.timeline.record("test", `oned answers in ${name}`);
     return Date.now();
   }
 }

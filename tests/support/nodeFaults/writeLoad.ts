@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type OnedAccess, callAsOneadmin, type RpcValue } from "../../image/support/xmlRpc";
+import type { Timeline } from "./timeline";
 
 /** A kind of object. Each has its own pool and lock in oned, so one kind can be blocked while the others work. */
 interface ObjectKind {
@@ -59,7 +60,10 @@ export class WriteLoad {
   private timer: NodeJS.Timeout | undefined;
   private lastError = "";
 
-  constructor(private readonly access: OnedAccess) {}
+  constructor(
+    private readonly access: OnedAccess,
+    private readonly timeline?: Timeline,
+  ) {}
 
   /** Starts creating these kinds in turn, one object every so many milliseconds. */
   start(kinds: readonly KindName[], milliseconds: number): void {
@@ -125,6 +129,9 @@ export class WriteLoad {
   private async write(kind: KindName, seconds = timeoutSeconds): Promise<boolean> {
     const name = `${this.prefix}-${++this.count}`;
     const access = { ...this.access, seconds };
+    const sent = Date.now();
+    const record = (outcome: string): void =>
+      this.timeline?.record("client", `${kind} after ${Date.now() - sent} ms: ${outcome}`);
     try {
       const id = await callAsOneadmin(
         access,
@@ -132,9 +139,11 @@ export class WriteLoad {
         ...objectKinds[kind].allocate(name),
       );
       this.acknowledged.push({ kind, name, id, time: Date.now() });
+      record("created");
       return true;
     } catch (error) {
       this.lastError = String(error);
+      record(this.lastError);
       return false;
     }
   }
