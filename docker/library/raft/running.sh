@@ -10,6 +10,7 @@ readonly UNFIT=$RAFT_RUN/unfit LEAVING=$RAFT_RUN/leaving LEFT=$RAFT_RUN/left
 readonly IMAGES_MARK=$HOME/datastores/$DATASTORES_MARK
 # Seconds after which oned counts as started.
 readonly STEADY=10
+readonly PRELOADS=("$LIBRARY"/{sqlite/changes,mysql/failures,undo/calls,raft/election_timer,raft/address_cache}.so)
 
 # end_unfit: ends oned whenever the role raft asks for it
 end_unfit() {
@@ -44,8 +45,7 @@ run_member() {
     : >"$RAFT_RUN/started"
     # No election before oned can hear a leader. The raft container removes this file.
     : >"$RAFT_RUN/election-hold"
-    LD_PRELOAD="$LIBRARY/sqlite/changes.so $LIBRARY/mysql/failures.so $LIBRARY/undo/calls.so $LIBRARY/raft/election_timer.so" \
-      /usr/bin/oned -f &
+    LD_PRELOAD="${PRELOADS[*]}" /usr/bin/oned -f &
     child=$!
     end_hanging &
     guard=$!

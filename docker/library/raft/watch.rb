@@ -1,6 +1,7 @@
 #!/usr/bin/ruby
 # The role raft: runs beside the oned of each pod, has the Service follow the leader, and works around faults of oned, which
 # README.md lists.
+require_relative 'address_cache'
 require_relative 'cluster'
 require_relative 'control'
 require_relative 'database_epoch'
@@ -25,6 +26,9 @@ module Raft
 
   $stderr.sync = true
   members = Members.new
+  # A new pod has a new address, while the API's Service keeps its address.
+  members.others.each { |ordinal| AddressCache.new(members.host(ordinal)).start(1) }
+  AddressCache.new(Kubernetes::HOST).start(10)
   cluster = Cluster.new(members.set)
   epoch = DatabaseEpoch.new(members, cluster)
   label = LeaderLabel.new(members, cluster)

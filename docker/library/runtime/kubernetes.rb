@@ -5,6 +5,7 @@ require 'openssl'
 # Calls the Kubernetes API with the pod's service account. Scripts for the shell run it as `kubernetes.rb METHOD PATH [TYPE]`, with
 # a type of content for the body on stdin, and get the answer. With POST, each line on stdin makes an object.
 class Kubernetes
+  HOST = 'kubernetes.default.svc'.freeze
   ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount'.freeze
 
   class Refused < StandardError; end
@@ -47,8 +48,7 @@ class Kubernetes
 
   def connect(request, seconds, &)
     request['Authorization'] = "Bearer #{File.read("#{ACCOUNT}/token").strip}"
-    Net::HTTP.start('kubernetes.default.svc', 443, use_ssl: true, ca_file: "#{ACCOUNT}/ca.crt",
-                                                   open_timeout: 3, read_timeout: seconds, &)
+    Net::HTTP.start(HOST, 443, use_ssl: true, ca_file: "#{ACCOUNT}/ca.crt", open_timeout: 3, read_timeout: seconds, &)
   rescue SystemCallError, SocketError, Timeout::Error, IOError, OpenSSL::SSL::SSLError => e
     raise Busy, "#{request.method} #{request.path}: #{e.message}"
   end

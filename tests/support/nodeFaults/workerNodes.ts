@@ -92,6 +92,22 @@ export class WorkerNodes {
     return runNodeCommand("heal", name);
   }
 
+  /** Drops the DNS queries of all pods on these nodes while a function runs, as if the DNS server's node had failed. */
+  async dropDnsDuring<T>(run: () => Promise<T>): Promise<T> {
+    const rule = ["PREROUTING", "-t", "raw", "-p", "udp", "--dport", "53", "-j", "DROP"];
+    const changeRules = async (action: string): Promise<void> => {
+      for (const name of this.names) {
+        await runTestbed("host", "exec", name, "--", "iptables", "-w", action, ...rule);
+      }
+    };
+    await changeRules("--insert");
+    try {
+      return await run();
+    } finally {
+      await changeRules("--delete");
+    }
+  }
+
   /** Cordons a node and evicts its pods, which respects PodDisruptionBudgets. */
   async drain(name: string, seconds = 300): Promise<void> {
     const flags = ["--ignore-daemonsets", "--delete-emptydir-data", `--timeout=${seconds}s`];

@@ -133,6 +133,17 @@ for (const [index, database] of ["SQLite", "MariaDB"].entries()) {
       it(`${number}: ${describeFault(fault)}`, () => check(fault, number));
     }
 
+    it("writes and a failover work while cluster DNS is unavailable", async () => {
+      await scenario.restoreAll();
+      const fault = createFault({ outage: "partition", role: "leader" });
+      const result = await scenario.nodes.dropDnsDuring(() => scenario.inject(fault));
+      process.stdout.write(`      ${JSON.stringify(result)}\n`);
+      const { secondsAfterQuorum, pauseSeconds, returnPauseSeconds } = result;
+      expect(Math.max(secondsAfterQuorum, pauseSeconds, returnPauseSeconds)).to.be.at.most(
+        limitSeconds,
+      );
+    });
+
     it("a rolling update during a backup keeps writes going", async () => {
       await scenario.restoreAll();
       await startBackup("during-update");
