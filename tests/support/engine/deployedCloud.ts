@@ -35,11 +35,13 @@ export class DeployedCloud {
     this.name = `data-loss-${randomBytes(3).toString("hex")}`;
     const { reference, version } = await getTestImage();
     const off = { enabled: false };
+    // oned exits if a driver takes 10 seconds to start, which happens on a busy node with the default CPU request.
+    const oned = { resources: { requests: { cpu: "600m", memory: "512Mi" } } };
     this.setArgs({
       version,
       image: { reference },
       createNamespace: false,
-      services: { fireedge: off, guacd: off, oneflow: off, onegate: off, hem: off },
+      services: { oned, fireedge: off, guacd: off, oneflow: off, onegate: off, hem: off },
       storage: { size: "2Gi" },
       backup: { schedule: "0 0 1 1 *", repository: { volume: { size: "1Gi" } } },
     });
