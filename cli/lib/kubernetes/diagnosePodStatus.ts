@@ -128,6 +128,12 @@ function describeExit(container: JsonObject): { container: string; text: string 
     return { container: name, text: `${name} ran out of memory (OOMKilled)` };
   }
   const lines = getString(getLastTermination(container), "message")?.trim().split("\n") ?? [];
+  // After a driver timeout, oned's last line, such as "Could not start the Hook Manager", doesn't name the cause.
+  if (lines.some((line) => line.includes("Driver initialization time out"))) {
+    const text =
+      "a driver didn't start in time. Reduce the node's load, or raise the CPU request in services.oned.resources";
+    return { container: name, text };
+  }
   // Skip the Ruby backtrace that follows an error message.
   const lastLine = lines.filter((line) => !/^\s+from /.test(line)).at(-1);
   const text = lastLine || `${name} exited with code ${getExitCode(container)}`;

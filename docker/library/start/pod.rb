@@ -9,6 +9,8 @@ module Start
     # Kubernetes keeps only 2 KiB of the log. The settings that oned logs first may fill them, and the next line is then cut.
     SETTING = /\A(?:[A-Z][A-Z\d_]*=.*|-+)\z/.freeze
     CUT = /\A[A-Z][a-z]{0,2}(?: [A-Z][a-z]{2}(?: [ \d]\d[\d: ]*)?(?: \[[^:]*)?)?\z/.freeze
+    # Replaces oned's last line, such as "Could not start the Hook Manager", which doesn't name the cause.
+    DRIVER_TIMEOUT = "a driver didn't start in time. Reduce the node's load, or raise the CPU request in services.oned.resources".freeze
     # Why a container doesn't start, a row each. cli/lib/kubernetes/diagnosePodStatus.ts reads the same table, and says what its columns mean.
     RULES = JSON.parse(File.read("#{__dir__}/unready.json")).freeze
 
@@ -73,6 +75,7 @@ module Start
     def reason(container)
       last = ended(container)
       return 'the container ran out of memory. Increase its resources in services' if last['reason'] == 'OOMKilled'
+      return DRIVER_TIMEOUT if last['message'].to_s.include?('Driver initialization time out')
 
       Cause.of(telling(last['message'].to_s)) || "the container exited with code #{last['exitCode']}. Check its log for the cause"
     end

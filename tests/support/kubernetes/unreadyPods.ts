@@ -66,6 +66,11 @@ const newerSchema = buildExitedContainer(
   1,
   "waiting\ndatabase: the schema is from a newer OpenNebula\n",
 );
+const driverTimeout = [
+  "Sat Dec 26 06:16:09 2026 [Z0][HKM][E]: Driver initialization time out\n",
+  "Sat Dec 26 06:16:09 2026 [Z0][ONE][I]: All modules finalized, exiting.\n",
+  "Could not start the Hook Manager\n",
+].join("\n");
 const unschedulable = { type: "PodScheduled", status: "False", message: "0/1 nodes: no cpu" };
 
 /**
@@ -135,6 +140,14 @@ export const unreadyPods: readonly UnreadyPod[] = [
     state: "failed",
     text: "ran out of memory",
     containers: [{ ...buildExitedContainer("oned", 137, "", crashLooping), lastState: oomKilled }],
+  },
+  {
+    title: "a driver that starts too slowly",
+    state: "failed",
+    text: "a driver didn't start in time",
+    containers: [
+      { ...buildExitedContainer("oned", 255, driverTimeout, crashLooping), restartCount: 3 },
+    ],
   },
   {
     title: "a missing image",
