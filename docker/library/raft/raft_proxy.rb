@@ -32,6 +32,7 @@ module Raft
       @members = members
       @after_reset = after_reset
       @lock = Mutex.new
+      @record_lock = Mutex.new
       # By term: the leader, and the index up to which the log is the same as the leader's.
       @leaders = {}
       @same = Hash.new(0)
@@ -81,6 +82,13 @@ module Raft
       @lock.synchronize { @same.clear }
     end
 
+    # Runs the block, for one log record at a time. The leader repeats a record after a timeout. oned checks for a duplicate
+    # without a lock, so the slower of two calls would store the record again and mark an applied record as not applied.
+    def serialize_records(body, &)
+      call = ReplicateCall.in(body)
+      call.nil? || call.heartbeat? ? yield : @record_lock.synchronize(&)
+    end
+
     private
 
     # oned doesn't restart its election timer when it grants a vote, so it may depose the winner before the first heartbeat.
@@ -109,7 +117,7 @@ module Raft
       response.keep_alive = false
       response.status = 503
       body = admit(request.body.to_s) || return
-      answered = pass(body)
+      answered = serialize_records(body) { pass(body) }
       note(body, answered.body)
       @after_reset&.call if body[0, ReplicateCall::HEAD].include?(RESET)
       response.status = answered.code.to_i

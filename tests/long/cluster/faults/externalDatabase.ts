@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import type { OpenNebulaArgs } from "../../../../index";
+import type { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
 import { pushDatabaseImage } from "../../../support/image/auxiliaryImages";
 import { applyManifests, readJsonPath, startPod } from "../../../support/kubernetes/kubectl";
 
@@ -29,4 +30,14 @@ export async function startExternalDatabase(
   await startPod(namespace, metadata.name, { containers: [container] });
   const host = await readJsonPath("{.status.podIP}", "pod", "-n", namespace, metadata.name);
   return { host, existingSecret: metadata.name };
+}
+
+/** Blocks writes to a replica's Raft log table for some seconds, as an overloaded server would. Reads keep working. */
+export async function blockLogWrites(
+  frontEnd: TestFrontEnd,
+  pod: string,
+  seconds: number,
+): Promise<void> {
+  const client = 'mysql --defaults-file=/run/one/database.cnf "$(cat /run/one/database.cnf.name)"';
+  await frontEnd.run(`${client} -e 'LOCK TABLES logdb READ; DO SLEEP(${seconds})'`, pod);
 }

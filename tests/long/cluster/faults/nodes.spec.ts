@@ -10,6 +10,7 @@ import {
   runJob,
 } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
+import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import {
   createFault,
   describeFault,
@@ -17,7 +18,7 @@ import {
   generateFaults,
 } from "../../../support/nodeFaults/faults";
 import { Scenario } from "../../../support/nodeFaults/scenario";
-import { startExternalDatabase } from "./externalDatabase";
+import { blockLogWrites, startExternalDatabase } from "./externalDatabase";
 import { FakeBmc } from "./fakeBmc";
 import type { KvmHost } from "./kvmHost";
 import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
@@ -143,6 +144,20 @@ for (const [index, database] of ["SQLite", "MariaDB"].entries()) {
         limitSeconds,
       );
     });
+
+    // SQLite's single connection also blocks oned's check for a duplicate record.
+    if (database === "MariaDB") {
+      it("a follower keeps its database when slow writes make the leader repeat records", async () => {
+        await scenario.restoreAll();
+        const follower = requireInitialized(scenario.replicas.all.find(({ leads }) => !leads));
+        for (let round = 0; round < 5; round++) {
+          await blockLogWrites(scenario.frontEnd, follower.name, 3);
+          await scenario.waitUntilHealthy();
+        }
+        expect(await scenario.findLostWrites()).to.deep.equal([]);
+        expect(await scenario.readLogs(testStart)).not.to.contain("has diverged");
+      });
+    }
 
     it("a rolling update during a backup keeps writes going", async () => {
       await scenario.restoreAll();

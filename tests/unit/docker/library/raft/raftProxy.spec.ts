@@ -40,6 +40,16 @@ describe("The Raft proxy", () => {
       "unchanged\n0",
     ],
     [
+      "holds back a repeated log record while oned stores the first copy, but no heartbeat or vote request",
+      `record = call(0, 7, 4, 8, 4, 7, 4, sql: 'x')
+      repeated = PROXY.serialize_records(record) do
+        [HEARTBEAT, VOTE].each { |body| PROXY.serialize_records(body) { puts 'forwarded' } }
+        Thread.new { PROXY.serialize_records(record) { puts 'repeated' } }.tap { |thread| thread.join(0.05); puts 'stored' }
+      end
+      repeated.join`,
+      "forwarded\nforwarded\nstored\nrepeated",
+    ],
+    [
       "rejects vote requests while there is a leader",
       `statuses('one-0' => [3, 4, 9, 9, 4])
       PROXY.note(HEARTBEAT, BAD)
