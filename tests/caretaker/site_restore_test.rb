@@ -22,6 +22,15 @@ class SiteRestoreTest < Minitest::Test
     refute_includes @site.ssh_log, 'old1'
   end
 
+  def test_repeats_a_query_but_not_a_change_after_a_dropped_connection
+    fake = oned
+    requests = 0
+    Oned.define_method(:post) { |body| (requests += 1).odd? ? raise(Oned::Silent, 'end of file reached') : fake.respond(body) }
+    assert_equal 2, @site.cloud.list('host').size
+    assert_raises(Cloud::Silence) { @site.cloud.call('host.status', 0, HostStatus::ENABLED) }
+    assert_equal 3, requests
+  end
+
   def test_restores_nothing_unless_the_site_is_declared_lost
     add_planned(10)
     stdin = $stdin

@@ -63,7 +63,7 @@ module SiteRestore
     # Unlike `terminate`, `recover --delete` works in every state, and doesn't copy the disks back to the image datastore. OpenNebula reports the VM
     # as terminated before the host has stopped it.
     def delete_vm(id, host)
-      @cloud.call('vm.recover', id, RecoverOperation::DELETE)
+      @cloud.call('vm.recover', id, RecoverOperation::DELETE, idempotent: true)
       await("VM #{id}") { @cloud.show('vm', id).at_xpath('STATE').text.to_i == MachineState::DONE }
       return if host.nil?
 

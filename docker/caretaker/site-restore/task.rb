@@ -3,6 +3,7 @@ require_relative '../runtime/lock'
 require_relative 'planner'
 require_relative 'request'
 require_relative 'runner'
+require_relative 'throttled_cloud'
 
 module SiteRestore
   # Restores many VMs at once, after their site was lost or for a drill. Each command reads a Request from stdin.
@@ -16,7 +17,7 @@ module SiteRestore
     MEMBERS_FILE = '/run/one/members'.freeze
     LEADER_FILE = '/run/one/leader'.freeze
 
-    def initialize(cloud = Cloud.new(Oned.new(port: PORT, timeout: API_TIMEOUT_SECONDS), patience: ONED_RESTART_SECONDS))
+    def initialize(cloud = ThrottledCloud.new(Oned.new(port: PORT, timeout: API_TIMEOUT_SECONDS), patience: ONED_RESTART_SECONDS))
       super()
       @cloud = cloud
     end
@@ -49,6 +50,8 @@ module SiteRestore
       raise Problem, 'only an isolated restore can be cleaned up. Specify its name with --isolated' unless request.isolated
 
       with_scratch(request) { Isolation.new(@cloud, request.isolated).clean_up }
+    rescue Cloud::Silence => e
+      raise Problem, "oned didn't respond (#{e.message}). Run the cleanup again"
     end
 
     private
