@@ -113,7 +113,11 @@ export type ProgressEvent = { readonly time: string } & (
       readonly phase: string;
       readonly message?: string;
     }
-  | { readonly event: "tier"; readonly priority: number; readonly phase: "starting" | "ready" }
+  | {
+      readonly event: "tier";
+      readonly priority: number;
+      readonly phase: "starting" | "ready" | "failed";
+    }
   | {
       readonly event: "progress";
       readonly bytes: number;

@@ -19,7 +19,8 @@ module SiteRestore
                        :system_datastore, keyword_init: true) do
       def name = summary['name']
       def priority = summary['priority']
-      def bytes = backup ? backup.megabytes.to_i << 20 : 0
+      # OpenNebula rounds a backup's size down to whole megabytes.
+      def bytes = backup ? [backup.megabytes.to_i, 1].max << 20 : 0
       def pending? = %w[restore resume].include?(action)
       def earlier_marker = (restored || images.first)&.marker
       def backup_time = restored ? restored.marker['backupTime'].to_i : backup&.time
@@ -63,12 +64,17 @@ module SiteRestore
       { priority: priority, vms: own.size, bytes: own.sum(&:bytes), oldestBackupAgeSeconds: oldest && (now - oldest) }
     end
 
+    def list_network_names(entry)
+      names = request.isolated ? entry.summary['nics'].to_a.map { |nic| "#{request.isolated}-#{nic['network']}" } : entry.networks.to_a.map(&:name)
+      names.uniq
+    end
+
     def describe_entry(entry, now)
       time = entry.backup_time
       {
         id: entry.id, name: entry.name, owner: entry.summary['owner'], priority: entry.priority, action: entry.action, reason: entry.reason,
         start: entry.start?, bytes: entry.bytes, backupTime: time && Time.at(time).utc.iso8601, backupAgeSeconds: time && (now - time),
-        host: entry.host&.name || entry.restored&.summary&.fetch('host'), networks: entry.networks.to_a.map(&:name).uniq,
+        host: entry.host&.name || entry.restored&.summary&.fetch('host'), networks: list_network_names(entry),
         datastores: entry.datastores ? [entry.datastores.default, *entry.datastores.values].map(&:name).uniq : []
       }
     end

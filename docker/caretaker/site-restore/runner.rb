@@ -104,7 +104,7 @@ module SiteRestore
       end
       running.close
       probing.join
-      @report.print_tier(priority, 'ready')
+      @report.print_tier(priority, tier.all? { |outcome| outcome.status == 'failed' } ? 'failed' : 'ready')
     end
 
     def start_vm(outcome, running)
