@@ -50,6 +50,13 @@ class NfsMountsTest < Minitest::Test
     assert_match(/: mounted/, run_task)
   end
 
+  def test_the_mount_script_knows_all_automounted_datastores_without_the_cli
+    add('datastore', 102, fields: { NAME: 'other', TYPE: '0', CLUSTERS: '<ID>100</ID>' }, template: NFS)
+    File.write(Mounts::NfsDatastore::DRIVER_LIBRARY, "autonfs_mount_command() { onedatastore list --json >#{@bin}/pool; }")
+    run_task
+    assert_equal(%w[101 102], JSON.parse(File.read("#{@bin}/pool")).dig('DATASTORE_POOL', 'DATASTORE').map { |datastore| datastore['ID'] }.sort)
+  end
+
   def test_a_failed_mount_is_reported
     command('mount', 'echo "mount.nfs: access denied by server while mounting nfs.example.net:/export/disks" >&2; exit 32')
     assert_match(/can't be mounted: .*access denied by server/, run_task)

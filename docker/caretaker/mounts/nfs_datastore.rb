@@ -1,3 +1,4 @@
+require 'json'
 require_relative '../runtime/command'
 
 module Mounts
@@ -6,19 +7,25 @@ module Mounts
     DRIVER_LIBRARY = '/usr/lib/one/sh/scripts_common.sh'.freeze
     # OpenNebula writes these attributes into a shell script and /etc/fstab without quoting.
     ATTRIBUTES = { 'NFS_AUTO_HOST' => /\A[\w\[][\w.:\[\]-]*\z/, 'NFS_AUTO_PATH' => %r{\A/[\w./@+=:-]*\z}, 'NFS_AUTO_OPTS' => %r{\A[\w.,/@=:-]*\z} }.freeze
+    # OpenNebula's script unmounts the datastores that `onedatastore list --json` doesn't print, even if that command fails.
+    # This shell function therefore answers in place of the command, from stdin.
+    PRINT_SCRIPT = 'source "$0" && onedatastore() { cat; } && autonfs_mount_command "$@"'.freeze
     # Seconds after which a host counts as hung. OpenNebula gives `mount` 30 seconds.
     TIMEOUT = 60
 
     def self.list(cloud)
-      cloud.list('datastore').select { |element| automounted?(element) }.map { |element| new(element) }
+      elements = cloud.list('datastore').select { |element| automounted?(element) }
+      ids = elements.map { |element| element.at_xpath('ID').text }
+      elements.map { |element| new(element, ids) }
     end
 
     def self.automounted?(element)
       element.at_xpath('TEMPLATE/NFS_AUTO_ENABLE')&.text.to_s.casecmp?('yes')
     end
 
-    def initialize(element)
+    def initialize(element, automounted_ids)
       @element = element
+      @automounted_ids = automounted_ids
     end
 
     def id
@@ -67,7 +74,8 @@ module Mounts
         values = ATTRIBUTES.map do |name, pattern|
           read("TEMPLATE/#{name}")[pattern] or raise Problem, "its #{name} is missing or contains unsupported characters: run `onedatastore update #{id}`"
         end
-        Command.must('bash', '-c', 'source "$0" && autonfs_mount_command "$@"', DRIVER_LIBRARY, id, 'yes', *values).out
+        pool = { DATASTORE_POOL: { DATASTORE: @automounted_ids.map { |kept| { ID: kept, TEMPLATE: { NFS_AUTO_ENABLE: 'yes' } } } } }
+        Command.must('bash', '-c', PRINT_SCRIPT, DRIVER_LIBRARY, id, 'yes', *values, input: JSON.generate(pool)).out
       end
     end
   end
