@@ -19,6 +19,9 @@ config:
   image:
     description: "Container image of the front-end: an existing image, or one built from this package's Dockerfile. Members: reference, build, pullPolicy, pullSecrets. Empty: the image published with this release."
     default: {}
+  packageLogin:
+    description: "Login for the package repository of the OpenNebula Enterprise Edition, or for a mirror. Members: repository, username, password. Empty: none, which selects the Community Edition."
+    default: {}
   namespace:
     description: "Kubernetes namespace to deploy into. Empty: the component's name."
     default: ""

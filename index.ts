@@ -25,7 +25,13 @@ export type {
   Recovery,
 } from "./components/hypervisors";
 export type { Credentials, KeyRotation } from "./components/credentials";
-export { PullPolicy, type Image, type ImageBuild, type Scheduling } from "./components/image";
+export {
+  PullPolicy,
+  type Image,
+  type ImageBuild,
+  type PackageLogin,
+  type Scheduling,
+} from "./components/image";
 export {
   ServiceLayout,
   ServiceType,

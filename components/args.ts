@@ -6,7 +6,7 @@ import type { Services } from "./daemons";
 import type { Database } from "./database";
 import type { Federation } from "./federation";
 import type { Enrolment, Hypervisor, Recovery } from "./hypervisors";
-import type { Image, Scheduling } from "./image";
+import type { Image, PackageLogin, Scheduling } from "./image";
 import type { InternetProxy } from "./internetProxy";
 import type { Login } from "./login";
 import type { Metrics } from "./metrics";
@@ -33,6 +33,11 @@ export interface OpenNebulaArgs {
    * image published with this release.
    */
   image?: Image;
+  /**
+   * Login for the package repository of the OpenNebula Enterprise Edition, or for a mirror. The image build, the hosts
+   * and the download of database migrators use it. Default: none, which selects the Community Edition.
+   */
+  packageLogin?: PackageLogin;
   /** Kubernetes namespace to deploy into. Default: the component's name. */
   namespace?: pulumi.Input<string>;
   /**

@@ -20,7 +20,7 @@ import { createDatabase, createDatabaseCheck, reportMigration } from "./database
 import { listExternalServers } from "./externalServers";
 import { createFederation } from "./federation";
 import { createRecovery, enrollHypervisors, listFencingRoles } from "./hypervisors";
-import { createRuntime, type Runtime } from "./image";
+import { createMigratorsLogin, createRuntime, type Runtime } from "./image";
 import { createInternetProxy } from "./internetProxy";
 import { withDependencies, createScope, labelNamespace, type Scope } from "./kubernetes";
 import { createLogin } from "./login";
@@ -116,6 +116,7 @@ export function createFeatures(context: BaseContext, identity: Identity, restore
   const tls = createTls(scope, runtime, settings, network);
   const backupResult = createBackupResult(scope, settings.backup);
   const copyResult = createReplicationResult(scope, settings);
+  const migratorsLogin = createMigratorsLogin(scope, settings);
   // This order determines the order of containers and volumes, so changing it restarts the pods.
   const podParts = [
     tls,
@@ -129,11 +130,13 @@ export function createFeatures(context: BaseContext, identity: Identity, restore
     createVmBackupVolume(scope, settings),
     buildTimeZonePart(settings),
     buildStartedMarkerPart(settings),
+    migratorsLogin.podPart,
   ];
   createSunstoneRouting(scope, settings);
   const prerequisites = [
     labelNamespace(scope, settings, network.headlessService),
     tls.certificate,
+    migratorsLogin.secret,
     guards.checkVolumes(scope),
   ];
   const created = { credentials, configuration, remotes, tls, backupResult, copyResult };

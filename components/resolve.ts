@@ -7,7 +7,13 @@ import { checkDaemonVersions, resolveDaemons, getDaemonSettings } from "./daemon
 import { resolveDatabase } from "./database";
 import { checkFederation, resolveFederation } from "./federation";
 import { resolveEnrollment, resolveHypervisors, resolveRecovery } from "./hypervisors";
-import { resolveContainerLimits, resolveImage, resolveScheduling, versionRule } from "./image";
+import {
+  resolveContainerLimits,
+  resolveImage,
+  resolvePackageLogin,
+  resolveScheduling,
+  versionRule,
+} from "./image";
 import { resolveInternetProxy } from "./internetProxy";
 import { checkAnnotations, checkLabels, createNamespaceRule } from "./kubernetes";
 import { checkLogin, resolveLogin } from "./login";
@@ -72,10 +78,13 @@ type SettingName = "name" | "configurationChanges" | Exclude<keyof OpenNebulaArg
 function resolveArguments(problems: Problems, name: string, args: OpenNebulaArgs) {
   const hasReplicas = (args.replicas ?? 1) > 1;
   const vmBackup = resolveVmBackup(problems, args.vmBackup, args);
+  const packageLogin = resolvePackageLogin(problems, args.packageLogin);
+  const image = resolveImage(problems, args.image, args.version, packageLogin?.repository);
   return {
     name,
     version: args.version,
-    image: resolveImage(problems, args.image, args.version),
+    image,
+    packageLogin,
     scheduling: resolveScheduling(problems, args.scheduling),
     containerLimits: resolveContainerLimits(problems, args.containerLimits),
     services: resolveDaemons(problems, args.services),
@@ -86,7 +95,7 @@ function resolveArguments(problems: Problems, name: string, args: OpenNebulaArgs
     configurationChanges: resolveSettingList(problems, args.settings, hasReplicas),
     remotes: [...resolveRemotes(problems, args.remotes), ...buildVmBackupCaFiles(vmBackup)],
     hypervisors: resolveHypervisors(problems, args.hypervisors, findDeclaredDrivers(args.settings)),
-    enrolment: resolveEnrollment(problems, args.enrolment, args.image?.build),
+    enrolment: resolveEnrollment(problems, args.enrolment, image.build, packageLogin),
     recovery: resolveRecovery(problems, args.recovery),
     encryptMonitoring: args.encryptMonitoring ?? false,
     login: resolveLogin(problems, args.login, args),

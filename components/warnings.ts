@@ -2,7 +2,7 @@ import { getExposedBackupsWarning } from "./backupReplication";
 import { warnAboutUnknownSettings } from "./configuration";
 import { getDaemonSettings, listEnabledDaemons } from "./daemons";
 import { getRecoveryWarnings } from "./hypervisors";
-import { splitNameAndTag, warnAboutUntestedVersion } from "./image";
+import { isLoginFor, splitNameAndTag, warnAboutUntestedVersion } from "./image";
 import { getDuplicateIssuerWarnings } from "./login";
 import {
   hasExternalAddress,
@@ -37,6 +37,7 @@ export function collectWarnings(settings: Settings): string[] {
     listDaemonWarnings(settings),
     getRecoveryWarnings(settings),
     checkPackageKeyUrls(settings),
+    checkPackageLogin(settings),
     checkImageTagVersion(settings),
     warnAboutUntestedVersion(settings.version),
     getDuplicateIssuerWarnings(settings.login?.saml),
@@ -61,7 +62,7 @@ function checkPackageKeyUrls({ image, enrolment }: Settings): string[] {
   const hostsKey = enrolment.packageKey === imageKey ? undefined : enrolment.packageKey;
   const urls = { "image.build.packageKey": imageKey, "enrolment.packageKey": hostsKey };
   return Object.entries(urls).flatMap(([property, url]) =>
-    url !== undefined && /^http:\/\/(?!localhost\b|127\.)/i.test(url)
+    url !== undefined && isUnencrypted(url)
       ? formatViolation(
           property,
           url,
@@ -69,6 +70,32 @@ function checkPackageKeyUrls({ image, enrolment }: Settings): string[] {
         )
       : [],
   );
+}
+
+function checkPackageLogin({
+  packageLogin: login,
+  image,
+  enrolment,
+}: Settings): string | undefined {
+  if (login === undefined) return undefined;
+  const format = (violation: string) =>
+    formatViolation("packageLogin.repository", login.repository, violation);
+  if (
+    image.build &&
+    !isLoginFor(login, image.build.packageRepository) &&
+    !enrolment.needsPackageLogin
+  ) {
+    return format(
+      "differs from the `packageRepository` of both `image.build` and `enrolment`, so neither uses the login. Set it to the repository that requires the login.",
+    );
+  }
+  return isUnencrypted(login.repository)
+    ? format("receives the login unencrypted. Use an https URL.")
+    : undefined;
+}
+
+function isUnencrypted(url: string): boolean {
+  return /^http:\/\/(?!localhost\b|127\.)/i.test(url);
 }
 
 // Returns true for a cluster-internal `hostname`. A short name doesn't count, as hypervisors may resolve it.

@@ -29,7 +29,10 @@ ARG OPENNEBULA_KEY=https://downloads.opennebula.io/repo/repo2.key
 ARG OPENNEBULA_PUBLIC
 
 # In one layer, which keeps nothing of the files that are deleted at the end.
-COPY build /tmp/build/
+# A repository login arrives as the build argument FTP_PROXY=package-login:USER:PASSWORD. Pulumi's Docker provider can't pass build
+# secrets, and proxy arguments are the only ones that Docker omits from the image history and the cache key. Never declare FTP_PROXY
+# with ARG, which would record the login: https://docs.docker.com/reference/dockerfile/#predefined-args
+COPY build caretaker/enrolment/package-login /tmp/build/
 COPY --from=packages /packages /tmp/build/daemons
 RUN bash /tmp/build/install
 

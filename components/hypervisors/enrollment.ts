@@ -1,8 +1,13 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type KeyRotationSettings, isRotatingKeys } from "../credentials";
-import type { Runtime } from "../image";
-import { buildAutonamedMetadata, getLookupOptions, type Scope } from "../kubernetes";
+import { packageLoginMount, type Runtime } from "../image";
+import {
+  buildAutonamedMetadata,
+  buildSecretVolume,
+  getLookupOptions,
+  type Scope,
+} from "../kubernetes";
 import { type ExposeSettings, isExternal } from "../network";
 import { auto, isDeferred, mapInput } from "../validation";
 import {
@@ -66,14 +71,16 @@ export function enrollHypervisors(
   warnAboutDeferredHosts(settings);
   const { name, opts } = scope;
   const metadata = buildAutonamedMetadata(scope, enrollmentComponent);
-  const data = { "hypervisors.json": buildEnrollmentPlan(settings, frontEnd) };
+  const { login, needsPackageLogin } = settings.enrolment;
+  const packageLogin = login && needsPackageLogin ? runtime.packageLoginSecret : undefined;
+  const data = { "hypervisors.json": buildEnrollmentPlan(settings, frontEnd, packageLogin) };
   const plan = new k8s.core.v1.ConfigMap(`${name}-hypervisors`, { metadata, data }, opts);
   const result = new k8s.core.v1.ConfigMap(`${name}-hypervisors-result`, { metadata }, opts);
-  const { login } = settings.enrolment;
   const volume = login && createLoginVolume(scope, enrollmentComponent, login);
   const previousKeys = frontEnd.credentials.previousSshKeys;
   const keys = [
     ...(volume ? [volume] : []),
+    ...(packageLogin ? [buildSecretVolume(packageLoginMount.name, packageLogin)] : []),
     ...(previousKeys.length > 0
       ? [createPreviousKeysVolume(scope, enrollmentComponent, previousKeys)]
       : []),

@@ -16,7 +16,7 @@ import { type FrontEnd, buildSshClientEnv, sshClientMounts, buildSshClientVolume
 import { getIfKnown, mapInput } from "../validation";
 import type { EnrollmentSettings } from "./enrollmentSettings";
 import type { RecoverySettings } from "./fencing/settings";
-import { buildHostSetupScript } from "./hostSetupScript";
+import { buildHostSetupScript, buildPackageSourceVariables } from "./hostSetupScript";
 import { type HypervisorSettings, defaultSshPort } from "./settings";
 import { buildKeysMount } from "./sshKeysAndPatchCronJob";
 
@@ -45,6 +45,7 @@ export interface EnrollmentJobSettings {
 export function buildEnrollmentPlan(
   { version, hypervisors, enrolment, recovery, monitorPort }: Omit<EnrollmentJobSettings, "tproxy">,
   { network, credentials }: Pick<EnrollmentDependencies, "network" | "credentials">,
+  packageLoginSecret?: pulumi.Output<string>,
 ): pulumi.Output<string> {
   const { ssh, host } = credentials;
   const { onFailure, timeoutSeconds, preflight, updatesAtOnce, login } = enrolment;
@@ -65,6 +66,11 @@ export function buildEnrollmentPlan(
         version,
         ...(lease && { lease }),
         script: buildHostSetupScript({ version, ...enrolment, lease }, network, credentials),
+        packageSource: {
+          variables: buildPackageSourceVariables({ version, ...enrolment }),
+          // The Secret's name changes with the login, so the Job can tell which hosts have an outdated login.
+          ...(packageLoginSecret && { revision: packageLoginSecret }),
+        },
       },
     }),
     hostname: omitAutoAddress(network.hostname),
@@ -99,7 +105,7 @@ interface JobObjects {
   readonly plan: k8s.core.v1.ConfigMap;
   readonly result: k8s.core.v1.ConfigMap;
   readonly attempt: pulumi.Output<number>;
-  /** Volumes with the host login key, and with previous keys that hypervisors may trust after a restore. */
+  /** Volumes with the host login key, the package login, and keys that hypervisors may trust after a restore. */
   readonly keys: readonly k8s.types.input.core.v1.Volume[];
 }
 

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { privateKeyInput } from "../credentials";
 import { FailurePolicy } from "../daemons";
-import { checkPackageUrl, officialPackages } from "../image";
+import { checkPackageUrl, isLoginFor, officialPackages, type PackageLoginSettings } from "../image";
 import {
   checkFields,
   type Problems,
@@ -40,7 +40,7 @@ export interface Enrolment {
   login?: HostLogin;
   /** Number of hosts that are upgraded concurrently, from 1 to 100. Their VMs keep running. Default: 1. */
   updatesAtOnce?: number;
-  /** Base URL of the hosts' package repository. Default: that of `image.build`, or the official repository. */
+  /** Base URL of the hosts' package repository. Default: that of `image.build` or `packageLogin`, or the Community Edition's repository. */
   packageRepository?: string;
   /** URL of the package repository's signing key. Default: the key of `image.build`, or the official key. */
   packageKey?: string;
@@ -51,6 +51,8 @@ export interface EnrollmentSettings extends WithDefaults<
   "timeoutSeconds" | "preflight" | "updatesAtOnce" | "packageRepository" | "packageKey"
 > {
   readonly login?: Required<HostLogin>;
+  /** True if the hosts' package repository requires `packageLogin`. */
+  readonly needsPackageLogin: boolean;
 }
 
 /** Validates `enrolment` and applies its defaults. `packages` is the package source of the image build. */
@@ -58,8 +60,13 @@ export function resolveEnrollment(
   problems: Problems,
   { login, ...enrollment }: Enrolment = {},
   packages: Pick<Enrolment, "packageRepository" | "packageKey"> = {},
+  packageLogin?: PackageLoginSettings,
 ): EnrollmentSettings {
-  const { packageRepository, packageKey } = { ...officialPackages, ...packages };
+  const { packageRepository, packageKey } = {
+    ...officialPackages,
+    ...(packageLogin && { packageRepository: packageLogin.repository }),
+    ...packages,
+  };
   const defaults = { timeoutSeconds: 300, preflight: false, updatesAtOnce: 1 };
   const settings = { ...defaults, packageRepository, packageKey, ...enrollment };
   for (const key of ["packageRepository", "packageKey"] as const) {
@@ -71,6 +78,7 @@ export function resolveEnrollment(
       timeoutSeconds: wholeNumberRule("a timeout", 10, 3600, "seconds"),
       updatesAtOnce: wholeNumberRule("a number of hosts", 1, 100),
     }),
+    needsPackageLogin: isLoginFor(packageLogin, settings.packageRepository),
     ...(login && { login: resolveLogin(problems, login) }),
   };
 }

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import type { FrontEndSecrets } from "../credentials";
+import { removeTrailingSlashes } from "../image";
 import type { Addresses } from "../network";
 import { packageRoot } from "../util";
 import { auto } from "../validation";
@@ -12,6 +13,8 @@ export interface HostPackageSource {
   readonly version: string;
   readonly packageRepository: string;
   readonly packageKey: string;
+  /** True if the repository requires a login. The script never contains the login, and reads OPENNEBULA_PACKAGE_LOGIN. */
+  readonly needsPackageLogin?: boolean;
 }
 
 export interface HostSetupOptions extends HostPackageSource {
@@ -56,18 +59,36 @@ export function buildPackageInstallScript(source: HostPackageSource): string {
   return `${assembleScript(source, {}, [])}\nset -eu\ncarry_on install_hypervisor\n`;
 }
 
+/** Returns the shell variables that docker/caretaker/enrolment/package-source reads. */
+export function buildPackageSourceVariables({
+  version,
+  packageRepository,
+  packageKey,
+  needsPackageLogin,
+}: HostPackageSource): Record<string, string> {
+  return {
+    version,
+    repository: removeTrailingSlashes(packageRepository),
+    repository_key: packageKey,
+    needs_login: needsPackageLogin === true ? "yes" : "no",
+  };
+}
+
 function assembleScript(
-  { version, packageRepository, packageKey }: HostPackageSource,
+  source: HostPackageSource,
   extraVariables: Readonly<Record<string, string>>,
   files: readonly string[],
 ): string {
   const directory = join(packageRoot(), "docker/caretaker/enrolment");
-  const repository = packageRepository.replace(/\/+$/, "");
-  const variables = { version, repository, repository_key: packageKey, ...extraVariables };
+  const variables = { ...buildPackageSourceVariables(source), ...extraVariables };
   const lines = Object.entries(variables).map(([name, value]) => `${name}=${shellQuote(value)}`);
-  const scripts = ["host-packages", "hypervisor-packages", ...files].map((file) =>
-    readFileSync(join(directory, file), "utf8").replaceAll("\r\n", "\n"),
-  );
+  const scripts = [
+    "host-packages",
+    "package-login",
+    "package-source",
+    "hypervisor-packages",
+    ...files,
+  ].map((file) => readFileSync(join(directory, file), "utf8").replaceAll("\r\n", "\n"));
   return ["#!/bin/sh", ...lines, ...scripts].join("\n");
 }
 

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { listOptInDaemons, checkLimits, type DaemonSettings } from "../daemons";
 import type { Scope } from "../kubernetes";
 import { parseQuantity, getIfKnown, mapInput, type Problems } from "../validation";
+import { createPackageLoginSecret, type PackageLoginSettings } from "./packageLogin";
 import { architectureLabel, getImageArchitecture, type Scheduling } from "./podSchedulingSettings";
 import type { ProxySettings } from "./proxyEnvironment";
 import { createImage, type ImageSettings } from "./resolveAndBuildImage";
@@ -21,12 +22,15 @@ export interface Runtime extends Pick<ImageSettings, "pullPolicy" | "pullSecrets
   /** CPU architecture of the image. Undefined if it is unknown or the user selects nodes by architecture. */
   readonly architecture: string | undefined;
   readonly containerLimits: ContainerLimits;
+  /** Name of the Secret that holds `packageLogin`. Undefined without that input. */
+  readonly packageLoginSecret?: pulumi.Output<string>;
 }
 
 /** Settings that determine the image and where its containers run. */
 export interface RuntimeSettings extends DaemonSettings {
   readonly image: ImageSettings;
   readonly scheduling: Scheduling;
+  readonly packageLogin: PackageLoginSettings | undefined;
   readonly internetProxy: ProxySettings | undefined;
   readonly containerLimits: ContainerLimits;
 }
@@ -34,14 +38,29 @@ export interface RuntimeSettings extends DaemonSettings {
 /** Builds the image or uses an existing one, and returns the settings for its containers. */
 export function createRuntime(
   scope: Scope,
-  { image, scheduling, containerLimits, internetProxy, ...daemons }: RuntimeSettings,
+  {
+    image,
+    scheduling,
+    containerLimits,
+    internetProxy: proxy,
+    packageLogin: login,
+    ...daemons
+  }: RuntimeSettings,
   addedRoles: readonly string[] = [],
 ): Runtime {
   const { pullPolicy, pullSecrets } = image;
   const roles = [...listOptInDaemons(daemons).map(({ name }) => name), ...addedRoles];
-  const reference = createImage(scope, image, roles, internetProxy);
+  const reference = createImage(scope, image, roles, { proxy, login });
   const architecture = getImageArchitecture(image, scheduling, scope.version);
-  return { image: reference, pullPolicy, pullSecrets, scheduling, architecture, containerLimits };
+  return {
+    image: reference,
+    pullPolicy,
+    pullSecrets,
+    scheduling,
+    architecture,
+    containerLimits,
+    packageLoginSecret: login && createPackageLoginSecret(scope, login),
+  };
 }
 
 /** Builds a container that runs one entrypoint command (`role`) of the front-end image. */

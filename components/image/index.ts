@@ -2,7 +2,6 @@
 export { buildFrontEndAffinity, resolveScheduling, type Scheduling } from "./podSchedulingSettings";
 export * from "./baseContainerAndPodSpec";
 export {
-  checkPackageUrl,
   type Image,
   type ImageBuild,
   officialPackages,
@@ -10,6 +9,17 @@ export {
   resolveImage,
 } from "./resolveAndBuildImage";
 export * from "./jobSpecs";
+export {
+  checkPackageUrl,
+  createMigratorsLogin,
+  enterpriseRepository,
+  isLoginFor,
+  type PackageLogin,
+  packageLoginMount,
+  type PackageLoginSettings,
+  removeTrailingSlashes,
+  resolvePackageLogin,
+} from "./packageLogin";
 export { buildProxyVariables } from "./proxyEnvironment";
 export { findPublishedImage } from "./publishedImages";
 export { imageReferenceRule, splitNameAndTag, versionRule } from "./referenceValidation";

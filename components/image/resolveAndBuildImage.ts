@@ -8,10 +8,15 @@ import {
   objectNameRule,
   type Problems,
   type Rule,
-  urlRule,
   type WithDefaults,
 } from "../validation";
 import { type BuildContext, getPackagedBuildContext, stageBuildContext } from "./buildContext";
+import {
+  buildLoginArgument,
+  checkPackageUrl,
+  isLoginFor,
+  type PackageLoginSettings,
+} from "./packageLogin";
 import { type ProxySettings, buildProxyVariables } from "./proxyEnvironment";
 import { findPublishedImage } from "./publishedImages";
 import { imageReferenceRule, platformRule, registryRule } from "./referenceValidation";
@@ -36,7 +41,7 @@ export interface ImageBuild {
   password?: pulumi.Input<string>;
   /** Base image: Debian 12 or 13, or Ubuntu 24.04. Default: "debian:12-slim". */
   baseImage?: string;
-  /** Base URL of OpenNebula's package repository or of a mirror. Default: the official repository. */
+  /** Base URL of OpenNebula's package repository or of a mirror. Default: `packageLogin.repository`, or the Community Edition's repository. */
   packageRepository?: string;
   /** URL of the package repository's signing key. Default: the official key. */
   packageKey?: string;
@@ -82,6 +87,7 @@ export function resolveImage(
   problems: Problems,
   { reference: userReference, build, ...pullSettings }: Image = {},
   version = "",
+  packageRepository = officialPackages.packageRepository,
 ): ImageSettings {
   const isOmitted = userReference === undefined && build === undefined;
   const reference = isOmitted ? findPublishedImage(version) : userReference;
@@ -102,7 +108,7 @@ export function resolveImage(
   const rules = { pullSecrets: objectNameRule, reference: imageReferenceRule };
   return {
     ...checkFields(problems, "image", settings, rules),
-    build: build && resolveBuild(problems, build),
+    build: build && resolveBuild(problems, { packageRepository, ...build }),
   };
 }
 
@@ -135,7 +141,7 @@ export function createImage(
   { name, version, opts }: Pick<Scope, "name" | "version" | "opts">,
   { build, reference }: ImageSettings,
   roles: readonly string[],
-  proxy: ProxySettings | undefined,
+  { proxy, login }: { proxy: ProxySettings | undefined; login: PackageLoginSettings | undefined },
 ): pulumi.Output<string> {
   if (build === undefined) return pulumi.output(reference ?? "");
   const { registry, username, password } = build;
@@ -148,7 +154,11 @@ export function createImage(
       build: {
         context: stageBuildContext(context, process.cwd()),
         // Docker excludes the proxy arguments from the image history and the build cache.
-        args: { ...buildArgs, ...(proxy && buildProxyVariables(proxy, "localhost,127.0.0.1")) },
+        args: {
+          ...buildArgs,
+          ...(proxy && buildProxyVariables(proxy, "localhost,127.0.0.1")),
+          ...(login && isLoginFor(login, build.packageRepository) && buildLoginArgument(login)),
+        },
         platform: build.platform,
         builderVersion: docker.BuilderVersion.BuilderBuildKit,
         network: build.network,
@@ -201,12 +211,3 @@ const registryPasswordRule: Rule<string> = (value) =>
   value === ""
     ? "is empty. Set the registry's password or token, or omit the property."
     : undefined;
-
-/** Validates a package URL. Rejects credentials without printing them: hosts and the image history expose the URL. */
-export function checkPackageUrl(problems: Problems, property: string, url: string): void {
-  const { username, password } = URL.canParse(url) ? new URL(url) : { username: "", password: "" };
-  const hasCredentials = username + password !== "";
-  const credentialsRule: Rule<string> = () =>
-    "contains credentials, which other users could read. Use a mirror that requires none.";
-  problems.check(property, url, hasCredentials ? credentialsRule : urlRule, hasCredentials);
-}

@@ -7,6 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 const minApiVersions: Readonly<Record<string, number>> = {
   "backup.copy": 2,
   "hypervisors.sshPort": 2,
+  packageLogin: 4,
   recovery: 2,
   "recovery.lease": 3,
   "restore.asOf": 2,

@@ -1,5 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { packageLoginMount, type Runtime } from "../image";
+import { buildSecretVolume } from "../kubernetes";
 import { imageApiVersionFile } from "./checkImageApiVersion";
 
 type Volume = k8s.types.input.core.v1.Volume;
@@ -48,6 +50,12 @@ export const preflightExitCode = 66;
 /** Script in a published image that prints why it can't download the database migrators. Other images include them. */
 const migratorsScript = "/usr/local/lib/opennebula-kubernetes/database/reach-migrators";
 
+/** Script that fails if the repository rejects `packageLogin`. Older images lack it, and fail the API version check. */
+const loginScript = "/usr/local/lib/opennebula-kubernetes/identity/check-package-login";
+
+const loginCheck = `
+[ ! -r ${loginScript} ] || bash ${loginScript} || exit ${preflightExitCode}`;
+
 const mountPath = "/needs";
 
 // Script that waits up to 120 s for each required Secret or ConfigMap key, because this update may create it later and
@@ -78,7 +86,7 @@ export interface ObjectCheck {
 }
 
 /** Builds a check that fails with an error message if a required Secret or ConfigMap key is missing. */
-export function buildObjectCheck(settings: RequiredObjectSettings): ObjectCheck {
+function buildKeyCheck(settings: RequiredObjectSettings): ObjectCheck {
   const required = listRequiredKeys(settings);
   const command = ["sh", "-c", script, "sh"];
   if (required.length === 0) return { command, args: [], volumes: [], volumeMounts: [] };
@@ -92,6 +100,21 @@ export function buildObjectCheck(settings: RequiredObjectSettings): ObjectCheck 
       { name: "needs", projected: { defaultMode: 0o440, sources: required.map(toProjection) } },
     ],
     volumeMounts: [{ name: "needs", mountPath, readOnly: true }],
+  };
+}
+
+/** Builds the preflight container's checks: of the required keys, and of `packageLogin` if that input is set. */
+export function buildObjectCheck(
+  settings: RequiredObjectSettings,
+  { packageLoginSecret }: Pick<Runtime, "packageLoginSecret">,
+): ObjectCheck {
+  const check = buildKeyCheck(settings);
+  if (packageLoginSecret === undefined) return check;
+  return {
+    ...check,
+    command: ["sh", "-c", loginCheck + script, "sh"],
+    volumes: [...check.volumes, buildSecretVolume(packageLoginMount.name, packageLoginSecret)],
+    volumeMounts: [...check.volumeMounts, packageLoginMount],
   };
 }
 

@@ -19,6 +19,6 @@ export function findMigratorsFailure(
   if (reason === undefined || compareVersions(from, to) >= 0) return undefined;
   return (
     `version: the published image doesn't include the database migrators from ${from} to ${to}, and the cluster can't reach ` +
-    `OpenNebula's repository (${reason}). Allow egress to the repository, or build a custom image with \`image.build\`. ${noPodStopped}`
+    `OpenNebula's repository (${reason}). Allow egress to the repository, set \`packageLogin\` if it requires a login, or build a custom image with \`image.build\`. ${noPodStopped}`
   );
 }

@@ -33,7 +33,7 @@ export function createPreflightJob(
   settings: PreflightPodSettings,
   args: object,
 ): k8s.batch.v1.Job {
-  const { command, ...check } = buildObjectCheck(settings);
+  const { command, ...check } = buildObjectCheck(settings, runtime);
   const [shell = "", option = "", script = "", ...rest] = command;
   const spec = buildPreflightPodSpec(scope, runtime, settings, {
     ...check,
@@ -86,7 +86,7 @@ export function findJobFailureReason(errors: readonly string[], image: string): 
     matches.find(([, reason]) => reason !== "ContainerStatusUnknown") ?? [];
   if (state === undefined) return undefined;
   // Pass our own error messages on unchanged. They are recognized by the input path with which they start.
-  const isComplete = /^(tls\.certificateSecret|image\.reference|remotes): /.test(text);
+  const isComplete = /^(tls\.certificateSecret|image\.reference|packageLogin|remotes): /.test(text);
   if (isComplete) return `${text.trim()} ${noPodStopped}`;
   const property = text.includes(image) ? "image" : "database.bundled.reference";
   return `${property}: the image can't run in this cluster: ${text.trim().replace(/\.$/, "")}. ${noPodStopped}`;

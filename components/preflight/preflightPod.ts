@@ -120,7 +120,7 @@ function createPod(
     ...waitForOutcome,
     "pulumi.com/timeoutSeconds": String(startTimeoutSeconds),
   };
-  const spec = buildPreflightPodSpec(scope, runtime, settings, buildObjectCheck(settings));
+  const spec = buildPreflightPodSpec(scope, runtime, settings, buildObjectCheck(settings, runtime));
   const explain = onFailure(`${scope.name}-tells-of-quota`, ({ errors }) => {
     if (errors.some(isMissingLimitsError)) void pulumi.log.error(missingLimitsHint);
     if (errors.some(isBarePodRejection)) void pulumi.log.error(barePodHint);

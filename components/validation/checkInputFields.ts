@@ -75,6 +75,8 @@ export const secretInputPaths: readonly string[] = [
   "database.password",
   "keyRotation.formerBackupPassword",
   "image.build.password",
+  "packageLogin.username",
+  "packageLogin.password",
   "enrolment.login.privateKey",
   "recovery.password",
   "vmBackup.repository.s3.accessKeyId",

@@ -37,7 +37,7 @@ export const topics: Readonly<Record<string, readonly Input[]>> = {
     "federation",
     "startTimeoutSeconds",
   ],
-  "Users and credentials": ["login", "credentials", "keyRotation", "showback"],
+  "Users and credentials": ["login", "credentials", "packageLogin", "keyRotation", "showback"],
   "OpenNebula services": ["services", "settings", "timeZone", "metrics"],
   Kubernetes: [
     "namespace",

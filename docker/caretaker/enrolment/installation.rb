@@ -1,6 +1,7 @@
 require_relative 'administrator'
 require_relative 'hosts'
 require_relative 'monitoring'
+require_relative 'package_source'
 require_relative 'report'
 
 module Enrolment
@@ -9,9 +10,12 @@ module Enrolment
   class Installation
     FRONT_END = Gem::Version.new(File.read('/var/lib/one/remotes/VERSION').strip)
 
+    attr_reader :package_source
+
     def initialize(plan, presence)
       @login, @seconds, @presence = plan.login, plan.timeout, presence
       @administrator = Administrator.new(@login.user, @seconds)
+      @package_source = PackageSource.new(@login.package_source, @administrator, presence)
     end
 
     # Returns the reasons, by name, of machines that failed.
@@ -54,7 +58,8 @@ module Enrolment
 
     # The answers, by name.
     def run(names)
-      names.zip(Command.parallel(names) { |name| @administrator.run(name, @login.script) }).to_h
+      script = @package_source.build_login_variables + @login.script
+      names.zip(Command.parallel(names) { |name| @administrator.run(name, script) }).to_h
     end
 
     def failure(name, answer)

@@ -40,8 +40,8 @@ module Enrolment
   end
 
   # Login for preparing and updating machines: a user who is root or may use sudo, the script that runs there, the number of
-  # machines that get a new version at the same time, and whether the script prepares leases.
-  Login = Struct.new(:user, :script, :at_once, :lease)
+  # machines that get a new version at the same time, whether the script prepares leases, and the settings of PackageSource.
+  Login = Struct.new(:user, :script, :at_once, :lease, :package_source)
 
   # Plan that the component has declared.
   class Plan
@@ -54,7 +54,7 @@ module Enrolment
       @on_failure, @lease = given.values_at('onFailure', 'lease')
       # Only the role catch-up has a plan with an empty login.
       @catch_up = given.key?('login') && given['login'].nil?
-      @login = given['login'] && Login.new(*given['login'].fetch_values('user', 'script', 'updatesAtOnce'), given['login']['lease'])
+      @login = given['login'] && Login.new(*given['login'].fetch_values('user', 'script', 'updatesAtOnce'), *given['login'].values_at('lease', 'packageSource'))
       @hypervisors = given.fetch('hosts').map { |host| Hypervisor.new(host) }
       @monitor, @onegate = given.fetch_values('monitor', 'onegate').map { |each| Endpoint.new(each['address'].to_s, Integer(each.fetch('port'))) }
       @hostname = Endpoint.new(given['hostname'].to_s, 22)

@@ -1,6 +1,7 @@
 require_relative '../runtime/command'
 require_relative 'former_keys'
 require_relative 'numbers'
+require_relative 'package_source'
 
 module Enrolment
   # Finds out which hosts let oneadmin in, and reads the version of OpenNebula's package there, and whether leases were prepared. A host
@@ -88,6 +89,10 @@ module Enrolment
       text && Gem::Version.new(text)
     end
 
+    def package_login_revision(name)
+      PackageSource.parse_revision(@answers.fetch(name).out)
+    end
+
     # What the hosts have said that let oneadmin in.
     def answers
       @answers.each_value.select(&:success?).map(&:out)
@@ -98,7 +103,7 @@ module Enrolment
     # One that was away while the front-end's key changed gets the present one by a former one.
     def ask(name, tries)
       # `echo` ends the line with the package version, because the other facts must each start a line.
-      look = -> { Command.ssh(name, "#{VERSION}; echo; #{LEASE}; #{Numbers::LOOK}", tries: tries) }
+      look = -> { Command.ssh(name, "#{VERSION}; echo; #{PackageSource::PROBE}; #{LEASE}; #{Numbers::LOOK}", tries: tries) }
       answer = look.call
       answer.refused? && FormerKeys.bring(name) ? look.call : answer
     end

@@ -55,6 +55,7 @@ module Enrolment
       @failures.merge!(@installation.prepare) if @installation
       return unless paths_work?
 
+      @installation&.package_source&.remove(leaving.map(&:name))
       remove(leaving)
       spare_disks
       declare(hosts)
@@ -63,6 +64,7 @@ module Enrolment
       # What has failed before is the cause.
       @failures = Monitoring.new(@presence.declared.map(&:name), @plan.timeout).await.merge(@failures)
       update if @installation
+      update_package_logins if @installation
       # Without `recovery`, no pod does it.
       Recovery::Leases.new(Oned.new(port: 2633)).give_back if !@plan.lease? && Hosts.new.any?(&:leased?)
     end
@@ -192,6 +194,12 @@ module Enrolment
       (due - @failures.keys).select { |name| @installation.outdated?(name) }.each do |name|
         missed[name] = "stays on OpenNebula #{@presence.version(name)} because #{@failures.keys.join(', ')} failed"
       end
+    end
+
+    # Skips hosts that await their upgrade: their package source must stay at their version until then.
+    def update_package_logins
+      names = @presence.declared.map(&:name).select { |name| @presence.there?(name) && !@installation.outdated?(name) }
+      @failures.merge!(@installation.package_source.update(names - @failures.keys))
     end
 
     # All hosts need the settings and the front-end's keys, also hosts that aren't declared. A host that is away gets them

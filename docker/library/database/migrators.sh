@@ -2,6 +2,8 @@
 # OpenNebula's migrators of the database. Their license forbids passing copies on, so a published image has none: there, the
 # folders in which onedb looks are links to MIGRATORS.
 
+load identity/package-login
+
 readonly MIGRATORS=/run/one/migrators
 readonly MIGRATORS_PACKAGE=opennebula-migration
 
@@ -11,11 +13,12 @@ has_migrators() {
 
 # own_apt FOLDER COMMAND...: without root, and with OpenNebula's repository alone, whose signature it checks
 own_apt() {
-  local folder=$1
+  local folder=$1 sources
   mkdir -p "$folder"/{lists,archives}/partial
+  sources=$(prepare_image_source "$folder") || return
   (cd "$folder" && apt-get -qq -o Debug::NoLocking=1 -o APT::Sandbox::User= -o Acquire::Retries=2 -o Acquire::http::Timeout=20 \
     -o Acquire::https::Timeout=20 -o Dir::State::Lists="$folder/lists" -o Dir::Cache="$folder" \
-    -o Dir::Etc::SourceList=/etc/apt/sources.list.d/opennebula.list -o Dir::Etc::SourceParts=/dev/null "${@:2}")
+    -o Dir::Etc::netrc="$folder/auth.conf" -o Dir::Etc::SourceList="$sources" -o Dir::Etc::SourceParts=/dev/null "${@:2}")
 }
 
 # fetch_migrators: gets the migrators of this image's OpenNebula from its own repository; the reason of a failure is in

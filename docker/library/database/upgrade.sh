@@ -27,7 +27,7 @@ upgrade() {
     stop "\`onedb version\` didn't report the current and required database versions: $(cause "$TMPDIR/onedb.log")"
   say "the database is of OpenNebula $FROM, and this image's is $TO: upgrading it"
   fetch_migrators ||
-    stop "the database is from OpenNebula $FROM, and downloading the migrators for $TO from the OpenNebula repository failed ($(apt_cause "$TMPDIR/apt.log")). The database is as it was. Allow egress from the pod to the repository, or build a custom image (image.build), which includes the migrators."
+    stop "the database is from OpenNebula $FROM, and downloading the migrators for $TO from the OpenNebula repository failed ($(apt_cause "$TMPDIR/apt.log")). The database is as it was. Allow egress from the pod to the repository, set packageLogin if it requires a login, or build a custom image (image.build), which includes the migrators."
   DUMP=$DUMPS/before-upgrade-$FROM-to-$TO.$kind
   (umask 077 && mkdir -p "$SCRATCH" "$DUMPS")
   if uses_mysql; then upgrade_server; else upgrade_file; fi

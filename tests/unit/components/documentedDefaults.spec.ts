@@ -49,6 +49,7 @@ const minimalInputs: readonly OpenNebulaArgs[] = [
     ...base,
     expose: { type: ServiceType.LoadBalancer },
     tproxy: {},
+    packageLogin: { username: "customer", password },
     database: { bundled: {} },
     backup: { repository: s3, copy },
     vmBackup: { repository: s3, copy },

@@ -71,6 +71,13 @@ const features: readonly Feature[] = [
     loss: "enabled",
   },
   {
+    groups: ["packageLogin"],
+    objects: /^-(package|migrators)-login$/,
+    enabled: ["OpenNebula's packages are downloaded with a login"],
+    disabled: ["OpenNebula's packages are downloaded without a login"],
+    changes: { "": ["the package repository's login is updated"] },
+  },
+  {
     groups: ["metrics"],
     objects: /^-(metrics|alerts|dashboard)$/,
     enabled: ["Prometheus metrics, alerts and a dashboard are enabled"],

@@ -57,7 +57,9 @@ describe("the enrollment plan", () => {
     const { privateKey } = sampleKeys.openssh;
     const enrolment = { login: { privateKey, user: "admin" }, updatesAtOnce: 5 };
     const deployment = await deploy({ ...withHypervisors, enrolment });
-    const { script, ...login } = getAt(getEnrollmentPlan(deployment), "login") as JsonObject;
+    const plan = getEnrollmentPlan(deployment);
+    const { script, packageSource, ...login } = getAt(plan, "login") as JsonObject;
+    expect(packageSource).to.have.all.keys("variables");
     expect(login).to.deep.equal({ user: "admin", updatesAtOnce: 5, version: "7.4.0" });
     expect(script).to.equal(await resolveOutput(deployment.result.hostScript));
     const { revealedInputs } = getOnlyResource(

@@ -147,6 +147,7 @@ const featureGroups = [
   "ingress",
   "internetProxy",
   "metrics",
+  "packageLogin",
   "recovery",
   "restore",
   "tproxy",

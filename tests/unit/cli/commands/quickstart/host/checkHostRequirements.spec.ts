@@ -138,7 +138,7 @@ describe("the preflight checks of quickstart", () => {
 
   it("accept exactly the Debian and Ubuntu releases of the hypervisor's installation script", () => {
     const script = readFileSync(
-      join(projectRoot, "docker/caretaker/enrolment/hypervisor-packages"),
+      join(projectRoot, "docker/caretaker/enrolment/package-source"),
       "utf8",
     );
     const supported = new Set(script.match(/(debian|ubuntu)\/[\d.]+/g));
