@@ -13,6 +13,8 @@ import { dirname, join, resolve } from "node:path";
 import { option } from "../../lib/args/commandSpec";
 import { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
+import { findStackBackend } from "../../lib/pulumi/connectStackAndCluster";
+import { decryptBuildArguments } from "../../lib/pulumi/evaluateWithSecrets";
 import {
   jsonOption,
   type StackOptions,
@@ -71,10 +73,21 @@ function hasOtherFiles(directory: string): boolean {
 async function writeAtomically(
   out: string,
   options: StackOptions,
-  { pulumi, execOptions: { env }, evaluate, log }: CommandContext,
+  context: CommandContext,
 ): Promise<BundleManifest> {
+  const {
+    pulumi,
+    execOptions: { env },
+    evaluate,
+    log,
+  } = context;
   const { cwd: project, stack: stackName } = options;
-  const stack = await evaluate(options);
+  const desired = await evaluate(options);
+  const getBackend = () => findStackBackend(options, context);
+  const stack = {
+    ...desired,
+    images: await decryptBuildArguments(desired.images, options, env, getBackend),
+  };
   mkdirSync(dirname(out), { recursive: true });
   const directory = mkdtempSync(`${out}.partial-`);
   chmodSync(directory, 0o755);

@@ -179,6 +179,11 @@ async function checkImage(facts: Facts): Promise<string[]> {
   if (options.image !== undefined || isPublished || !(await needsImage(config, cluster, host))) {
     return [];
   }
+  if (`${prefix}:packageLogin` in config) {
+    return [
+      "`quickstart` builds only Community Edition images. With `packageLogin`, set `image.build` in the stack configuration, or pass --image.",
+    ];
+  }
   const docker = await findDockerProblem(host.shell, facts.env);
   const problems = docker === undefined ? [] : [`The front-end's image has to be built. ${docker}`];
   try {
@@ -218,7 +223,9 @@ async function listDownloadWarnings(facts: Facts): Promise<string[]> {
   const release = `${repository.replace(/\/+$/, "")}/${version}/${system.replace(" ", "/")}/dists/stable/Release`;
   const needsAppliance = options.disk === undefined && !("quickstart:network" in config);
   const [packages, marketplace] = await Promise.all([
-    hasPackages(host).then((isInstalled) => (isInstalled ? undefined : tryDownload(host, release))),
+    hasPackages(host).then((isInstalled) =>
+      isInstalled || `${prefix}:packageLogin` in config ? undefined : tryDownload(host, release),
+    ),
     needsAppliance ? tryDownload(host, "https://marketplace.opennebula.io/appliance") : undefined,
   ]);
   return [

@@ -179,7 +179,11 @@ async function deploy(context: QuickstartContext): Promise<void> {
   await waitForLock(options.stack, cli, () => settings.unlock());
   const usesProxyFor = (url: string) => getProxyUrl(url, cli.execOptions.env) !== undefined;
   await configureAptProxy(host, settings, usesProxyFor);
-  const packages = installPackages(host, settings).catch((error: unknown) => {
+  // Only `up` can pass `packageLogin` to the host, and installs the packages itself.
+  const installation = settings.has(`${prefix}:packageLogin`)
+    ? Promise.resolve()
+    : installPackages(host, settings);
+  const packages = installation.catch((error: unknown) => {
     cli.log(
       `  The hypervisor's packages aren't installed yet, so \`up\` retries: ${getErrorMessage(error)}`,
     );

@@ -2,6 +2,7 @@ import { componentType } from "../../../components/util";
 import { formatResourceDiffs } from "../../lib/plan/render/formatStepsAndDiffs";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import type { DesiredState } from "../../lib/pulumi/evaluateDesiredState";
+import { decryptBuildArguments } from "../../lib/pulumi/evaluateWithSecrets";
 import { clearInterruptedJobs } from "../../lib/pulumi/state/readStackState";
 import { UsageError } from "../../lib/util/errors";
 import { hasEventLog } from "./buildPulumiFlags";
@@ -99,7 +100,16 @@ async function prepareUpdate(
   desired: DesiredState | undefined,
   context: CommandContext,
 ): Promise<void> {
-  await loadLocalImages(upContext, desired, context);
+  const { backend } = upContext;
+  const { cwd, env } = context.execOptions;
+  const local = desired?.images.filter(({ push }) => !push) ?? [];
+  const images = await decryptBuildArguments(
+    local,
+    { stack: backend.stack, cwd, program: undefined },
+    env,
+    () => Promise.resolve(backend),
+  );
+  await loadLocalImages(upContext, desired && { ...desired, images }, context);
   if (upContext.isInterrupted && (await clearInterruptedJobs(upContext.backend)) > 0) {
     context.log(
       "The previous command was interrupted while a Job was running. The Job will run again.",

@@ -4,6 +4,7 @@ import { commandName } from "../../lib/args/parse";
 import { formatSunstoneLogin, forwardSunstone } from "../../lib/frontend/sunstonePortForward";
 import type { CommandResult } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/connectStackAndCluster";
+import { decryptBuildArguments } from "../../lib/pulumi/evaluateWithSecrets";
 import {
   jsonOption,
   type StackOptions,
@@ -54,8 +55,9 @@ export const runTwin = createStackCommand(spec, async (options, context) => {
     context.log(`${other.name} belongs to another run, which was interrupted or is still running.`);
   }
   const execOptions = { ...context.execOptions, cwd: options.cwd };
+  const images = await decryptBuildArguments(stack.images, options, execOptions.env, () => backend);
   await runInterruptible(context.log, (session) =>
-    ensureCloneImages(stack, targets, execOptions, session, cluster),
+    ensureCloneImages({ ...stack, images }, targets, execOptions, session, cluster),
   );
   context.log(`Stack "${options.stack}": creating a clone in ${cluster.name}.`);
   const forecasts: Record<string, UpgradeTestResult> = {};

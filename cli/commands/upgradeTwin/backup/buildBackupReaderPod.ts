@@ -1,17 +1,16 @@
 import { randomBytes } from "node:crypto";
-import { evaluateProgram } from "../../../lib/evaluate/evaluateProgramOffline";
+import { packageLoginMount } from "../../../../components/image";
 import {
   getObjectKey,
   hasLabels,
   getKind,
   getName,
 } from "../../../lib/kubernetes/objectMetadataHelpers";
-import { parseJsonOutput } from "../../../lib/pulumi/cli/runner";
+import { evaluateWithSecrets } from "../../../lib/pulumi/evaluateWithSecrets";
 import type { StackOptions } from "../../../lib/pulumi/parseStackOptions";
 import type { Backend } from "../../../lib/pulumi/state/stackBackendClient";
 import {
   type JsonObject,
-  mapObject,
   getObject,
   getObjects,
   replaceDeep,
@@ -35,9 +34,44 @@ export async function buildBackupReader(
   options: StackOptions,
   backend: Promise<Backend | undefined>,
 ): Promise<BackupReader> {
-  return target.verification === undefined
-    ? buildRestoreReader(target, namespace, options, backend)
-    : buildVerificationReader(target, target.verification);
+  const { verification, args } = target;
+  // Only an image that is given by reference may have to download its database migrators with `packageLogin`.
+  const mayNeedLogin = "packageLogin" in args && "reference" in getObject(args, "image");
+  if (verification !== undefined && !mayNeedLogin) {
+    return buildVerificationReader(target, verification);
+  }
+  const { files } = await evaluateWithSecrets(options, await backend);
+  const objects = files.map(({ manifest }) => manifest.content);
+  const reader =
+    verification === undefined
+      ? buildRestoreReader(target, namespace, objects)
+      : buildVerificationReader(target, verification);
+  return withPackageLogin(reader, target.name, objects);
+}
+
+/** Mounts a private copy of the front-end's `packageLogin`, because the Secret may not be deployed yet. */
+export function withPackageLogin(
+  reader: BackupReader,
+  frontEnd: string,
+  objects: readonly JsonObject[],
+): BackupReader {
+  const secretName = `${frontEnd}-migrators-login`;
+  const secret = objects.find(
+    (object) => getKind(object) === "Secret" && getName(object) === secretName,
+  );
+  if (secret === undefined) return reader;
+  const spec = getObject(reader.pod, "spec");
+  const volume = { name: packageLoginMount.name, secret: { secretName, defaultMode: 0o440 } };
+  const containers = getObjects(spec, "containers").map((container) => ({
+    ...container,
+    volumeMounts: [...getObjects(container, "volumeMounts"), packageLoginMount],
+  }));
+  const volumes = [...getObjects(spec, "volumes"), volume];
+  const { pod, secrets } = withPrivateSecrets(
+    { ...reader.pod, spec: { ...spec, containers, volumes } },
+    [secret],
+  );
+  return { pod, secrets: [...reader.secrets, ...secrets] };
 }
 
 /** Builds a reader for a deployed front-end's backups, based on the pod template of its verification CronJob. */
@@ -57,17 +91,12 @@ export function buildVerificationReader(
   return { pod: buildIdlePod(template, declared.image, metadata, args), secrets: [] };
 }
 
-/** Builds a reader for the `restore` source of an undeployed front-end. Only Pulumi can decrypt the backup password. */
-async function buildRestoreReader(
+/** Builds a reader for the `restore` source of an undeployed front-end. `objects` must contain plaintext secrets. */
+function buildRestoreReader(
   { name, namespace, args, declared }: UpgradeTarget,
   cloneNamespace: string,
-  options: StackOptions,
-  backend: Promise<Backend | undefined>,
-): Promise<BackupReader> {
-  const { stack, cwd, program } = options;
-  const decrypted = await readDecryptedConfig(await backend);
-  const { files } = await evaluateProgram({ cwd, stack, program, withSecrets: true, decrypted });
-  const objects = files.map(({ manifest }) => manifest.content);
+  objects: readonly JsonObject[],
+): BackupReader {
   const labels = { "app.kubernetes.io/instance": name, "app.kubernetes.io/component": "restore" };
   const job = objects.find((object) => getKind(object) === "Job" && hasLabels(object, labels));
   const template = getObject(job, "spec", "template");
@@ -136,11 +165,4 @@ function omitMissingServiceAccount(spec: JsonObject): JsonObject {
   if (!/-restore-[0-9a-f]{8}$/.test(account)) return spec;
   const { serviceAccountName: _, ...rest } = spec;
   return { ...rest, automountServiceAccountToken: false };
-}
-
-async function readDecryptedConfig(backend?: Backend): Promise<Record<string, string>> {
-  if (backend?.configuration === undefined) return {};
-  const output = await backend.queryOrThrow(["config", "--json", "--show-secrets"]);
-  const settings = getObject(parseJsonOutput(output));
-  return mapObject(settings, (entry) => getString(entry, "value") ?? "") as Record<string, string>;
 }

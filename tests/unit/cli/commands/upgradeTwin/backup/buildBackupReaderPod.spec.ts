@@ -1,5 +1,8 @@
 import { expect } from "chai";
-import { buildVerificationReader } from "../../../../../../cli/commands/upgradeTwin/backup/buildBackupReaderPod";
+import {
+  buildVerificationReader,
+  withPackageLogin,
+} from "../../../../../../cli/commands/upgradeTwin/backup/buildBackupReaderPod";
 import type { UpgradeTarget } from "../../../../../../cli/commands/upgradeTwin/listFrontEndsToTest";
 import { type JsonObject, getObjects, getString } from "../../../../../../cli/lib/util/json";
 
@@ -37,6 +40,24 @@ describe("backup reader pod", () => {
     expect(container).to.deep.include({ image: "cloud/one:7.4.0", command: ["sleep", "10800"] });
     expect(container).not.to.have.property("args");
     expect(getString(pod, "metadata", "labels", "app")).to.equal("one");
+  });
+
+  it("mounts a private copy of the package login", () => {
+    const secret = {
+      kind: "Secret",
+      metadata: { name: "one-migrators-login" },
+      stringData: { login: "a:b" },
+    };
+    const { pod, secrets } = withPackageLogin({ pod: buildPod({}), secrets: [] }, "one", [secret]);
+    const name = `${getString(pod, "metadata", "name") ?? ""}-one-migrators-login`;
+    expect(secrets).to.deep.equal([{ ...secret, metadata: { name, namespace: "cloud" } }]);
+    expect(getString(getObjects(pod, "spec", "volumes").at(-1), "secret", "secretName")).to.equal(
+      name,
+    );
+    const [container] = getObjects(pod, "spec", "containers");
+    expect(getObjects(container, "volumeMounts").at(-1)).to.include({
+      mountPath: "/etc/opennebula/package-login",
+    });
   });
 
   it("downloads migrators through the front-end's proxy", () => {
