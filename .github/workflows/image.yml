@@ -25,8 +25,14 @@ concurrency:
 
 jobs:
   audit:
-    name: SBOM and vulnerabilities
-    runs-on: ubuntu-24.04
+    name: SBOM and vulnerabilities (${{ matrix.architecture }})
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { architecture: amd64, runner: ubuntu-24.04 }
+          - { architecture: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
@@ -42,7 +48,7 @@ jobs:
         with:
           image: opennebula:audit
           format: spdx-json
-          artifact-name: opennebula-image.spdx.json
+          artifact-name: opennebula-image-${{ matrix.architecture }}.spdx.json
       # Trivy's version is pinned too, because this action's tags were compromised in March 2026.
       - uses: aquasecurity/trivy-action@57a97c7e7821a5776cebc9bb87c984fa69cba8f1 # v0.35.0
         env:

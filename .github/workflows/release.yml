@@ -12,17 +12,21 @@ permissions:
 # Releases run one at a time, and a running release is never canceled.
 concurrency: release
 
+env:
+  OPENNEBULA_VERSIONS: 7.0.0 7.2.0 7.4.0
+
 jobs:
-  # Runs first, because the npm package embeds the image digests.
-  images:
-    name: Publish images
-    runs-on: ubuntu-24.04
+  # Builds on native runners, because the build starts OpenNebula to verify the image.
+  build:
+    name: Build images on ${{ matrix.runner }}
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 120
     permissions:
       contents: read
       packages: write
-      # For keyless signing with cosign.
-      id-token: write
     outputs:
       due: ${{ steps.due.outputs.due }}
     steps:
@@ -41,14 +45,39 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-          scripts/release/push-images 7.0.0 7.2.0 7.4.0
+          xargs scripts/release/push-images <<< "$OPENNEBULA_VERSIONS"
+
+  # Runs before the npm job, because the npm package embeds the image digests.
+  images:
+    name: Publish multi-platform images
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: read
+      packages: write
+      # For keyless signing with cosign.
+      id-token: write
+    outputs:
+      due: ${{ needs.build.outputs.due }}
+    steps:
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+        with:
+          persist-credentials: false
+      - name: Combine the architectures
+        if: needs.build.outputs.due == 'true'
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
+          xargs scripts/release/join-images <<< "$OPENNEBULA_VERSIONS"
       - uses: sigstore/cosign-installer@7e8b541eb2e61bf99390e1afd4be13a184e9ebc5 # v3.10.1
-        if: steps.due.outputs.due == 'true'
+        if: needs.build.outputs.due == 'true'
       - name: Sign the images
-        if: steps.due.outputs.due == 'true'
-        run: jq -r '.name as $name | .digests[] | "\($name)@\(.)"' release/images.json | xargs -n 1 cosign sign --yes
+        if: needs.build.outputs.due == 'true'
+        run: jq -r '.name as $name | .digests[] | "\($name)@\(.)"' release/images.json | xargs -n 1 cosign sign --yes --recursive
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
-        if: steps.due.outputs.due == 'true'
+        if: needs.build.outputs.due == 'true'
         with:
           name: images
           path: release/images.json

@@ -131,6 +131,7 @@ export function getImageArchitecture(
     return undefined;
   }
   if (build !== undefined) return build.platform.split("/")[1];
+  // The published image also supports arm64, but users must opt in, because OpenNebula's arm64 packages are in beta.
   return reference === findPublishedImage(version) ? "amd64" : undefined;
 }
 

@@ -124,8 +124,8 @@ describe("the release workflow", () => {
   });
 
   it("publishes the images before the package that has their digests, and signs them", () => {
-    expect(jobs.npm.needs).to.equal("images");
-    const order = ["scripts/release/push-images 7", "cosign sign"].map((command) =>
+    expect([jobs.npm.needs, jobs.images.needs]).to.deep.equal(["images", "build"]);
+    const order = ["scripts/release/join-images", "cosign sign"].map((command) =>
       jobs.images.steps.findIndex(({ run = "" }) => run.includes(command)),
     );
     expect(order)

@@ -174,8 +174,8 @@ async function checkPlatform(facts: Facts): Promise<string[]> {
 
 /** Checks that the front-end's image can be built and delivered, if it has to be. */
 async function checkImage(facts: Facts): Promise<string[]> {
-  const { host, options, config, cluster, architecture, version } = facts;
-  const isPublished = architecture === "x86_64" && findPublishedImage(version) !== undefined;
+  const { host, options, config, cluster, version } = facts;
+  const isPublished = findPublishedImage(version) !== undefined;
   if (options.image !== undefined || isPublished || !(await needsImage(config, cluster, host))) {
     return [];
   }

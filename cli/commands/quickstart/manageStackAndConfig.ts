@@ -33,7 +33,7 @@ const managedSetting =
 
 /** Matches the configuration keys for which `quickstart` writes a default value. */
 const managedDefault =
-  /^opennebula-kubernetes:(internetProxy\.(url|except\.\d+)|scheduling\.nodeSelector\.kubernetes\.io\/hostname)$/;
+  /^opennebula-kubernetes:(internetProxy\.(url|except\.\d+)|scheduling\.nodeSelector\.kubernetes\.io\/(hostname|arch))$/;
 
 /** Reads and writes the configuration of a stack that `quickstart` manages. */
 export class StackSettings {

@@ -1,5 +1,6 @@
 import { createReadStream, statSync } from "node:fs";
 import { PassThrough } from "node:stream";
+import { findPublishedImage } from "../../../components/image";
 import { getProxyUrl } from "../../../components/kubeClient";
 import { commandName } from "../../lib/args/parse";
 import { readProxy } from "../../lib/images/httpProxyVariables";
@@ -162,14 +163,23 @@ async function planSettings(context: QuickstartContext): Promise<Record<string, 
   const exceptions = (proxy?.except ?? []).map(
     (entry, index) => [`except[${index}]`, entry] as const,
   );
-  const hostname = getString(node, "metadata", "labels", "kubernetes.io/hostname");
+  const isArm = getString(node, "status", "nodeInfo", "architecture") === "arm64";
+  const labels = [
+    // Only this node has a locally built image, so Jobs must not run on a node that joins later.
+    ...(isLocalBuild(settings.reference) ? ["kubernetes.io/hostname"] : []),
+    // Without this selector, the component runs the published image only on amd64 nodes.
+    ...(isArm && settings.reference === findPublishedImage(context.plan.version)
+      ? ["kubernetes.io/arch"]
+      : []),
+  ];
+  const selector = labels.flatMap((label) => {
+    const value = getString(node, "metadata", "labels", label);
+    return value === undefined ? [] : [[`nodeSelector["${label}"]`, value] as const];
+  });
   return {
     ...planHypervisorUpdate(settings, getNodeAddress(node) ?? "", context.plan.sshPorts),
     ...(proxy && settings.planDefault("internetProxy", [["url", proxy.url], ...exceptions])),
-    // Only this node has a locally built image, so Jobs must not run on a node that joins later.
-    ...(isLocalBuild(settings.reference) &&
-      hostname !== undefined &&
-      settings.planDefault("scheduling", [['nodeSelector["kubernetes.io/hostname"]', hostname]])),
+    ...(selector.length > 0 && settings.planDefault("scheduling", selector)),
   };
 }
 

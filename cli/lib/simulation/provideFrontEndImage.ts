@@ -38,7 +38,7 @@ export async function provideFrontEndImage(
   evaluate?: ProgramRunner,
 ): Promise<ProvidedImage> {
   const architecture = selectArchitecture(target);
-  const published = architecture === "amd64" ? findPublishedImage(version) : undefined;
+  const published = findPublishedImage(version);
   if (architecture !== "amd64") {
     context.log("The nodes have ARM CPUs. OpenNebula's ARM packages are in beta.");
   }

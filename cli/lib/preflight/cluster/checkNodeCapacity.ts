@@ -76,7 +76,7 @@ function checkArchitecture(workloads: JsonObject[], nodes: JsonObject[]): string
   const desired = workloads.flatMap((workload) => getString(workload, ...path) ?? []);
   const missing = desired.find((architecture) => !available.includes(architecture));
   if (missing === undefined || available[0] === undefined) return undefined;
-  return `The image is built for ${missing}, but the nodes are ${formatList(available)}. Set \`image.build.platform\` to linux/${available[0]}, or use another cluster.`;
+  return `The pods require ${missing} nodes, but the nodes are ${formatList(available)}. For an image that you build, set \`image.build.platform\` to linux/${available[0]}. The published image also runs on arm64 if \`scheduling.nodeSelector\` sets kubernetes.io/arch.`;
 }
 
 /** Returns false for terminating, finished and Job pods, whose resources are freed soon. */

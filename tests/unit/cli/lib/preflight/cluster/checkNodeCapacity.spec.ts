@@ -59,7 +59,7 @@ describe("the node capacity check", () => {
     const arm = buildKubeObject("Node", "a", { metadata: {}, status: { nodeInfo } });
     const desired = frontEnd(1, "1", { nodeSelector: { "kubernetes.io/arch": "amd64" } });
     expect(await findProblem(desired, arm)).to.match(
-      /built for amd64, but the nodes are arm64\. Set `image.build.platform` to linux\/arm64/,
+      /require amd64 nodes, but the nodes are arm64\..* set `image.build.platform` to linux\/arm64/,
     );
     const both = [arm, node("b", "4", {}, "amd64")];
     expect(await findProblem(desired, ...both)).to.equal(undefined);
