@@ -65,7 +65,12 @@ export async function collectOpenNebulaState(
 
 async function collectReplica(collector: Collector, api: KubeApi, pod: JsonObject) {
   const path = `replicas/${getName(pod)}.yaml`;
-  const result = await collector.attempt(path, () => runDiagnostics(api, pod, ["oned", "sshd"]));
+  // Fall back to the sshd container, because a crashing oned container may have exited since the pod was listed.
+  const result = await collector.attempt(path, () =>
+    runDiagnostics(api, pod, ["oned", "sshd"]).catch(() =>
+      runDiagnostics(api, pod, ["sshd", "oned"]),
+    ),
+  );
   const { secrets, errors, files, ...state } = result ?? {};
   if (secrets === undefined) collector.unreadSecrets.add("the passwords on the data volume");
   if (result === undefined) return undefined;

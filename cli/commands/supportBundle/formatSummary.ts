@@ -29,13 +29,14 @@ export function formatSummary(
   { pods, outages }: Overview,
   time: Date,
 ): string {
-  const { documents, failures, truncations } = collector;
+  const { texts, documents, failures, truncations } = collector;
   const sections = {
     Redaction: [formatRedactionWarning(collector) ?? []].flat(),
     Pods: truncateLines(pods.map(describePod).sort(), maxLines * 2),
     Availability: outages,
     Hosts: describeHosts(documents.get(hostsPath)),
     "Last consistency check": describeCheck(documents.get(checkPath)),
+    "Latest warning events": describeWarnings(texts.get("events.txt")),
     "Not collected": formatGaps(failures),
     Truncated: formatGaps(truncations),
     Contents: contents,
@@ -108,4 +109,16 @@ function describeCheck(document: Json | undefined): readonly string[] {
     `${formatCount(findings.length, "finding")} at ${getString(document, "time") ?? "an unknown time"}`,
     ...truncateLines(lines, maxLines),
   ];
+}
+
+/** Returns the last lines of events.txt that are warnings, with only the newest for each reason and object. */
+function describeWarnings(events = ""): string[] {
+  const newestFirst = [...events.matchAll(/^\S+ Warning (\S+ [^\s:]+).*/gm)].reverse();
+  const distinct = newestFirst.filter(
+    (warning) => newestFirst.find((other) => other[1] === warning[1]) === warning,
+  );
+  return distinct
+    .map(([line]) => line)
+    .slice(0, 10)
+    .reverse();
 }

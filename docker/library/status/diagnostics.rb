@@ -20,11 +20,11 @@ module Status
       zone: [[], %w[ID NAME STATE SERVER_POOL]]
     }.freeze
     STATES = { vm: MachineState::NAMES, image: %w[init ready used disabled locked error clone delete used_pers locked_used locked_used_pers],
-               datastore: %w[ready disabled], zone: %w[enabled disabled] }.freeze
+               datastore: %w[ready disabled], zone: %w[enabled disabled], raft: %w[solo candidate follower leader] }.freeze
 
     def pod
       collect(files: -> { read_files(STATE_FILES) }, secrets: -> { read_files(SECRET_FILES) }, disks: -> { read_disk_usage },
-              raft: -> { convert(connect(5).document('one.zone.raftstatus').root) }, version: -> { connect(5).call('one.system.version') })
+              raft: -> { read_raft_state }, version: -> { connect(5).call('one.system.version') })
     end
 
     def cloud
@@ -67,10 +67,17 @@ module Status
       connect(12).document("one.#{kind}pool.info", *arguments).root.elements.map do |element|
         # A pool lists a datastore's passwords encrypted, but the CLI needs the plain text to remove it from logs.
         element = connect(5).document('one.datastore.info', element.at_xpath('ID').text.to_i, true).root if kind == :datastore
-        fields = convert_all(paths.flat_map { |path| element.xpath(path).to_a })
-        fields['STATE'] &&= STATES.fetch(kind)[fields['STATE'].to_i] || fields['STATE']
-        fields
+        name_state(kind, convert_all(paths.flat_map { |path| element.xpath(path).to_a }))
       end
+    end
+
+    def read_raft_state
+      name_state(:raft, convert(connect(5).document('one.zone.raftstatus').root))
+    end
+
+    def name_state(kind, fields)
+      fields['STATE'] &&= STATES.fetch(kind)[fields['STATE'].to_i] || fields['STATE']
+      fields
     end
 
     def convert(element)

@@ -190,6 +190,25 @@ describe("`support-bundle`", () => {
     expect(files).to.include.keys("logs/one-2/oned.log", "replicas/one-2.yaml");
   });
 
+  it("summarizes the newest warning event of each reason and object", async () => {
+    addReplicas();
+    for (const [second, type] of ["Warning", "Warning", "Normal"].entries()) {
+      const involvedObject = { kind: "Pod", name: "one-0" };
+      const lastTimestamp = `2026-12-23T10:00:0${second}Z`;
+      const event = {
+        type,
+        reason: "BackOff",
+        message: `try ${second}`,
+        involvedObject,
+        lastTimestamp,
+      };
+      cluster.objects.push(buildKubeObject("Event", `e${second}`, event));
+    }
+    expect((await collect()).summary?.match(/BackOff.*/g)).to.deep.equal([
+      "BackOff Pod/one-0: try 1",
+    ]);
+  });
+
   it("lists what RBAC denies, and warns that it couldn't search for the Secrets' values", async () => {
     addReplicas();
     cluster.rejects = (request) => {
