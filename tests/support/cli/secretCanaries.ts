@@ -57,6 +57,10 @@ class Planter {
     return { password: this.text(`${path}.password`) };
   }
 
+  login(path: string) {
+    return { username: this.text(`${path}.username`), ...this.password(path) };
+  }
+
   s3(path: string) {
     const accessKeyId = this.text(`${path}.s3.accessKeyId`, String);
     const secretAccessKey = this.text(`${path}.s3.secretAccessKey`, (marker) => `a/${marker}+z`);
@@ -79,6 +83,7 @@ export function buildCanaryVariants() {
   const args: OpenNebulaArgs = {
     ...base,
     image: { reference: "registry.example.net/opennebula:7.4.0" },
+    packageLogin: plant.login("packageLogin"),
     credentials: {
       oneadminPassword: plant.text("credentials.oneadminPassword"),
       sshPrivateKey: plant.key("credentials.sshPrivateKey", generateUserKey()),
@@ -106,6 +111,7 @@ function buildCanaryArgs(variant: "s3" | "sftp") {
     ...base,
     expose: { type: "LoadBalancer" },
     image: { build: { ...registry, ...plant.password("image.build") } },
+    packageLogin: plant.login("packageLogin"),
     keyRotation: { formerBackupPassword: plant.text("keyRotation.formerBackupPassword") },
     database: { ...database, password: plant.text("database.password", String) },
     login: { ldap: [{ ...ldap, ...plant.password("login.ldap") }] },
