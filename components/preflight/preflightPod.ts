@@ -15,6 +15,7 @@ import { GuardError } from "../util";
 import { beforeChange, mergeHooks, onFailure } from "../validation";
 import { buildObjectCheck } from "./checkSecretsAndConfigMaps";
 import { findMigratorsFailure } from "./detectMigratorDownloadFailure";
+import { getSkippedVmBackupsWarning } from "./detectSkippedVmBackups";
 import {
   findOutdatedImage,
   listWorkloadImages,
@@ -50,6 +51,8 @@ export function createPreflight(
     const pod = createPod(scope, runtime, settings);
     pulumi.all([pod.spec, pod.status]).apply(([spec, status]) => {
       result = { spec, status };
+      const warning = getSkippedVmBackupsWarning(result, args);
+      if (warning !== undefined) void pulumi.log.warn(warning, scope.opts.parent);
     });
     return [pod, ...readExistingObjects(scope, pod, settings)];
   });

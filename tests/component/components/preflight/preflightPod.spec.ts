@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { isBarePodRejection } from "../../../../components/kubernetes";
 import { listUnsupportedInputs } from "../../../../components/preflight/checkImageApiVersion";
+import { getSkippedVmBackupsWarning } from "../../../../components/preflight/detectSkippedVmBackups";
 import {
   findOutdatedImage,
   listWorkloadImages,
@@ -133,6 +134,18 @@ describe("the preflight pod", () => {
     expect(checkImage({ recovery: { lease: false } }, interface2)).to.equal(undefined);
     expect(checkImage(lease, { exitCode: 0 })).to.contain("recovery and recovery.lease;");
     expect(checkImage(lease)).to.equal(undefined);
+  });
+
+  it("warns if the image would skip VM backups on hosts with AppArmor", () => {
+    const warn = (args: object, message?: string): string | undefined => {
+      const terminated = message === undefined ? undefined : { exitCode: 0, message };
+      const containerStatuses = [{ name: "front-end", state: { terminated } }];
+      return getSkippedVmBackupsWarning({ spec, status: { containerStatuses } }, args);
+    };
+    expect(warn({ vmBackup: {} }, "interface 3\n")).to.contain(`image.reference: "${image}"`);
+    expect(warn({ vmBackup: {} }, "interface 4\n")).to.equal(undefined);
+    expect(warn({ vmBackup: {} })).to.equal(undefined);
+    expect(warn({}, "interface 3\n")).to.equal(undefined);
   });
 
   it("detects unsupported inputs, including those in lists, and ignores empty ones", () => {
