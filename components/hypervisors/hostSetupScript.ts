@@ -44,13 +44,16 @@ export function buildHostSetupScript(
   secrets: FrontEndSecrets,
 ): pulumi.Output<string> {
   const lease = packages.lease === true ? ["prepare-lease"] : [];
+  const appArmor = ["confinement-probe", "prepare-apparmor"];
   return getTrustedLines(addresses, secrets).apply(({ authorized_keys, known_hosts }) => {
     const variables = {
       authorized_keys: authorized_keys.join("\n"),
       known_hosts: known_hosts.join("\n"),
       timeout: String(packages.timeoutSeconds),
+      helper_wrapper: readScript("virt-aa-helper"),
     };
-    return assembleScript(packages, variables, ["storage-clients", ...lease, "prepare-host"]);
+    const files = ["storage-clients", ...lease, ...appArmor, "prepare-host"];
+    return assembleScript(packages, variables, files);
   });
 }
 
@@ -79,17 +82,16 @@ function assembleScript(
   extraVariables: Readonly<Record<string, string>>,
   files: readonly string[],
 ): string {
-  const directory = join(packageRoot(), "docker/caretaker/enrolment");
   const variables = { ...buildPackageSourceVariables(source), ...extraVariables };
   const lines = Object.entries(variables).map(([name, value]) => `${name}=${shellQuote(value)}`);
-  const scripts = [
-    "host-packages",
-    "package-login",
-    "package-source",
-    "hypervisor-packages",
-    ...files,
-  ].map((file) => readFileSync(join(directory, file), "utf8").replaceAll("\r\n", "\n"));
+  const common = ["host-packages", "package-login", "package-source", "hypervisor-packages"];
+  const scripts = [...common, ...files].map(readScript);
   return ["#!/bin/sh", ...lines, ...scripts].join("\n");
+}
+
+function readScript(file: string): string {
+  const path = join(packageRoot(), "docker/caretaker/enrolment", file);
+  return readFileSync(path, "utf8").replaceAll("\r\n", "\n");
 }
 
 /** Wraps a script in a one-line command to paste into a root shell. */

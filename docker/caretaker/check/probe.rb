@@ -65,6 +65,10 @@ module Check
 
     # Up to libvirt 12.0, AppArmor forbids to merge more than one disk of a machine.
     def confined?
+      # The host setup script installs a wrapper for virt-aa-helper that allows these merges.
+      helper = "#{@root}/usr/lib/libvirt/virt-aa-helper"
+      return false if File.readable?(helper) && File.binread(helper, 100).to_s.include?('opennebula-kubernetes')
+
       version = libvirt('version', '--daemon').to_s[/^Running against daemon: ([\d.]+)/, 1].to_s.split('.').map(&:to_i)
       (version <=> [12, 1]) < 0 && libvirt('capabilities').to_s.include?('<model>apparmor</model>')
     end

@@ -1,4 +1,5 @@
 require_relative '../runtime/command'
+require_relative 'confinement'
 require_relative 'former_keys'
 require_relative 'numbers'
 require_relative 'package_source'
@@ -82,6 +83,15 @@ module Enrolment
       @answers.fetch(name).out.include?('sanlock')
     end
 
+    def confinement_setup_needed?(name)
+      Confinement.setup_needed?(@answers.fetch(name).out)
+    end
+
+    # Returns, by host name, why VMs on that host can open each other's disks.
+    def confinement_gaps
+      @answers.select { |_, answer| answer.success? }.transform_values { |answer| Confinement.find_gap(answer.out) }.compact
+    end
+
     # Version such as 7.4.0; nil if the package isn't installed.
     def version(name)
       answer = @answers[name]
@@ -103,7 +113,7 @@ module Enrolment
     # One that was away while the front-end's key changed gets the present one by a former one.
     def ask(name, tries)
       # `echo` ends the line with the package version, because the other facts must each start a line.
-      look = -> { Command.ssh(name, "#{VERSION}; echo; #{PackageSource::PROBE}; #{LEASE}; #{Numbers::LOOK}", tries: tries) }
+      look = -> { Command.ssh(name, "#{VERSION}; echo; #{PackageSource::PROBE}; #{LEASE}; #{Numbers::LOOK}; #{Confinement::PROBE}", tries: tries) }
       answer = look.call
       answer.refused? && FormerKeys.bring(name) ? look.call : answer
     end

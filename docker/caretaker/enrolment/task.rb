@@ -65,6 +65,7 @@ module Enrolment
       end
       remember(steps.away)
       steps.waiting.each { |name, reason| Report.waiting(name, reason) }
+      steps.confinement_gaps.each { |name, gap| Report.warn(name, gap) }
       [report(steps.missed, @plan.strict?), report(steps.failures, !@plan.warn_only?)].all?
     end
 

@@ -10,7 +10,7 @@ module VmBackup
   class Overlays
     # What a host answers where it has put an overlay aside, and where it has to wait until the machine is off.
     KEPT, COVERED = %r{\A/[\w./-]+/unmerged-\d+\z}.freeze, /\Aa snapshot was taken/.freeze
-    REPAIR = 'set `security_driver = "none"` in /etc/libvirt/qemu.conf on the host and restart libvirt, as `prepareCommand` does'.freeze
+    REPAIR = 'run the `prepareCommand` output on the host as root'.freeze
 
     # Reasons why machines can't be backed up now, by their numbers. Those that are being backed up are left alone.
     def self.merge(machines)

@@ -51,6 +51,9 @@ const commands = [
   "setsebool",
   "virsh",
   "apparmor_parser",
+  "dpkg-divert",
+  "pgrep",
+  "ps",
 ];
 
 /** Runs the hypervisor setup script in a temporary directory, with stubs for the commands that modify the system. */
@@ -105,12 +108,12 @@ export class HostSetupSandbox {
 
   private execute(script: string): Promise<CommandResult> {
     const relocated = script
-      .replaceAll(/(?<![\w"'])\/(etc|run)\//g, `${this.directory.path}/$1/`)
+      .replaceAll(/(?<![\w"'])\/(etc|run|sys|usr\/lib\/libvirt)\//g, `${this.directory.path}/$1/`)
       .replaceAll("/usr/lib/apt/", "")
       .replaceAll("/dev/watchdog", this.directory.resolve("dev/watchdog"))
       // Shorten the 10-minute timeout, because each call of the `sleep` stub still starts a process.
       .replace("patience=600", "patience=120")
-      .replace("~oneadmin", this.directory.resolve("home"));
+      .replaceAll("~oneadmin", this.directory.resolve("home"));
     const env = {
       FOLDER: this.directory.path,
       PATH: `${this.directory.resolve("bin")}:${process.env["PATH"] ?? ""}`,

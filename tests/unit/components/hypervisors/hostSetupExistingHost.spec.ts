@@ -110,33 +110,4 @@ describe("the KVM host setup script on a host that is already in use", () => {
       "systemctl enable --now virtqemud.socket virtproxyd.socket",
     );
   });
-
-  it("allows QEMU to access the datastores under AppArmor", async () => {
-    host.create("debian 13");
-    host.directory.write("etc/apparmor.d/abstractions/libvirt-qemu", "");
-    await host.expectSuccess();
-    expect(host.readFile("etc/apparmor.d/local/abstractions/libvirt-qemu")).to.contain(
-      "/datastores/** rwk,",
-    );
-  });
-
-  it("allows QEMU to merge disks after a backup if libvirt's AppArmor profile denies it", async () => {
-    const profile = "etc/apparmor.d/libvirt/libvirt-1.files";
-    const disk = '"/var/lib/one/datastores/0/42/disk.1"';
-    const prepare = async (version: string, qemuConf = ""): Promise<string> => {
-      host.create("debian 13", { virsh: `echo ${version}` });
-      host.directory.write("etc/apparmor.d/abstractions/libvirt-qemu", "");
-      host.directory.write("etc/libvirt/qemu.conf", qemuConf);
-      host.directory.write(profile, `  ${disk} rk,\n  deny ${disk} w,\n`);
-      await host.expectSuccess();
-      return host.readFile("etc/libvirt/qemu.conf");
-    };
-    expect(await prepare("12.1.0")).to.equal("");
-    expect(await prepare("11.3.0", 'security_driver = "apparmor"')).to.contain("apparmor");
-    expect(await prepare("11.3.0")).to.equal('security_driver = "none"\n');
-    expect(host.readFile(profile)).to.equal(`  ${disk} rk,\n`);
-    expect(host.listCalls()).to.include(
-      `apparmor_parser -r ${host.directory.resolve("etc/apparmor.d/libvirt/libvirt-1")}`,
-    );
-  });
 });

@@ -110,7 +110,7 @@ describe("Disk overlays that a backup left unmerged", () => {
   it("are avoided if AppArmor would deny merging more than one disk", async () => {
     for (const LIBVIRT of ["9.0.0", "12.0.0"]) {
       expect(await runMerge("", { LIBVIRT })).to.match(
-        /^42: AppArmor on kvm1 would prevent merging its overlays after the backup; set [^\n]*\n$/,
+        /^42: AppArmor on kvm1 would prevent merging its overlays after the backup; run [^\n]*\n$/,
       );
     }
     expect(await runMerge("", { LIBVIRT: "12.10.0" })).to.equal("");
