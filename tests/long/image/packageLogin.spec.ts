@@ -79,7 +79,7 @@ describe("an image without migrators, from a repository that requires a login", 
       "--tmpfs",
       "/tmp",
       "--tmpfs",
-      "/run:mode=1777",
+      "/run/one:uid=9869",
       "--volume",
       `${secret}:/etc/opennebula/package-login:ro`,
     ];
