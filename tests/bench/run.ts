@@ -19,6 +19,7 @@ const benchmarks = [
   "api",
   "copies",
   "check",
+  "siteRestore",
 ] as const;
 
 function describeHardware(): string {
