@@ -1,0 +1,77 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
+import { expect } from "chai";
+import { KubeApi } from "../../../../cli/lib/kubernetes/apiClient";
+import { formatProgress } from "../../../../cli/lib/siteRestore/formatSiteRestore";
+import type { SiteRestoreRequest } from "../../../../cli/lib/siteRestore/protocol";
+import { runSiteRestore } from "../../../../cli/lib/siteRestore/runSiteRestoreJob";
+import { resolveKubeContext } from "../../../../components/kubeClient/resolveKubeconfigContext";
+import {
+  coreServices,
+  replicaTestArgs,
+  waitForLeaderPod,
+} from "../../../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
+import { getTestImage } from "../../../support/image/testImage";
+import { execInPod, forceDeletePod } from "../../../support/kubernetes/kubectl";
+import { Cleanup } from "../../../support/mocha/cleanup";
+import { skipBecause } from "../../../support/mocha/skip";
+import { projectRoot } from "../../../support/projectFiles";
+
+describe("A site restore with three replicas and simulated hosts", function () {
+  this.timeout(3_600_000);
+  const remains = new Cleanup();
+  let frontEnd: TestFrontEnd;
+
+  async function findLeader() {
+    const { namespace } = frontEnd;
+    return { namespace, pod: await waitForLeaderPod(frontEnd), container: "sshd" };
+  }
+
+  async function runFixture(args: string): Promise<string> {
+    const script = readFileSync(join(projectRoot, "tests/fixtures/simulated_site.rb"), "utf8");
+    return execInPod(await findLeader(), `ruby - ${args}`, script);
+  }
+
+  before(async function () {
+    if ((await getTestImage()).isStub) skipBecause(this, "the fake oned doesn't replicate");
+    const services = { ...replicaTestArgs.services, ...coreServices };
+    const args = { ...replicaTestArgs, services, replicas: 3 } as const;
+    frontEnd = await TestFrontEnd.deploy(args, `restore-leader-${process.pid}`, true);
+    remains.add(() => frontEnd.remove());
+    await runFixture("prepare 2 4");
+  });
+  after(() => remains.run());
+
+  it("resumes without duplicates after the leader is killed during a copy and during a start", async () => {
+    const { name, namespace } = frontEnd;
+    const request = JSON.parse(await runFixture("add_vms")) as SiteRestoreRequest;
+    const api = await KubeApi.open(resolveKubeContext({}, { cwd: ".", env: process.env }));
+    const pod = { apiVersion: "v1", kind: "Pod", name: frontEnd.pod, namespace };
+    // The simulated driver never answers the first deployment, so only a new leader can start that VM.
+    const orders = "/var/lib/one/datastores/.simulation/orders";
+    await frontEnd.run(`mkdir -p ${orders} && echo silence >${orders}/deploy`);
+    const log: string[] = [];
+    const triggers = [/: copied/, /: running/];
+    const killLeaderOnTrigger = async () => {
+      const [trigger] = triggers;
+      if (trigger === undefined || !log.some((line) => trigger.test(line))) return setTimeout(1000);
+      triggers.shift();
+      await frontEnd.waitUntilReady();
+      return forceDeletePod(await findLeader());
+    };
+    const result = await runSiteRestore(
+      api,
+      { name, namespace, pod },
+      { ...request, parallel: 1 },
+      (event) => log.push(formatProgress(event)),
+      killLeaderOnTrigger,
+    );
+    const names = Array.from({ length: 12 }, (_, number) => `vm${number}`).sort();
+    const site: unknown = JSON.parse(await runFixture("describe"));
+    expect(site, log.join("\n")).to.deep.equal({ running: names, vms: 12, images: 12, files: 12 });
+    expect(result.ok).to.equal(true);
+    expect(log.filter((line) => line.includes("resuming"))).to.have.length.of.at.least(2);
+  });
+});
