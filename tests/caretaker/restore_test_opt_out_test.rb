@@ -32,5 +32,5 @@ class RestoreTestOptOutTest < Minitest::Test
 
   private
 
-  def tested_vm = type('trial', '1')[/starting VM (\d+)/, 1]
+  def tested_vm = type('trial', '1')[/starting virtual machine (\d+)/, 1]
 end

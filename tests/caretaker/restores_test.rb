@@ -130,8 +130,8 @@ class RestoresTest < Minitest::Test
     tried = [1, 2].to_h { |id| [id, machine(id, "vm#{id}")] }
     begin_with { |objects| objects[:datastore].delete(101) && objects.update(vm: tried, image: { 200 => backup(1, MONDAY), 201 => backup(2, MONDAY) }) }
     command('ssh', "[[ $* != *' ruby '* ]] || exec echo '#{JSON.generate(EMPTY_HOST)}'\necho its guest agent")
-    assert_match(/starting VM 1.*its guest agent/m, type('trial', '60'))
-    assert_match(/starting VM 2/, type('trial', '60'))
+    assert_match(/starting virtual machine 1.*its guest agent/m, type('trial', '60'))
+    assert_match(/starting virtual machine 2/, type('trial', '60'))
     assert_equal [[1, 2], 2], [@oned.objects['vm'].reject { |_, one| one.state == 6 }.keys, @oned.objects['image'].size]
     assert_equal %w[2 -], @oned.objects['backupjob'][100].template.values_at('TRIAL_VM', 'TRIAL_ERROR')
   end

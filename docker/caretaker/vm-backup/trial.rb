@@ -82,7 +82,7 @@ module VmBackup
 
     def problem_of(backup)
       network = TrialNetwork.new(@cloud).ensure
-      puts "starting VM #{backup.machine} from its backup of #{backup.text} in an isolated network"
+      puts "starting virtual machine #{backup.machine} from its backup of #{backup.text} in an isolated network"
       id = Restorer.new(@cloud, purpose: PURPOSE).restore(backup, "#{PURPOSE}-#{backup.machine}") { |*templates| isolate(*templates, network) }
       sign = SignOfLife.new(@cloud, id).await(@seconds)
       puts "the VM responds: #{sign}"
