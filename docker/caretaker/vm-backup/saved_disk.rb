@@ -1,4 +1,5 @@
 require 'fileutils'
+require 'json'
 require 'tmpdir'
 require_relative '../restic/repository'
 require_relative 'progress'
@@ -95,8 +96,17 @@ module VmBackup
     # Each increment has the differences from the one before.
     def join(folder, file, progress)
       files = @parts.each_with_index.map { |part, index| "#{folder}/#{index}".tap { |one| read(part, one, progress) } }
+      files.each_with_index { |path, index| reject_external_files(path, base: index.zero?) }
       files.each_cons(2) { |base, top| Command.must('qemu-img', 'rebase', '-u', '-f', 'qcow2', '-F', 'qcow2', '-b', base, top) }
       Command.must('qemu-img', 'convert', '-f', 'qcow2', '-O', 'qcow2', files.last, file)
+    end
+
+    # A host wrote the image, and `qemu-img convert` would copy any front-end file that it names. An increment's backing file is replaced.
+    def reject_external_files(path, base:)
+      info = JSON.parse(Command.must('qemu-img', 'info', '-f', 'qcow2', '--output=json', path).out)
+      return unless (base && info['backing-filename']) || info.dig('format-specific', 'data', 'data-file')
+
+      raise Problem, "disk #{number} of the backup refers to a file outside the backup. Restore an earlier backup"
     end
   end
 end
