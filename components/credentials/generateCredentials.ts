@@ -85,7 +85,7 @@ export function createCredentials(
 
 const rsa = { algorithm: "RSA", rsaBits: 4096 };
 
-/** Keeps the generated SSH keys in the state, because hypervisors may have received them since the backup. */
+/** Keeps the generated SSH keys in the state during a restore, because hypervisors may trust keys that are newer than the backup. */
 function retainGeneratedSshKeys(
   { name, opts }: Scope,
   generations: readonly number[],

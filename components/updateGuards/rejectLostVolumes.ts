@@ -140,7 +140,7 @@ async function listOtherReleased(
   return (await Promise.all(found)).flat();
 }
 
-/** Returns true if several replicas have kept running, in which case their volumes may have been replaced one by one. */
+/** Returns true if the front-end has several replicas and one is ready. A replica with a new volume then copies the data from it. */
 async function isReplicated(frontEnd: LiveFrontEnd, recordInputs: unknown): Promise<boolean> {
   if (Object.keys(valueAt(recordInputs, ["claims"]) ?? {}).length < 2) return false;
   const { object } = await findLive(frontEnd, "StatefulSet", frontEnd.name);

@@ -35,7 +35,7 @@ export async function checkReplicas(
 const formatOutage = (replica: Replica): string => toSingleLine(describeOutage(replica) ?? "");
 const isOnFailedNode = ({ outage }: Replica): boolean => outage?.cause === "nodeDown";
 
-/** Returns true if a replica's node is down. False if only the other replicas miss the pod, as in a network partition. */
+/** Returns true if a replica's node is down, and false if its pod is Ready but unreachable, as in a network partition. */
 export function isNodeConfirmedDown(replica: Replica): boolean {
   const isReady = replica.pod?.status?.conditions?.some(
     ({ type, status }) => type === "Ready" && status === "True",
