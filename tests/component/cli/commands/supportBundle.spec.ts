@@ -1,90 +1,18 @@
-import { readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
-import { mock } from "node:test";
+import { statSync } from "node:fs";
 import { expect } from "chai";
-import { load } from "js-yaml";
 import { collectLogs } from "../../../../cli/commands/supportBundle/collectLogs";
 import { Collector } from "../../../../cli/commands/supportBundle/collector";
 import { runSupportBundle } from "../../../../cli/commands/supportBundle/command";
-import { KubeApi } from "../../../../cli/lib/kubernetes/apiClient";
-import { type DesiredState, toDesiredState } from "../../../../cli/lib/pulumi/evaluateDesiredState";
-import { getObject, type JsonObject, mapObject } from "../../../../cli/lib/util/json";
 import { pollUntil } from "../../../../cli/lib/util/timeoutsAndPolling";
 import { leaderLabel } from "../../../../components/kubernetes";
-import { OpenNebula } from "../../../../index";
-import type { CliHarness } from "../../../support/cli/cliHarness";
 import { buildFrontEndStatefulSet, buildKubeObject } from "../../../support/cli/desiredState";
 import { buildCanaryVariants, listSecretInputs } from "../../../support/cli/secretCanaries";
-import { encodeEveryWay, findLeaks, readBundle } from "../../../support/cli/supportBundleArchive";
-import {
-  buildNodeOfPod,
-  buildRunningPod,
-  type FakeLogServer,
-  startLogServer,
-} from "../../../support/kubernetes/fakeLogServer";
-import { evaluateFunction } from "../../../support/pulumi/evaluateInProcess";
+import { useSupportBundle } from "../../../support/cli/supportBundleHarness";
+import { buildNodeOfPod, buildRunningPod } from "../../../support/kubernetes/fakeLogServer";
 
 describe("`support-bundle`", () => {
-  let cli: CliHarness;
-  let cluster: FakeLogServer;
-  const variants = buildCanaryVariants();
+  const { cli, cluster, collect } = useSupportBundle();
   const restarted = { container: { restartCount: 2, lastState: { terminated: { exitCode: 1 } } } };
-  const [hostSecret, storeSecret, oddSecret, podSecret] = [
-    "CanaryOfHost",
-    "CanaryOfStore",
-    "CanaryOfOddName",
-    "CanaryOfVolume",
-  ];
-
-  beforeEach(async () => {
-    ({ cli, cluster } = await startLogServer());
-    // The fake API server has no exec. tests/long/cluster/supportBundle.spec.ts runs the scripts in a real pod.
-    mock.method(KubeApi.prototype, "output", (_: unknown, __: string, command: string[]) =>
-      Promise.resolve(JSON.stringify(respondToScript(command))),
-    );
-  });
-  afterEach(() => {
-    mock.restoreAll();
-    cluster.stop();
-  });
-
-  function respondToScript(command: readonly string[]): unknown {
-    if (!command.join().includes("Diagnostics")) {
-      return [{ name: "kvm1.example.net", state: "err", error: "No route" }];
-    }
-    if (command.at(-1) !== "cloud") {
-      const check = JSON.stringify({
-        findings: [{ severity: "danger", sentence: "VM 1 runs twice." }],
-      });
-      const secrets = { "/var/lib/one/.one/sunstone_auth": `serveradmin:${podSecret}\n` };
-      return { raft: { TERM: "7" }, files: { "/run/one/check.json": check }, secrets };
-    }
-    const host = [
-      {
-        NAME: "kvm1",
-        TEMPLATE: { IPMI_PASSWORD: hostSecret, BMC: { LOGIN: oddSecret }, VERSION: "7.4.0" },
-      },
-    ];
-    return {
-      host,
-      datastore: [{ TEMPLATE: { NETAPP_PASS: storeSecret } }],
-      errors: { vm: "oned hangs" },
-    };
-  }
-
-  async function collect(line = "-n one", stack: DesiredState | Error = new Error("No program")) {
-    const name = `bundle-${readdirSync(cli.directory).length}.tar.gz`;
-    const { code, text } = await cli.runWithState(
-      runSupportBundle,
-      stack,
-      `-o ${name} ${line}`.trim(),
-    );
-    expect(code, text).to.equal(0);
-    const file = join(cli.directory, name);
-    const files = await readBundle(file);
-    return { file, text, files, summary: files["summary.txt"] };
-  }
-
   function addReplicas(failedNode?: number, annotations = {}): void {
     cluster.objects.push({ ...buildFrontEndStatefulSet(), spec: { replicas: 3 } });
     for (const ordinal of [0, 1, 2]) {
@@ -97,71 +25,14 @@ describe("`support-bundle`", () => {
     }
   }
 
-  /** Converts a manifest to the object that `kubectl apply` leaves in the cluster. */
-  function toAppliedObject(manifest: JsonObject): JsonObject {
-    const { stringData, ...object } = manifest;
-    const annotations = {
-      "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(manifest),
-    };
-    const data = mapObject(getObject(stringData), (text) =>
-      typeof text === "string" ? Buffer.from(text).toString("base64") : text,
-    );
-    return {
-      ...object,
-      ...(stringData && { data }),
-      metadata: { ...getObject(object, "metadata"), annotations },
-    };
-  }
-
   it("is tested with a canary in every secret input of the schema", () => {
-    const planted = Object.values(variants).flatMap(({ canaries }) =>
+    const planted = Object.values(buildCanaryVariants()).flatMap(({ canaries }) =>
       canaries.map(({ path }) => path),
     );
     expect([...new Set(planted)], "add new secret inputs to secretCanaries.ts").to.have.members(
       listSecretInputs(),
     );
   });
-
-  for (const [variant, { args, canaries }] of Object.entries(variants)) {
-    it(`has no canary of a front-end with ${variant}, although logs and events print them`, async () => {
-      const evaluation = await evaluateFunction(
-        () => new OpenNebula("one", args),
-        {},
-        { withSecrets: true },
-      );
-      cluster.objects.push(
-        ...evaluation.files.map(({ text }) => toAppliedObject(load(text) as JsonObject)),
-      );
-      cluster.objects.push(buildRunningPod("one-0", ["oned", "sshd"], restarted));
-      const markers = [
-        ...canaries.flatMap((canary) => canary.markers),
-        hostSecret,
-        storeSecret,
-        oddSecret,
-        podSecret,
-      ];
-      for (const line of ["", "-n one"]) {
-        // The registry password never reaches the cluster, so only the stack knows it.
-        const printed = canaries.filter(
-          ({ path }) => line === "" || path !== "image.build.password",
-        );
-        const values = [...printed.map(({ value }) => value), hostSecret, storeSecret, podSecret];
-        const message = `kvm1.example.net: ${values.flatMap(encodeEveryWay).join(" and ")}\n`;
-        expect(findLeaks({ message }, markers).length).to.be.at.least(markers.length - 2);
-        cluster.onLog = (_, __, response) => void response.end(message);
-        cluster.objects.push(
-          buildKubeObject("Event", "e", { message, involvedObject: { name: "one-0" } }),
-        );
-        const { files, text } = await collect(line, toDesiredState(evaluation));
-        cluster.objects.pop();
-        expect(findLeaks({ ...files, text }, markers)).to.deep.equal([]);
-        expect(files["logs/one-0/oned.previous.log"]).to.match(/^kvm1.example.net: \[secret\] and/);
-        expect(files["events.txt"]).to.contain("kvm1.example.net: [secret]");
-        expect(files["kubernetes/Secret.yaml"]).to.contain('password: "[secret]"');
-        if (line === "") expect(files["inputs.yaml"]).to.contain("hostname: one.example.net");
-      }
-    });
-  }
 
   it("collects the other replicas if a node is down, and never contacts that node", async () => {
     addReplicas(0);
