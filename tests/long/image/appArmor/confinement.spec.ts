@@ -112,7 +112,10 @@ describe("VM backups on a host that enforces AppArmor", function () {
     const baseImage = await cloud.run("oneimage show boot | awk '$1 == \"SOURCE\" { print $3 }'");
     await host.run(`test -r ${otherDisk} && test -w ${baseImage}`, "oneadmin");
     expect(await open(otherDisk, "readonly=on")).to.contain("Permission denied");
-    expect(await open(baseImage, "readonly=off")).to.contain("Permission denied");
+    // By default, QEMU falls back to opening a file read-only.
+    expect(await open(baseImage, "readonly=off,auto-read-only=off")).to.contain(
+      "Permission denied",
+    );
     expect(await open(baseImage, "readonly=on")).to.equal("OK");
   });
 
