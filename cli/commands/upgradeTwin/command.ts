@@ -13,16 +13,16 @@ import {
 } from "../../lib/pulumi/parseStackOptions";
 import type { Backend } from "../../lib/pulumi/state/stackBackendClient";
 import { writeForecasts } from "../../lib/pulumi/state/updateHistoryInStackTags";
+import {
+  runInterruptible,
+  waitForInterrupt,
+  type InterruptibleSession,
+} from "../../lib/temporary/handleInterruptSignals";
 import { formatJson } from "../../lib/util/json";
 import { buildBackupReader } from "./backup/buildBackupReaderPod";
 import { ensureCloneImages } from "./clone/buildMissingImages";
 import type { FrontEndClone } from "./clone/runFrontEndClone";
 import { findClones, deleteClones } from "./findAndDeleteClones";
-import {
-  runInterruptible,
-  waitForInterrupt,
-  type InterruptibleSession,
-} from "./handleInterruptSignals";
 import { listUpgradeTargets } from "./listFrontEndsToTest";
 import { type UpgradeTestResult, formatUpgradeTest } from "./report/formatUpgradeTestResult";
 import { testUpgrade, type UpgradeTestOptions } from "./testUpgradeOnClone";

@@ -3,6 +3,7 @@ import { CodedError } from "../../../components/util";
 import { parseStartFailure } from "../../lib/frontend/parseContainerOutput";
 import type { KubeApi } from "../../lib/kubernetes/apiClient";
 import { generateSshKeys, renderSimulation } from "../../lib/simulation/renderSimulationManifests";
+import type { InterruptibleSession } from "../../lib/temporary/handleInterruptSignals";
 import { type Json, type JsonObject, getObject, getObjects, getString } from "../../lib/util/json";
 import type { BackupReader } from "./backup/buildBackupReaderPod";
 import {
@@ -27,7 +28,6 @@ import {
   parseDriverDigests,
 } from "./clone/compareCustomDrivers";
 import { CloneStartError, FrontEndClone } from "./clone/runFrontEndClone";
-import type { InterruptibleSession } from "./handleInterruptSignals";
 import type { UpgradeTarget } from "./listFrontEndsToTest";
 import type {
   ObjectComparison,

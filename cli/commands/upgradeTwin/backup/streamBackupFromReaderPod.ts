@@ -13,9 +13,9 @@ import {
   isContainerRunning,
 } from "../../../lib/kubernetes/diagnosePodStatus";
 import { TextSink } from "../../../lib/kubernetes/execStreams";
+import type { InterruptibleSession } from "../../../lib/temporary/handleInterruptSignals";
 import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
 import { waitForPod } from "../clone/waitForPod";
-import type { InterruptibleSession } from "../handleInterruptSignals";
 import type { BackupReader } from "./buildBackupReaderPod";
 
 export interface CloneBackup {

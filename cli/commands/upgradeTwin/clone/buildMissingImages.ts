@@ -5,7 +5,7 @@ import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
 import { ProcessRunner } from "../../../lib/pulumi/cli/subprocess";
 import type { ClusterConnection } from "../../../lib/pulumi/connectStackAndCluster";
 import type { DesiredState } from "../../../lib/pulumi/evaluateDesiredState";
-import type { InterruptibleSession } from "../handleInterruptSignals";
+import type { InterruptibleSession } from "../../../lib/temporary/handleInterruptSignals";
 import type { UpgradeTarget } from "../listFrontEndsToTest";
 
 /** Builds and pushes the front-end images that are missing from their registry, as `up` would. */

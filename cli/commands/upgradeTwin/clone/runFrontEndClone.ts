@@ -13,11 +13,14 @@ import {
   isContainerRunning,
 } from "../../../lib/kubernetes/diagnosePodStatus";
 import { TextSink } from "../../../lib/kubernetes/execStreams";
+import { deleteCloneNamespace } from "../../../lib/temporary/deleteCloneNamespace";
+import {
+  raceInterrupt,
+  type InterruptibleSession,
+} from "../../../lib/temporary/handleInterruptSignals";
 import { UsageError } from "../../../lib/util/errors";
 import { type JsonObject, getString } from "../../../lib/util/json";
 import type { CloneBackup, BackupSource } from "../backup/streamBackupFromReaderPod";
-import { deleteCloneNamespace } from "../deleteCloneNamespace";
-import { raceInterrupt, type InterruptibleSession } from "../handleInterruptSignals";
 import type { ImageRelease, UpgradeTarget } from "../listFrontEndsToTest";
 import type { CloneIsolation } from "../report/formatUpgradeTestResult";
 import { getStartupOverhead } from "../report/measureCloneStartupOverhead";

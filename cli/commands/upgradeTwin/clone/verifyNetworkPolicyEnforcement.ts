@@ -7,8 +7,8 @@ import {
   isContainerRunning,
 } from "../../../lib/kubernetes/diagnosePodStatus";
 import { TextSink } from "../../../lib/kubernetes/execStreams";
+import type { InterruptibleSession } from "../../../lib/temporary/handleInterruptSignals";
 import { type JsonObject, getString } from "../../../lib/util/json";
-import type { InterruptibleSession } from "../handleInterruptSignals";
 import type { ImageRelease } from "../listFrontEndsToTest";
 import { buildPolicy } from "./buildCloneManifests";
 import { waitForPod } from "./waitForPod";

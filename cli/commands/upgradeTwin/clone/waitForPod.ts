@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { CodedError } from "../../../../components/util";
+import type { InterruptibleSession } from "../../../lib/temporary/handleInterruptSignals";
 import type { JsonObject } from "../../../lib/util/json";
-import type { InterruptibleSession } from "../handleInterruptSignals";
 
 // Report a blocked pod after 5 s. Give up after 300 s, enough for a new node to join or a registry to recover.
 const [quietSeconds, timeoutSeconds] = [5, 300];

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import { ensureCloneImages } from "../../../../../../cli/commands/upgradeTwin/clone/buildMissingImages";
-import type { InterruptibleSession } from "../../../../../../cli/commands/upgradeTwin/handleInterruptSignals";
 import type { UpgradeTarget } from "../../../../../../cli/commands/upgradeTwin/listFrontEndsToTest";
 import { KubeApi } from "../../../../../../cli/lib/kubernetes/apiClient";
+import type { InterruptibleSession } from "../../../../../../cli/lib/temporary/handleInterruptSignals";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildKubeconfig } from "../../../../../support/cli/cliHarness";
 import { buildImageBuild } from "../../../../../support/cli/desiredState";

@@ -9,7 +9,7 @@ import {
 import {
   runInterruptible,
   type InterruptibleSession,
-} from "../../../../../../cli/commands/upgradeTwin/handleInterruptSignals";
+} from "../../../../../../cli/lib/temporary/handleInterruptSignals";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import {
   buildFrontEndStatefulSet,

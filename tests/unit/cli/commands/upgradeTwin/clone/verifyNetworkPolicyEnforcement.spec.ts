@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { verifyNetworkPolicies } from "../../../../../../cli/commands/upgradeTwin/clone/verifyNetworkPolicyEnforcement";
-import type { InterruptibleSession } from "../../../../../../cli/commands/upgradeTwin/handleInterruptSignals";
+import type { InterruptibleSession } from "../../../../../../cli/lib/temporary/handleInterruptSignals";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { expectRejection } from "../../../../../support/mocha/errors";
 

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { CodedError } from "../../../components/util";
-import type { Log } from "../../lib/kubernetes/execStreams";
+import type { Log } from "../kubernetes/execStreams";
 
 /** Progress output and cancellation for an interactive operation. */
 export interface InterruptibleSession {
@@ -18,10 +18,11 @@ const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 export async function runInterruptible<T>(
   log: Log,
   task: (session: InterruptibleSession) => Promise<T>,
+  message = "Interrupted. The clone was deleted.",
 ): Promise<T> {
   const controller = new AbortController();
   const abort = (): void => {
-    controller.abort(new CodedError("Interrupted", "Interrupted. The clone was deleted."));
+    controller.abort(new CodedError("Interrupted", message));
   };
   for (const signal of signals) process.on(signal, abort);
   try {

@@ -1,6 +1,6 @@
-import type { ObjectRef, KubeApi } from "../../lib/kubernetes/apiClient";
-import { type JsonObject, getString, getObject } from "../../lib/util/json";
-import { succeeds } from "../../lib/util/timeoutsAndPolling";
+import type { ObjectRef, KubeApi } from "../kubernetes/apiClient";
+import { type JsonObject, getString, getObject } from "../util/json";
+import { succeeds } from "../util/timeoutsAndPolling";
 
 const reclaimPolicy = "persistentVolumeReclaimPolicy";
 
