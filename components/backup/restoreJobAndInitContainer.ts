@@ -25,6 +25,7 @@ import {
 } from "../kubernetes";
 import { type PodPart, podNameVariable } from "../pod";
 import type { PodVolumes } from "../storage";
+import { createDeclaredHostsEnv } from "./declaredHostsConfigMap";
 import { createRepositoryAccess, getSnapshotHost } from "./repositoryCredentialsSecret";
 import { retainedPasswordsMount, buildRetainedPasswordsVolume } from "./repositoryPasswords";
 import { formatRestoreRequest, type RestoreSettings } from "./restoreSettings";
@@ -51,6 +52,7 @@ interface RestoreDependencies {
 interface RestoreInputs {
   readonly restore?: RestoreSettings;
   readonly credentials: Credentials;
+  readonly hypervisors?: pulumi.Input<readonly { readonly name: string }[]>;
 }
 
 const restoreComponent = "restore";
@@ -60,7 +62,7 @@ export const restoreContainerName = "restore";
 export function createRestore(
   scope: Scope,
   runtime: Runtime,
-  { restore, credentials }: RestoreInputs,
+  { restore, credentials, hypervisors }: RestoreInputs,
   dependencies: RestoreDependencies,
 ): RestorePart {
   if (restore === undefined) return {};
@@ -89,10 +91,11 @@ export function createRestore(
     getLookupOptions(scope),
   );
   pulumi.all([data, request]).apply(reportRestore);
+  const env = [...source.env, ...createDeclaredHostsEnv(scope, hypervisors)];
   return {
     credentials: readRestoredCredentials(credentials, data),
     volumes: source.volumes,
-    initContainers: [buildRestoreContainer(runtime, restore, source, dependencies)],
+    initContainers: [buildRestoreContainer(runtime, restore, { ...source, env }, dependencies)],
   };
 }
 

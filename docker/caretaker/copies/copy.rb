@@ -1,5 +1,6 @@
 require 'time'
 require_relative '../restic/passwords'
+require_relative '../runtime/second_site'
 
 module Copies
   # A second copy of backups, in a restic repository of its own. It has the password of the first one.
@@ -33,8 +34,13 @@ module Copies
 
     # DAYS is the least number of days that a copy stays. LOCK is an ObjectLock; without one, anybody with the key can
     # delete copies. CLOUD is the ID of the cloud whose machines are copied.
-    def initialize(repository, lock, days, cloud = nil)
-      @repository, @lock, @days, @cloud = repository, lock, days, cloud
+    def initialize(repository, lock, days, cloud = nil, site: nil)
+      @repository, @lock, @days, @cloud, @site = repository, lock, days, cloud, site
+    end
+
+    # Raises if this front-end is at a second site, and the first site replicates to this repository.
+    def reject_first_site(cloud = @cloud, site = @site)
+      SecondSite.reject_foreign_repository(@repository, cloud, site) { snapshots.values + snapshots(CATALOG).values }
     end
 
     # Makes the repository if there is none. FORMER is the last password, while it changes, and LAST is when the last copy went there.
@@ -93,7 +99,7 @@ module Copies
     # Writes a new catalog, and deletes old ones of this cloud, and of earlier releases.
     def catalog=(content)
       former = snapshots(CATALOG).values.select { |snapshot| [nil, @cloud].include?(owner(snapshot)) }
-      tags = [CATALOG, *("#{CLOUD}#{@cloud}" if @cloud)].join(',')
+      tags = [CATALOG, *("#{CLOUD}#{@cloud}" if @cloud), *SecondSite.list_tags(@site)].join(',')
       @repository.must('the catalog of the secondary repository can\'t be written', 'backup', '--stdin', '--stdin-filename', CATALOG, '--tag', tags, '--host', CATALOG,
                        input: JSON.generate(content))
       forget(former)

@@ -22,6 +22,8 @@ module Copies
       newest = KINDS.flat_map { |kind| needed(own(first.snapshots, kind)) }
       raise Problem, "the primary repository has no backup of #{@host}: create one, and check whether the backups were deleted" if newest.empty?
 
+      cloud, site = %w[cloud site].map { |kind| newest.flat_map { |one| one['tags'] }.filter_map { |tag| tag[/\A#{kind}-(.+)/, 1] }.first }
+      @copy.reject_first_site(cloud, site)
       refuse_other(newest.flat_map { |snapshot| clouds(snapshot) })
       @time = Time.parse(newest.first['time'])
       missing = newest.reject { |snapshot| @copy.snapshots.key?(Copy.key(snapshot)) }

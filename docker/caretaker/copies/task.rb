@@ -27,7 +27,8 @@ module Copies
       @place = store.location
       password, former = @settings.values_at('password', 'former')
       repository = Restic::Repository.new(store, password, patience: Restic::Repository::PATIENCE)
-      @copy = Copy.new(repository, (ObjectLock.new(store.bucket, @days) if @settings.fetch('locked')), @days, @cloud)
+      site = ENV.fetch('OPENNEBULA_SECOND_SITE', '')[/\h+/]
+      @copy = Copy.new(repository, (ObjectLock.new(store.bucket, @days) if @settings.fetch('locked')), @days, @cloud, site: site)
       @copy.open(former, (@last['time'] || @last['pruned'] if @last['place'] == @place))
       bring_up_to_date(password) unless ENV['OPENNEBULA_TASK'] == 'check'
     end
@@ -41,6 +42,7 @@ module Copies
     end
 
     def bring_up_to_date(password)
+      @copy.reject_first_site
       copies = @backups ? MachineCopies.new(@copy, @backups, @days, @cloud) : FrontEndCopies.new(@copy, @settings.fetch('host'))
       failures = Restic::Store.of(@settings.fetch('first'), @scratch, 'first').read do |first|
         copies.run(->(folder = nil) { Restic::Repository.new(first, password, folder) })

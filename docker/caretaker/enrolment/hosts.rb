@@ -1,4 +1,5 @@
 require_relative '../runtime/cloud'
+require_relative '../runtime/second_site'
 require_relative '../runtime/states'
 require_relative 'host'
 
@@ -12,8 +13,11 @@ module Enrolment
     # Attribute with the time at which the monitoring of a host began anew, while that lasts, and seconds for which it counts.
     ANEW, RECENT = 'MONITORING_ANEW', 86_400
 
+    # The hosts of the site from which this front-end was restored. They are excluded from the enumeration.
+    attr_reader :first_site
+
     def initialize
-      @hosts = Hosts.cloud.list('host').map { |element| Host.new(element) }
+      @hosts, @first_site = Hosts.cloud.list('host').map { |element| Host.new(element) }.partition { |host| host.attribute(SecondSite::MARK).empty? }
     end
 
     def each(&block)

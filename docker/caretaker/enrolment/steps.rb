@@ -46,6 +46,7 @@ module Enrolment
     def run
       Hosts.end_restarts
       hosts = Hosts.new
+      admit_returning(hosts.first_site)
       leaving = @plan.manage? ? hosts.select { |host| host.marked? && !declared?(host.name) } : []
       refuse_running(leaving)
       SshFiles.write(@plan.hypervisors, leaving.map(&:name)) if @plan.manage?
@@ -82,6 +83,18 @@ module Enrolment
 
     def declared?(name)
       @plan.declared?(name)
+    end
+
+    # A host of the first site may still run VMs that were restored here, so it can be declared only after an administrator has deleted its record.
+    def admit_returning(first_site)
+      host = first_site.find { |each| declared?(each.name) }
+      if host
+        raise Problem, "#{host.name} belongs to the site from which this front-end was restored, and may still run the original VMs. " \
+                       "Reinstall the host, run `onehost delete #{host.id}`, then run `up` again. Nothing was changed."
+      end
+      waiting = first_site.sum { |each| each.machines.size }
+      puts "this is a second site: the first site's hosts stay offline, and their #{waiting} VMs await `vm-backup restore --all`" if waiting.positive?
+      SecondSite.unblock_hosts(Dir.home, @plan.hypervisors.map(&:name))
     end
 
     # If the component doesn't manage OpenNebula's hosts, only missed changes matter.

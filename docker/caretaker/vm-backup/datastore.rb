@@ -56,7 +56,18 @@ module VmBackup
       @cloud.managed('datastore').find { |one| one.at_xpath('TEMPLATE/BACKUP_PLACE')&.text == @plan.place }&.at_xpath('ID')&.text&.to_i
     end
 
+    # Raises if the plan names the bucket to which the first site writes its VM backups.
+    def reject_first_site
+      bucket = @plan.attributes.slice('RESTIC_S3_ENDPOINT', 'RESTIC_S3_BUCKET')
+      return if bucket.empty?
+
+      first = @cloud.list('datastore').select { |one| one.at_xpath("TEMPLATE/#{SecondSite::MARK}") }
+      same = first.any? { |one| bucket.all? { |name, value| one.at_xpath("TEMPLATE/#{name}")&.text&.chomp('/') == value.chomp('/') } }
+      raise Problem, SecondSite.describe_foreign_repository(bucket.values.join('/')) if same
+    end
+
     def create
+      reject_first_site
       name = Names.free(NAME, Names.taken(@cloud, 'datastore'))
       attributes = { 'NAME' => name, 'TYPE' => 'BACKUP_DS', 'DS_MAD' => 'restic', 'TM_MAD' => '-', 'MANAGED_BY' => Cloud::MARK,
                      'BACKUP_PLACE' => @plan.place, 'RESTIC_PASSWORD' => @plan.password, **@plan.attributes }

@@ -1,6 +1,7 @@
 require 'json'
 require_relative '../runtime/lock'
 require_relative '../restic/passwords'
+require_relative '../restic/read_only_repository'
 require_relative '../runtime/clock'
 require_relative 'backup_image'
 require_relative 'machine'
@@ -53,7 +54,7 @@ module VmBackup
 
     # The repository of a backup job ("job_7") or of a virtual machine ("42").
     def repository(name)
-      Restic::Repository.new(store(name), @datastore['RESTIC_PASSWORD'])
+      (@datastore[SecondSite::MARK] ? Restic::ReadOnlyRepository : Restic::Repository).new(store(name), @datastore['RESTIC_PASSWORD'])
     end
 
     # Its place.

@@ -1,4 +1,5 @@
 require 'fileutils'
+require_relative '../runtime/second_site'
 require_relative 'making'
 require_relative 'snapshots'
 
@@ -33,9 +34,11 @@ module Backup
     # Puts the files of a front-end into the repository, and deletes old backups.
     def put(folder)
       cloud, time, version, schema, restored = JSON.parse(File.read("#{folder}/manifest.json")).values_at('cloud', 'time', 'version', 'schema', 'restored')
+      site = SecondSite.read_id("#{folder}/home")
+      SecondSite.reject_foreign_repository(@repository, cloud, site) { @repository.snapshots }
       @snapshots.refuse_other(cloud)
       # restic finds the backup before only by a folder that always has the same name.
-      found, result = Dir.chdir(folder) { @snapshots.add(["front-end,cloud-#{cloud},version-#{version},schema-#{schema}", *Writers.own].join(','), '.') }
+      found, result = Dir.chdir(folder) { @snapshots.add(["front-end,cloud-#{cloud},version-#{version},schema-#{schema}", *Writers.own, *SecondSite.list_tags(site)].join(','), '.') }
       raise Problem, "failed to write the backup to repository #{@repository}: #{found.reason}" unless found.success?
 
       prune = ENV['OPENNEBULA_BACKUP_PRUNE'] == 'yes' ? ['--prune'] : []
@@ -68,6 +71,7 @@ module Backup
       place, former, time = *@order.values_at('repository', 'former'), Time.now.utc.iso8601
       channel = { address: "sftp:job:#{place}", options: ['-o', "sftp.command=/bin/bash #{LIBRARY}/backup/channel"] }
       use(place.start_with?('/') ? Restic::Store.new(place, @store.scratch, **channel) : @store, 0)
+      SecondSite.reject_foreign_repository(@repository, cloud, SecondSite.read_id(Dir.home)) { @repository.snapshots } unless place.start_with?('/')
       @snapshots.refuse_other(cloud, @order['cloud'])
       found, result = datastores.empty? ? [nil, { size: 0, added: 0 }] : @snapshots.add("datastores,cloud-#{cloud}", "--parent=#{former}", *datastores)
       raise Delay, found.reason if found&.locked?

@@ -8,6 +8,10 @@ readonly KEPT=$PLACE/.opennebula-kubernetes
 readonly MARK=$KEPT/restored BEGUN=$KEPT/restoring SET=$KEPT/restoring.set
 # Folder of the replaced database.
 readonly BEFORE=$KEPT/restoring.before
+# The names in the stack's `hypervisors` input, on one line.
+readonly DECLARED_HOSTS=$SET/declared-hosts
+# Exists if this volume was restored at a second site. Backups omit the file. The `drill` command doesn't start oned without it.
+readonly DETACHED=$PLACE/.detached-from-first-site
 
 # is_marked FILE REQUEST
 is_marked() {
@@ -120,7 +124,20 @@ backup_time() {
 
 # outdated PREFIX TABLES: statements for a database whose cloud has gone on since the backup
 outdated() {
-  outdated_statements "$(backup_time)" "$@" && later_addresses "$@" ask_fetched
+  outdated_statements "$(backup_time)" "$@" && later_addresses "$@" ask_fetched && detach_first_site "$@"
+}
+
+# detach_first_site PREFIX TABLES: prints the statements for a restore at a second site. Prints nothing if the stack declares one of the backup's hosts.
+detach_first_site() {
+  local text=body dialect=sqlite declared bodies statements
+  [[ -s $DECLARED_HOSTS ]] && grep -qx host_pool <<<"$2" || return 0
+  ! uses_mysql || text="CONVERT(body USING utf8mb4)" dialect=mysql
+  read -ra declared <"$DECLARED_HOSTS"
+  bodies=$(ask_fetched "SELECT HEX($text) FROM $1host_pool UNION ALL SELECT HEX($text) FROM $1datastore_pool") || return
+  statements=$(ruby "$LIBRARY/backup/detach_first_site.rb" "$SET/home" "$1" "$dialect" "${declared[@]}" <<<"$bodies") || return
+  [[ -n $statements ]] || return 0
+  say "restoring at a second site, because the stack declares none of the backup's hosts: those hosts are set offline, and their backup datastores are read-only"
+  : >"$DETACHED" && echo "$statements"
 }
 
 # ask_fetched QUERY: of the database that was fetched
@@ -163,9 +180,10 @@ restore_database() {
 forget_changes() {
   local aside each
   rm -f "$KEPT/upgrading" "$KEPT/moved"
-  for each in zone serveradmin given; do
+  for each in zone serveradmin given site; do
     [[ -e $SET/home/${KEPT##*/}/$each ]] || rm -f "$KEPT/$each"
   done
+  [[ -e $SET/home/.ssh/hypervisors.first-site ]] || rm -f "$PLACE/.ssh/hypervisors.first-site"
   uses_mysql && [[ -e $PLACE/one.db ]] || return 0
   # `migrateFrom` would move it to the server.
   aside=$PLACE/backups/before-restore-$(date -u +%Y%m%dT%H%M%SZ).sqlite

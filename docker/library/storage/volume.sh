@@ -64,6 +64,8 @@ write_ssh_files() {
   own_address | write_secret "$ssh/front-end.conf"
   include "$ssh/config" hypervisors.conf
   include "$ssh/config" front-end.conf
+  # Only a restore at a second site creates this file.
+  include "$ssh/config" hypervisors.first-site
 }
 
 # own_address: drivers connect to the front-end's own address too, which may lead to a load balancer that doesn't let this pod

@@ -33,6 +33,17 @@ describe("a restore", () => {
           },
         },
       },
+    "passes the declared hosts in a ConfigMap whose name doesn't depend on them": {
+      args: { ...args, hypervisors: [{ name: "dr1" }, { name: pulumi.output("dr2") }] },
+      objects: {
+        "ConfigMap one-restore-hosts": { "data.names": "dr1 dr2" },
+        "StatefulSet one": {
+          "containers.restore.env.OPENNEBULA_RESTORE_HOSTS": {
+            configMapKeyRef: { name: "one-restore-hosts", key: "names" },
+          },
+        },
+      },
+    },
     "finds the backup with a Job, and uses its credentials instead of generated ones": {
       args,
       objects: {
