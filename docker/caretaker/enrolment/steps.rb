@@ -65,6 +65,7 @@ module Enrolment
       try_host_keys
       # What has failed before is the cause.
       @failures = Monitoring.new(@presence.declared.map(&:name), @plan.timeout).await.merge(@failures)
+      synchronize_late_hosts
       update if @installation
       update_package_logins if @installation
       # Without `recovery`, no pod does it.
@@ -191,6 +192,17 @@ module Enrolment
       id = Hosts.create(hypervisor)
       Report.done('HypervisorCreated', hypervisor.name, "created (host ID #{id})")
       id
+    end
+
+    # A new host that missed the first SSH connection may be monitored by now. It can't fetch disks until it has the front-end's host key.
+    def synchronize_late_hosts
+      away = @presence.declared.map(&:name).select { |name| @presence.away?(name) }
+      late = away.empty? ? [] : Hosts.new.select { |host| away.include?(host.name) && host.kvm? && host.monitored? }.map(&:name)
+      @presence.try(late)
+      return if late.none? { |name| @presence.there?(name) }
+
+      spare_disks
+      synchronize
     end
 
     # Monitoring of a host goes on if its declared key is wrong: only a new connection shows that.
