@@ -68,6 +68,10 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
     description: "Restore VMs from backups, or export them to plain libvirt",
     load: async () => (await import("./vmBackup/command.js")).runVmBackup,
   },
+  drill: {
+    description: "Test disaster recovery at a second site, and measure the RPO and RTO",
+    load: async () => (await import("./drill/command.js")).runDrillCommand,
+  },
   preview: {
     description: "Show what `up` would change",
     load: async () => (await import("./up/command.js")).preview,

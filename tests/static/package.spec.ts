@@ -48,6 +48,7 @@ describe("npm package", () => {
         "cli/lib/evaluate/runtime/nodeRunner.js",
         "cli/lib/evaluate/runtime/stackTracePreload.js",
         "cli/lib/simulation/program.js",
+        "cli/commands/drill/program.js",
         "cli/opennebulaDiff.js",
         "cli/opennebulaRehearse.js",
       ].map((file) => `bin/${file}`),
