@@ -16,6 +16,9 @@ const access = {
   region: "eu-central-1",
 } as const;
 
+/** More access keys with full access and the same secret key (SeaweedFS only). Each repository needs a dedicated key. */
+const otherKeyIds = ["for-front-end", "for-vms"];
+
 /** The commands of S3 servers with versioning and Object Lock: MinIO and SeaweedFS. */
 type StoreCommand = "minio" | "weed";
 
@@ -85,7 +88,11 @@ function buildWeedArgs(ports: readonly string[], directory: string): string[] {
   const config = join(directory, "keys.json");
   const { accessKeyId: accessKey, secretAccessKey: secretKey } = access;
   const identities = [
-    { name: "all", credentials: [{ accessKey, secretKey }], actions: ["Admin"] },
+    {
+      name: "all",
+      credentials: [accessKey, ...otherKeyIds].map((id) => ({ accessKey: id, secretKey })),
+      actions: ["Admin"],
+    },
     {
       name: "reader",
       credentials: [{ accessKey: "a-reader", secretKey }],

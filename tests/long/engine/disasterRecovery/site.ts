@@ -1,0 +1,126 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
+import { buildEngineEnv, EngineProject } from "../../../support/engine/engineProject";
+import { getTestImage } from "../../../support/image/testImage";
+import { kubectl, removeNamespace, waitForJob } from "../../../support/kubernetes/kubectl";
+import { Cleanup } from "../../../support/mocha/cleanup";
+import { projectRoot } from "../../../support/projectFiles";
+import type { CommandResult } from "../../../support/util/runCommand";
+import type { KvmHost } from "../../cluster/faults/kvmHost";
+import { addServer, createDatastoreDirectory } from "../../cluster/faults/realCloud";
+
+const monitoringSettings = [
+  // Backups wait until OpenNebula has monitored their datastore, by default for up to 5 minutes.
+  { file: "/etc/one/oned.conf", path: "MONITORING_INTERVAL_DATASTORE", value: "120" },
+  // The default probes of four hosts would use most of a CPU.
+  ...["STATE_VM", "EXEC_VM", "MONITOR_VM", "MONITOR_HOST"].map((probe) => ({
+    file: "/etc/one/monitord.conf",
+    path: `PROBES_PERIOD/${probe}`,
+    value: "170",
+  })),
+];
+
+/** A running CLI command. */
+export interface RunningCommand {
+  /** The CLI's process, which leads a process group. */
+  readonly process: ChildProcess;
+  /** Returns stdout and stderr so far. */
+  readonly readOutput: () => string;
+  readonly ended: Promise<CommandResult>;
+}
+
+/** A data center: two KVM hosts with local disks, and a Pulumi project with its state. */
+export class Site {
+  private isDestroyed = false;
+
+  private constructor(
+    readonly namespace: string,
+    readonly project: EngineProject,
+    readonly servers: readonly KvmHost[],
+    private readonly remains: Cleanup,
+  ) {}
+
+  /** Starts the hosts and writes the stack configuration, with `args` as additional component arguments. */
+  static async create(namespace: string, args: object): Promise<Site> {
+    const remains = new Cleanup();
+    const servers = [];
+    for (const number of [0, 1]) {
+      const server = await addServer(remains, number, createDatastoreDirectory());
+      // Unpacking the host's image drops the capability that oneadmin needs to ping the guests.
+      await server.exec("chmod", "u+s", "/bin/ping");
+      servers.push(server);
+    }
+    const { reference, version } = await getTestImage();
+    const config = Object.entries({
+      name: "one",
+      namespace,
+      version,
+      image: { reference },
+      expose: { type: "LoadBalancer" },
+      storage: { size: "2Gi" },
+      services: { ...lowCpuServices, ...coreServices, onegate: { enabled: false } },
+      hypervisors: servers.map(({ host }) => host.toHypervisorArgs()),
+      settings: monitoringSettings,
+      startTimeoutSeconds: 1200,
+      enrolment: { timeoutSeconds: 900 },
+      ...args,
+    }).map(([key, value]) => `  opennebula-kubernetes:${key}: ${JSON.stringify(value)}\n`);
+    const project = await EngineProject.create("test");
+    project.configText += `config:\n${config.join("")}`;
+    return new Site(namespace, project, servers, remains);
+  }
+
+  /** Starts a command of the CLI for this site's stack. */
+  start(...args: string[]): RunningCommand {
+    const { directory: cwd } = this.project;
+    const env = { ...process.env, ...buildEngineEnv(cwd) };
+    const command = [join(projectRoot, "bin", "cli", "main.js"), ...args, "--stack=test"];
+    const child = spawn(process.execPath, command, { cwd, env, detached: true });
+    child.stdin.end();
+    const output = { stdout: "", stderr: "" };
+    child.stdout.on("data", (data: Buffer) => (output.stdout += data.toString()));
+    child.stderr.on("data", (data: Buffer) => (output.stderr += data.toString()));
+    const ended = once(child, "close").then(() => ({
+      ...output,
+      code: child.exitCode ?? undefined,
+    }));
+    return { process: child, readOutput: () => output.stdout + output.stderr, ended };
+  }
+
+  /** Runs a command of the CLI and returns its stdout. Throws if the command fails. */
+  async run(...args: string[]): Promise<string> {
+    const { code, stdout, stderr } = await this.start(...args).ended;
+    if (code !== 0) throw new Error(`${args.join(" ")} exited with ${code}:\n${stdout}\n${stderr}`);
+    return stdout;
+  }
+
+  /** Runs a script as oneadmin in the front-end's pod, and returns its stdout. */
+  async exec(script: string, input = ""): Promise<string> {
+    const target = ["exec", "-i", "-n", this.namespace, "one-0", "-c", "sshd"];
+    return (await kubectl([...target, "--", "bash", "-c", script], { input, seconds: 900 })).trim();
+  }
+
+  /** Runs a CronJob of the front-end now. Throws if the Job fails. */
+  async runJob(cronJob: string, name: string): Promise<void> {
+    const job = ["-n", this.namespace, `job/${name}`];
+    await kubectl(["create", "job", "-n", this.namespace, `--from=cronjob/one-${cronJob}`, name]);
+    // Backing up 12 VMs can take longer than `waitForJob` waits.
+    const ended = "--for=jsonpath={.status.conditions[?(@.status=='True')].type}";
+    await kubectl(["wait", ...job, ended, "--timeout=1800s"], { seconds: 1810 });
+    await waitForJob(this.namespace, name);
+  }
+
+  /** Deletes the hosts with their disks, the namespace with its volumes, and the project with its state. */
+  async destroy(): Promise<void> {
+    if (this.isDestroyed) return;
+    await removeNamespace(this.namespace);
+    await this.remains.run();
+    this.isDestroyed = true;
+    rmSync(this.project.directory, { recursive: true, force: true });
+    const wait = ["wait", "--for=delete", `namespace/${this.namespace}`, "--timeout=300s"];
+    await kubectl(wait, { seconds: 310 });
+  }
+}
