@@ -122,9 +122,12 @@ class ObjectCollector {
     if (objects.length === 0) return;
     const path = `kubernetes/${kind}.yaml`;
     const kept = this.collector.limit(path, objects, maxObjects);
+    // A user's ConfigMap may have keys that the front-end doesn't read, with secrets that redaction can't know.
+    const isConfidential = (object: JsonObject): boolean =>
+      kind === "Secret" || (kind === "ConfigMap" && !belongsToFrontEnd(object, this.frontEnd.name));
     this.collector.documents.set(
       path,
-      kept.map((object) => stripObject(object, kind)),
+      kept.map((object) => stripObject(object, kind, isConfidential(object))),
     );
   }
 
@@ -222,11 +225,11 @@ function listReferences(workloads: JsonObject[]): Reference[] {
   return references;
 }
 
-/** Removes a Secret's values, annotations that hold a copy of an object, and bulky fields that explain nothing. */
-function stripObject(object: JsonObject, kind: string): Json {
+/** Removes a confidential object's values, annotations that hold a copy of an object, and bulky fields that explain nothing. */
+function stripObject(object: JsonObject, kind: string, isConfidential: boolean): Json {
   const { managedFields: _, annotations: __, ...metadata } = getObject(object, "metadata");
   const annotations = Object.entries(getObject(object, "metadata", "annotations")).filter(
-    ([key]) => kind !== "Secret" && !/last-applied|\/(applied|original)$/.test(key),
+    ([key]) => !isConfidential && !/last-applied|\/(applied|original)$/.test(key),
   );
   const stripped = {
     ...object,
@@ -239,7 +242,7 @@ function stripObject(object: JsonObject, kind: string): Json {
     const { images: _images, ...status } = getObject(object, "status");
     return { ...stripped, status };
   }
-  if (kind !== "Secret") {
+  if (!isConfidential) {
     return Object.fromEntries(Object.entries(stripped).filter(([key]) => key !== "binaryData"));
   }
   const data = mapObject(getObject(object, "data"), (value) => (value === "" ? "" : mask));

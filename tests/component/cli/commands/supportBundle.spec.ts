@@ -80,6 +80,16 @@ describe("`support-bundle`", () => {
     ]);
   });
 
+  it("omits the values of a user's ConfigMap that a pod mounts", async () => {
+    addReplicas();
+    const pod = buildRunningPod("one-job", ["job"]);
+    const spec = { containers: [{ name: "job" }], volumes: [{ configMap: { name: "team" } }] };
+    const data = { webhook: "unlabeled-canary" };
+    cluster.objects.push({ ...pod, spec }, buildKubeObject("ConfigMap", "team", { data }));
+    const { files } = await collect();
+    expect(files["kubernetes/ConfigMap.yaml"]).to.contain("webhook").and.not.to.contain("canary");
+  });
+
   it("lists what RBAC denies, and warns that it couldn't search for the Secrets' values", async () => {
     addReplicas();
     cluster.rejects = (request) => {
