@@ -20,6 +20,7 @@ const benchmarks = [
   "copies",
   "check",
   "siteRestore",
+  "supportBundle",
 ] as const;
 
 function describeHardware(): string {
