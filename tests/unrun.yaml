@@ -28,12 +28,7 @@ security/users.md:
   Create a read-only auditor, 2: *cluster
 hosts/shared-storage.md:
   "Shared storage: NFS, Ceph and LVM": &function it only defines a shell function
-  NFS: &storage it needs the user's own storage
-  Ceph RBD: *storage
-  Ceph RBD, 2: *storage
-  Ceph RBD, 3: *packages
   LVM on a SAN: *packages
-  Place VMs on the new datastore: *packages
 backup/front-end.md:
   Front-end backup and point-in-time restore: *reads
   Configure scheduled backups to S3: *asks

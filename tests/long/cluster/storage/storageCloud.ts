@@ -1,0 +1,187 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { getObjects, isObject, type JsonObject } from "../../../../cli/lib/util/json";
+import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
+import { eventually } from "../../../support/image/docker";
+import { kubectl, runJob } from "../../../support/kubernetes/kubectl";
+import type { Cleanup } from "../../../support/mocha/cleanup";
+import { requireInitialized } from "../../../support/mocha/requireInitialized";
+import { projectRoot } from "../../../support/projectFiles";
+import { runForOutput } from "../../../support/util/runCommand";
+import { FakeBmc } from "../faults/fakeBmc";
+import type { KvmHost } from "../faults/kvmHost";
+import { addServer, createDatastoreDirectory, withBackups } from "../faults/realCloud";
+import { WritingVms } from "../faults/writingVms";
+
+/** The address at which pods and KVM hosts reach the servers that a test starts. */
+export const getNodeAddress = (): string => requireInitialized(process.env["TESTBED_NODE_IP"]);
+
+/** Seconds between a host's probes. Each probe starts Ruby, and the hosts share their CPUs with Ceph and the pods. */
+const probePeriods = { STATE_VM: "60", EXEC_VM: "120", MONITOR_VM: "300", MONITOR_HOST: "300" };
+
+/** A front-end with VM failover and VM backups, and two KVM hosts that share only the directory /srv. */
+export class StorageCloud {
+  readonly vms: WritingVms;
+
+  private constructor(
+    readonly frontEnd: TestFrontEnd,
+    readonly servers: readonly [KvmHost, KvmHost],
+  ) {
+    this.vms = new WritingVms(this);
+  }
+
+  static async start(cleanup: Cleanup): Promise<StorageCloud> {
+    const servers = [
+      await addServer(cleanup, 0, createDatastoreDirectory()),
+      await addServer(cleanup, 1, createDatastoreDirectory()),
+    ] as const;
+    const nfsExports = createDatastoreDirectory();
+    for (const server of servers) {
+      for (const { host } of servers) server.host.addHostsEntry(host.name, host.address);
+      // OpenNebula's published node package has this setting, which migrations need. A package built from source may lack it.
+      server.host.write(".ssh/config", "StrictHostKeyChecking accept-new\n");
+      await server.powerOff();
+      await installStorageClients(server);
+      await runForOutput("mount", ["--bind", nfsExports, join(server.host.root, "srv")]);
+      await server.start();
+    }
+    const bmc = new FakeBmc(new Map(servers.map((server) => [server.host.name, server])));
+    cleanup.add(() => bmc.close());
+    const redfish = await bmc.listen(getNodeAddress());
+    const frontEnd = await TestFrontEnd.deploy((address) => ({
+      services: { ...lowCpuServices, ...coreServices, sshd: {} },
+      hypervisors: servers.map(({ host }) => ({
+        ...host.toHypervisorArgs(),
+        powerControl: { redfish, system: host.name },
+      })),
+      settings: Object.entries(probePeriods).map(([name, value]) => ({
+        file: "/etc/one/monitord.conf",
+        path: `PROBES_PERIOD/${name}`,
+        value,
+      })),
+      // A busy test server must not make a healthy host look hung.
+      recovery: { silenceSeconds: 60 },
+      tproxy: { enabled: false },
+      onegateEndpoint: `http://${address}:5030`,
+      ...withBackups,
+    }));
+    cleanup.add(() => frontEnd.remove());
+    await frontEnd.waitForEnrollment();
+    const cloud = new StorageCloud(frontEnd, servers);
+    await cloud.waitForFencingTests();
+    return cloud;
+  }
+
+  /** Runs commands from the manual in the front-end pod, with this cloud's hosts in place of kvm1 and kvm2. */
+  runManualCommands(commands: string): Promise<string> {
+    const names = this.servers.map(({ host }) => host.name).join(" ");
+    return this.frontEnd.run(`one() { "$@"; }\n${commands.replaceAll("kvm1 kvm2", names)}`);
+  }
+
+  /** Runs an entrypoint command in the container that the CLI uses, and returns its output. */
+  runEntrypoint(...args: string[]): Promise<string> {
+    const target = ["-n", this.frontEnd.namespace, this.frontEnd.pod, "-c", "sshd"];
+    const command = ["/usr/local/bin/entrypoint", ...args];
+    return kubectl(["exec", ...target, "--", ...command], { seconds: 1200 });
+  }
+
+  /** Runs `check` and returns its findings. */
+  async check(): Promise<JsonObject[]> {
+    const output = await this.runEntrypoint("check");
+    const result: unknown = JSON.parse(output.trim().split("\n").at(-1) ?? "");
+    if (!isObject(result)) throw new Error(`\`check\` printed no result: ${output}`);
+    return getObjects(result, "findings");
+  }
+
+  /** Imports tests/outside-host/guest.asm into a datastore, under the datastore's name. */
+  async importGuest(datastore: string): Promise<void> {
+    const hasSize = async (): Promise<boolean> =>
+      /<TOTAL_MB>[1-9]/.test(await this.frontEnd.run(`onedatastore show -x ${datastore}`));
+    await eventually(`${datastore} has reported its size`, hasSize, 600, 3000);
+    const guest = readFileSync(join(this.servers[0].host.root, "usr/share/guest"), "base64");
+    await this.frontEnd.run(
+      `base64 -d <<<${guest} >/var/tmp/guest && truncate -s 16M /var/tmp/guest
+      oneimage create -d ${datastore} --name ${datastore} --path /var/tmp/guest --type OS --prefix vd`,
+    );
+    const isReady = async (): Promise<boolean> =>
+      (await this.frontEnd.run(`oneimage show -x ${datastore}`)).includes("<STATE>1</STATE>");
+    await eventually("the image is ready", isReady, 300, 3000);
+  }
+
+  /** Starts a VM with an imported guest, a volatile disk and a context CD, and returns its ID. */
+  async startVm(storage: "ceph" | "nfs", server: KvmHost): Promise<number> {
+    const template = `CPU=0.1 MEMORY=64 DISK=[IMAGE=${storage}-images] DISK=[TYPE=fs,FORMAT=raw,SIZE=4,DEV_PREFIX=vd]
+      CONTEXT=[NETWORK=NO] OS=[ARCH=x86_64,MACHINE=pc,BOOT=disk0] FEATURES=[ACPI=yes,GUEST_AGENT=no]`;
+    const output = await this.frontEnd.run(`onevm create --hold <<<'${template}'`);
+    const id = Number(/\d+/.exec(output)?.[0]);
+    await this.frontEnd.run(`onevm deploy ${id} ${server.host.name} ${storage}-disks`);
+    await this.waitUntilRunning(id, server);
+    return id;
+  }
+
+  /** Live-migrates a VM and waits until it has arrived. */
+  async migrate(id: number, target: KvmHost): Promise<void> {
+    await this.frontEnd.run(`onevm migrate --live ${id} ${target.host.name}`);
+    await this.waitUntilRunning(id, target);
+  }
+
+  /** Runs the VM backup CronJob once, and returns its log. */
+  backUp(): Promise<string> {
+    return runJob(this.frontEnd.namespace, "one-vm-backup", `backup-${Date.now()}`);
+  }
+
+  /** Restores a VM's newest backup as a new VM, and returns the new ID. */
+  async restoreCopy(id: number): Promise<number> {
+    const output = await this.runEntrypoint("vm-backup", "restore", String(id));
+    return Number(requireInitialized(/restored as VM (\d+)/.exec(output)?.[1]));
+  }
+
+  /** Powers on the hosts that are off, and returns them to service. */
+  async restoreHosts(): Promise<void> {
+    for (const server of this.servers.filter(({ isOn }) => !isOn)) {
+      await server.start();
+      await this.frontEnd.run(`onehost enable ${server.host.name}`);
+    }
+    const areOn = async (): Promise<boolean> =>
+      (await this.frontEnd.run("onehost list --csv --no-header -l STAT")) === "on\non";
+    await eventually("both hosts are monitored", areOn, 600, 3000);
+  }
+
+  /** Waits until the front-end has fenced a host and finished its failover. */
+  async waitUntilOffline({ host }: KvmHost): Promise<void> {
+    const isOffline = async (): Promise<boolean> =>
+      (await this.frontEnd.run("onehost list --csv -l NAME,STAT")).includes(`${host.name},off`);
+    await eventually(`${host.name} is offline`, isOffline, 600, 3000);
+  }
+
+  /** Waits until OpenNebula reports that a VM is running on a host. */
+  async waitUntilRunning(id: number, { host }: KvmHost): Promise<void> {
+    const row = new RegExp(`^${id},runn,${host.name}$`, "m");
+    const isRunning = async (): Promise<boolean> =>
+      row.test(await this.frontEnd.run("onevm list --csv -l ID,STAT,HOST"));
+    await eventually(`VM ${id} is running on ${host.name}`, isRunning, 600, 3000);
+  }
+
+  /** Waits until the front-end has matched each fencing device to its host. */
+  private async waitForFencingTests(): Promise<void> {
+    const areTested = async (): Promise<boolean> =>
+      (await this.frontEnd.run("onehost list -x")).split("<POWER_TRIED>").length > 2;
+    await eventually("all fencing devices were tested", areTested, 600, 3000);
+  }
+}
+
+/** Runs the part of host preparation that installs the NFS and Ceph clients, with the test server's network. */
+async function installStorageClients({ host }: KvmHost): Promise<void> {
+  const functions = ["host-packages", "hypervisor-packages", "storage-clients"].map((file) =>
+    readFileSync(join(projectRoot, "docker/caretaker/enrolment", file), "utf8"),
+  );
+  const variables = "version=unused repository=unused repository_key=unused system=debian/12";
+  const steps = "set -eu; finish_installations; read_sources; install_storage_clients";
+  const input = [variables, ...functions, `{ ${steps}; } </dev/null`].join("\n");
+  const mounts = `mount --bind /dev "$1/dev" && mount -t proc proc "$1/proc" &&
+    for file in resolv.conf hosts; do mount --bind -o ro "/etc/$file" "$1/etc/$file"; done &&
+    exec chroot "$1" sh -s`;
+  const isolated = ["--mount", "--propagation", "private", "sh", "-c", mounts, "sh", host.root];
+  await runForOutput("unshare", isolated, { input, seconds: 1800 });
+}
