@@ -17,6 +17,8 @@ getting-started/migrate.md:
   2. Stop the old front-end: &systemd it needs a server with systemd
   4. Deploy the new front-end: &asks it needs a value from the user
   Migrate back to packages: *asks
+security/security-model.md:
+  VM confinement with AppArmor: *reads
 security/users.md:
   Let a helpdesk restart VMs but not delete them: &packages it needs real OpenNebula packages, with which it was run manually
   "Audit log: find who deleted a VM": *packages
