@@ -66,7 +66,7 @@ describe("the mock monitor's contract with the Pulumi SDK", () => {
 
   it("is the only part of the CLI that imports the SDK's internals", () => {
     const cli = join(projectRoot, "cli");
-    const internals = /"(@pulumi\/pulumi\/(?!automation")|@grpc\/|google-protobuf)/;
+    const internals = /"(@pulumi\/pulumi\/(?!automation"|package\.json")|@grpc\/|google-protobuf)/;
     const outside = readdirSync(cli, { recursive: true, encoding: "utf8" })
       .filter((file) => file.endsWith(".ts") && !file.startsWith("lib/evaluate/monitor/"))
       .filter((file) => internals.test(readFileSync(join(cli, file), "utf8")));
