@@ -23,11 +23,14 @@ export interface Level {
 // One job more than CPUs, because some tests mostly wait.
 const jobs = availableParallelism() + 1;
 
-/** All levels. The CPU-bound ones share one Mocha process, in this order. */
+/**
+ * All levels. The CPU-bound ones share one Mocha process, in this order. Their timeout is long, because containers can
+ * leave them a tenth of a CPU.
+ */
 export const levels: readonly Level[] = [
-  { name: "static", timeoutSeconds: 180, jobs },
-  { name: "component", timeoutSeconds: 180, jobs },
-  { name: "unit", timeoutSeconds: 180, jobs },
+  { name: "static", timeoutSeconds: 600, jobs },
+  { name: "component", timeoutSeconds: 600, jobs },
+  { name: "unit", timeoutSeconds: 600, jobs },
   {
     name: "image",
     timeoutSeconds: 900,
