@@ -5,10 +5,10 @@ import {
   replicaTestArgs,
   waitForLeaderPod,
   serverDescription,
-} from "../support/cluster/replicaSettings";
-import { TestFrontEnd } from "../support/cluster/testFrontEnd";
-import { eventually } from "../support/image/docker";
-import { forceDeletePod, readJsonPath } from "../support/kubernetes/kubectl";
+} from "../../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
+import { eventually } from "../../support/image/docker";
+import { forceDeletePod, readJsonPath } from "../../support/kubernetes/kubectl";
 
 describe(`a front-end with several replicas of ${serverDescription}`, () => {
   let frontEnd: TestFrontEnd;

@@ -1,21 +1,17 @@
 import { expect } from "chai";
-import { up } from "../../../../cli/commands/up/command";
-import { getProviderObjectId } from "../../../../cli/lib/adopt/providerState/kubernetesObjectToState";
-import { getKind, getName } from "../../../../cli/lib/kubernetes/objectMetadataHelpers";
-import type { CommandResult } from "../../../../cli/lib/pulumi/commandContext";
-import type { DesiredState } from "../../../../cli/lib/pulumi/evaluateDesiredState";
-import { type JsonObject, getObject, getObjects, getString } from "../../../../cli/lib/util/json";
+import { up } from "../../../cli/commands/up/command";
+import { getProviderObjectId } from "../../../cli/lib/adopt/providerState/kubernetesObjectToState";
+import { getKind, getName } from "../../../cli/lib/kubernetes/objectMetadataHelpers";
+import type { CommandResult } from "../../../cli/lib/pulumi/commandContext";
+import type { DesiredState } from "../../../cli/lib/pulumi/evaluateDesiredState";
+import { type JsonObject, getObject, getObjects, getString } from "../../../cli/lib/util/json";
 import {
   getFrontEndDesiredState,
   evaluateFrontEnd,
   stripClaimTemplateKinds,
-} from "../../../support/cli/desiredState";
-import {
-  buildLiveObjects,
-  liveSecretValues,
-  liveObjectUid,
-} from "../../../support/cli/liveObjects";
-import { useCliWithFakeCluster } from "../../../support/kubernetes/fakeApiServer";
+} from "../../support/cli/desiredState";
+import { buildLiveObjects, liveSecretValues, liveObjectUid } from "../../support/cli/liveObjects";
+import { useCliWithFakeCluster } from "../../support/kubernetes/fakeApiServer";
 
 describe("`up` on a stack whose state is lost", () => {
   const { operation, cluster } = useCliWithFakeCluster();

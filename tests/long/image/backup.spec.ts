@@ -1,10 +1,14 @@
 import { expect } from "chai";
-import { getTestImage } from "../support/image/testImage";
-import { skipBecause } from "../support/mocha/skip";
-import type { CommandResult } from "../support/util/runCommand";
-import { backupEnvironment, createFastRepository, withRestic } from "./support/backupRepository";
-import type { Environment } from "./support/pod";
-import { TestFrontEnd } from "./support/testFrontEnd";
+import {
+  backupEnvironment,
+  createFastRepository,
+  withRestic,
+} from "../../image/support/backupRepository";
+import type { Environment } from "../../image/support/pod";
+import { TestFrontEnd } from "../../image/support/testFrontEnd";
+import { getTestImage } from "../../support/image/testImage";
+import { skipBecause } from "../../support/mocha/skip";
+import type { CommandResult } from "../../support/util/runCommand";
 
 const password = "a-password-of-the-repository";
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { usePod } from "./support/suiteHooks";
+import { usePod } from "../../image/support/suiteHooks";
 
 const checksumAllFiles = "cd /pod/etc && find . /pod/remotes -type f | sort | xargs sha256sum";
 

@@ -1,9 +1,9 @@
 import { createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { expect } from "chai";
-import { encodeMonitorMessage } from "../outside-host/monitorMessages";
-import { eventually } from "../support/image/docker";
-import { usePod } from "./support/suiteHooks";
-import { callAsOneadmin } from "./support/xmlRpc";
+import { usePod } from "../../image/support/suiteHooks";
+import { callAsOneadmin } from "../../image/support/xmlRpc";
+import { encodeMonitorMessage } from "../../outside-host/monitorMessages";
+import { eventually } from "../../support/image/docker";
 
 const generateRsaKeys = () => generateKeyPairSync("rsa", { modulusLength: 2048 });
 
