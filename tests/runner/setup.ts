@@ -1,4 +1,5 @@
-// Gives a plain `mocha` run the same isolated environment as `npm test`.
+// Isolates specs from the developer's environment, also in a plain `mocha` run, and from each other.
+import { createRequire } from "node:module";
 import { isolatedVariable, isolateEnvironment } from "./environment";
 
 if (process.env[isolatedVariable] === undefined) {
@@ -8,3 +9,13 @@ if (process.env[isolatedVariable] === undefined) {
   Object.assign(process.env, env);
   process.umask(0o022);
 }
+
+export const mochaHooks = {
+  // In parallel mode, Mocha calls this once per spec file. A mocked preview would otherwise outlast its file.
+  beforeAll(): void {
+    const settings = createRequire(__filename)("@pulumi/pulumi/runtime/settings") as {
+      _setIsDryRun: (isDryRun: boolean) => void;
+    };
+    settings._setIsDryRun(false);
+  },
+};
