@@ -1,5 +1,5 @@
 import { formatViolation } from "../validation";
-import { parseImageApiVersion } from "./checkImageApiVersion";
+import { readFrontEndImage } from "./interpretPodOutcome";
 import type { PreflightPodState } from "./podStatusTypes";
 
 /** The first image API version whose VM backup Job recognizes the AppArmor wrapper that the host setup script installs. */
@@ -7,13 +7,10 @@ const minApiVersion = 4;
 
 /** Returns a warning if the front-end image would skip VM backups on newly provisioned hosts. */
 export function getSkippedVmBackupsWarning(
-  { spec, status }: PreflightPodState,
+  pod: PreflightPodState,
   args: object,
 ): string | undefined {
-  const name = "front-end";
-  const image = spec?.containers.find((container) => container.name === name)?.image;
-  const containerStatus = status?.containerStatuses?.find((container) => container.name === name);
-  const version = parseImageApiVersion(containerStatus?.state?.terminated) ?? minApiVersion;
+  const { image, version = minApiVersion } = readFrontEndImage(pod);
   const hasVmBackup = "vmBackup" in args && Boolean(args.vmBackup);
   if (!hasVmBackup || version >= minApiVersion) return undefined;
   return formatViolation(

@@ -57,16 +57,24 @@ export function findContainerFailure(
   return undefined;
 }
 
-/** Returns an error message if the front-end image is one of `images` and is too old for the inputs. */
-export function findOutdatedImage(
-  images: readonly unknown[],
-  { spec, status }: PreflightPodState,
-  args: object,
-): string | undefined {
+/** Returns the preflight pod's front-end image, and the API version that this image has reported. */
+export function readFrontEndImage({ spec, status }: PreflightPodState): {
+  image: string | undefined;
+  version: number | undefined;
+} {
   const name = "front-end";
   const image = spec?.containers.find((container) => container.name === name)?.image;
   const containerStatus = status?.containerStatuses?.find((container) => container.name === name);
-  const version = parseImageApiVersion(containerStatus?.state?.terminated);
+  return { image, version: parseImageApiVersion(containerStatus?.state?.terminated) };
+}
+
+/** Returns an error message if the front-end image is one of `images` and is too old for the inputs. */
+export function findOutdatedImage(
+  images: readonly unknown[],
+  pod: PreflightPodState,
+  args: object,
+): string | undefined {
+  const { image, version } = readFrontEndImage(pod);
   if (image === undefined || version === undefined || !images.includes(image)) return undefined;
   return describeOutdatedImage(image, listUnsupportedInputs(version, args));
 }
