@@ -23,5 +23,5 @@ RUN useradd --system --uid 9869 --user-group --home-dir /var/lib/one --create-ho
 COPY set-up /tmp/
 RUN sh /tmp/set-up
 COPY boot /usr/local/bin/
-VOLUME /work
+VOLUME /scratch
 CMD ["bash", "/usr/local/bin/boot"]

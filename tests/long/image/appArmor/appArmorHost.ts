@@ -20,7 +20,7 @@ export const hostAddress = "127.0.0.2";
 const sshOptions = [
   "BatchMode=yes",
   "ControlMaster=auto",
-  "ControlPath=/work/ssh",
+  "ControlPath=/scratch/ssh",
   "ControlPersist=yes",
   "LogLevel=error",
 ].flatMap((option) => ["-o", option]);
@@ -66,7 +66,7 @@ export class AppArmorHost {
 
   private tryRun(script: string, user: string): Promise<CommandResult> {
     const shell = `cd / && LIBVIRT_DEFAULT_URI=qemu:///system runuser -u ${user} -- bash -eo pipefail`;
-    const ssh = ["ssh", ...sshOptions, "-i", "/work/key", `root@${hostAddress}`, shell];
+    const ssh = ["ssh", ...sshOptions, "-i", "/scratch/key", `root@${hostAddress}`, shell];
     return tryDocker(["exec", "-i", this.qemu.container, ...ssh], script, 1800);
   }
 
