@@ -34,6 +34,17 @@ class SavedDiskTest < Minitest::Test
     assert_match(/outside the backup/, assert_raises(Problem) { merge(base, create_image('increment')) }.message)
   end
 
+  def test_a_backup_without_increments_is_rejected_if_it_names_another_file
+    [['-b', @other_file, '-F', 'raw'], ['-o', "data_file=#{@other_file}"]].each do |options|
+      assert_match(/outside the backup/, assert_raises(Problem) { merge(create_image('base', *options)) }.message)
+    end
+  end
+
+  def test_a_backup_without_increments_is_written_unchanged
+    base = create_image('base')
+    assert FileUtils.identical?(base, merge(base))
+  end
+
   def test_an_increment_with_an_external_data_file_is_rejected
     increment = create_image('increment', '-o', "data_file=#{@other_file}")
     assert_match(/outside the backup/, assert_raises(Problem) { merge(create_image('base'), increment) }.message)

@@ -12,6 +12,8 @@ module VmBackup
     # Increments of disks on Ceph, as OpenNebula has written them up to 7.2.
     CEPH = /\.(?:rbd2|rbdiff)\z/.freeze
 
+    QCOW2_MAGIC = "QFI\xFB".b.freeze
+
     # Others write there meanwhile.
     SPARE = 1.1
 
@@ -53,9 +55,10 @@ module VmBackup
       raise Problem, "disk #{number} is in Ceph's native format, which only a restore into OpenNebula can read" if ceph?
 
       SavedDisk.refuse_full(File.dirname(file), number, size * [times, whole? ? 1 : 2].max)
-      return read(@parts.first, file, progress) if whole?
+      return Dir.mktmpdir('parts-', File.dirname(file)) { |folder| join(folder, file, progress) } unless whole?
 
-      Dir.mktmpdir('parts-', File.dirname(file)) { |folder| join(folder, file, progress) }
+      read(@parts.first, file, progress)
+      reject_external_files(file, base: true) if File.binread(file, QCOW2_MAGIC.size) == QCOW2_MAGIC
     end
 
     # Writes it to a stream, without its first bytes.
