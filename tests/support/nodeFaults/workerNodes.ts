@@ -35,6 +35,16 @@ async function pinGatewayAddresses(): Promise<void> {
   }
 }
 
+/**
+ * Deletes the network interfaces of the pods on a node that is off. Unclosed connections keep a killed pod's network
+ * namespace alive for minutes, where it would answer ARP requests for an address that a new pod has after the boot.
+ */
+async function deletePodInterfaces(node: string): Promise<void> {
+  // An interface may disappear on its own in the meantime.
+  const script = `for path in /sys/class/net/veth*; do ip link delete "\${path##*/}" || test ! -e "$path" || exit; done`;
+  await runTestbed("host", "exec", node, "--", "sh", "-c", script);
+}
+
 /** Worker nodes of the test bed that belong to one test and can lose their power or network. */
 export class WorkerNodes {
   readonly names: string[] = [];
@@ -78,8 +88,9 @@ export class WorkerNodes {
   }
 
   /** Boots a node that is off. */
-  powerOn(name: string): Promise<void> {
-    return runNodeCommand("on", name);
+  async powerOn(name: string): Promise<void> {
+    await deletePodInterfaces(name);
+    await runNodeCommand("on", name);
   }
 
   /** Silently drops all packets of a node, which keeps running. */
