@@ -90,6 +90,9 @@ module Raft
 
     def query
       output, answered = Database.ask(RECORDS)
+      error = (output.strip unless answered)
+      warn "raft: failed to check this replica's database for divergence: #{error}" if error && error != @error
+      @error = error
       output.scan(/-?\d+/).map(&:to_i) if answered
     end
 

@@ -85,8 +85,12 @@ put_copy() {
 close_stale_connections() {
   on_server || return 0
   local statements
-  statements=$(ask_live "SELECT CONCAT('KILL ', id, ';') FROM information_schema.processlist
-    WHERE db = DATABASE() AND user = SUBSTRING_INDEX(USER(), '@', 1) AND command = 'Sleep' AND time >= 10") || return 0
+  local idle="information_schema.processlist WHERE user = SUBSTRING_INDEX(USER(), '@', 1) AND command = 'Sleep' AND time >= 10"
+  local client="TRIM(TRAILING SUBSTRING_INDEX(host, ':', -1) FROM host)"
+  # oned and onemonitord each have one more connection that selects no database. They use it only to escape strings, which needs no
+  # server, so a running replica behind the same address doesn't miss it.
+  statements=$(ask_live "SELECT CONCAT('KILL ', id, ';') FROM $idle
+    AND (db = DATABASE() OR (db IS NULL AND $client IN (SELECT $client FROM $idle AND db = DATABASE())))") || return 0
   [[ -n $statements ]] || return 0
   say "closing $(wc -l <<<"$statements") stale connections to the database server"
   run_statements <<<"$statements" || true

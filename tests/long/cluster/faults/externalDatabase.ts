@@ -32,12 +32,19 @@ export async function startExternalDatabase(
   return { host, existingSecret: metadata.name };
 }
 
+const client = 'mysql --defaults-file=/run/one/database.cnf "$(cat /run/one/database.cnf.name)"';
+
+/** Counts the connections of all replicas to the database server. */
+export async function countConnections(frontEnd: TestFrontEnd): Promise<number> {
+  const query = "SELECT COUNT(*) FROM information_schema.processlist";
+  return Number(await frontEnd.run(`${client} -N -e '${query}'`));
+}
+
 /** Blocks writes to a replica's Raft log table for some seconds, as an overloaded server would. Reads keep working. */
 export async function blockLogWrites(
   frontEnd: TestFrontEnd,
   pod: string,
   seconds: number,
 ): Promise<void> {
-  const client = 'mysql --defaults-file=/run/one/database.cnf "$(cat /run/one/database.cnf.name)"';
   await frontEnd.run(`${client} -e 'LOCK TABLES logdb READ; DO SLEEP(${seconds})'`, pod);
 }

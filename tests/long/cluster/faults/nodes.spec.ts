@@ -18,7 +18,7 @@ import {
   generateFaults,
 } from "../../../support/nodeFaults/faults";
 import { Scenario } from "../../../support/nodeFaults/scenario";
-import { blockLogWrites, startExternalDatabase } from "./externalDatabase";
+import { blockLogWrites, countConnections, startExternalDatabase } from "./externalDatabase";
 import { FakeBmc } from "./fakeBmc";
 import type { KvmHost } from "./kvmHost";
 import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
@@ -145,8 +145,14 @@ for (const [index, database] of ["SQLite", "MariaDB"].entries()) {
       );
     });
 
-    // SQLite's single connection also blocks oned's check for a duplicate record.
     if (database === "MariaDB") {
+      it("failed nodes leave no connections on the database server", async () => {
+        await scenario.restoreAll();
+        // Each replica has 42 connections, and its periodic checks open one more.
+        expect(await countConnections(scenario.frontEnd)).to.be.within(3 * 42, 3 * 43 + 1);
+      });
+
+      // SQLite's single connection also blocks oned's check for a duplicate record.
       it("a follower keeps its database when slow writes make the leader repeat records", async () => {
         await scenario.restoreAll();
         const follower = requireInitialized(scenario.replicas.all.find(({ leads }) => !leads));

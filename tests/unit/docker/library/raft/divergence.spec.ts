@@ -105,6 +105,12 @@ describe("A replica with a diverged database", () => {
       "true\ntrue",
     ],
     [
+      "logs once why its database can't be checked",
+      `def Database.ask(_) = ["Too many connections\\n", false]
+      watched([[9, 4, 1]], 2, 3, 2)`,
+      /^raft: failed to check .*: Too many connections\ngoes on\njoined 12ab\nunsure$/,
+    ],
+    [
       "keeps running if its log has no gaps",
       "watched([[8, 4, 1], [9, 4, 1]], 2, 3, 2)",
       keepsRunning,
