@@ -22,6 +22,18 @@ class SiteRestoreTest < Minitest::Test
     refute_includes @site.ssh_log, 'old1'
   end
 
+  def test_plans_with_the_address_that_an_interrupted_allocation_has_left_leased
+    add(10)
+    # The two changes are the new image and the termination of the original.
+    oned.changes_left = 2
+    assert_raises(Cloud::Silence) { @site.restore }
+    oned.changes_left = nil
+    oned.abandoned_leases = [{ 'IP' => '10.0.0.10', 'VM' => 77 }]
+    assert_equal [MachineState::DONE, { 10 => 'resume' }], [oned.find('vm', 10).state, reasons]
+    @site.add_vm(77)
+    assert_match(/leased to VM 77/, reasons[10])
+  end
+
   def test_repeats_a_query_but_not_a_change_after_a_dropped_connection
     fake = oned
     requests = 0

@@ -13,7 +13,7 @@ module SiteRestore
     UNALLOCATED = 'unallocated'.freeze
 
     Vm = Struct.new(:id, :state, :created_at, :summary, :marker)
-    Image = Struct.new(:id, :name, :state, :source, :marker)
+    Image = Struct.new(:id, :name, :state, :source, :marker, :vm_ids)
 
     # `vms` are the VMs that aren't terminated, by ID. `backup_images` are pairs of an XML element and its children by name.
     attr_reader :vms, :backup_images, :image_names, :datastores, :gaps
@@ -36,12 +36,17 @@ module SiteRestore
 
     # The images that this restore has created and not yet given to a VM's owner.
     def staged_images
-      @images.select { |image| image.marker && image.marker['scope'] == @scope }
+      @staged_images ||= @images.select { |image| image.marker && image.marker['scope'] == @scope }
     end
 
     def terminated?(id)
       @all_ids ||= @cloud.everybodys('vm', ANY_STATE).to_h { |element| [element.first_element_child.text.to_i, true] }
       @all_ids.key?(id) && !vms.key?(id)
+    end
+
+    # Returns true if an earlier run may have been interrupted while oned was creating the VM with this ID. See AbandonedAllocations.
+    def abandoned?(id)
+      !vms.key?(id) && staged_images.any? && !terminated?(id)
     end
 
     def summarize(element)
@@ -65,7 +70,7 @@ module SiteRestore
       @images = others.map(&:last).select { |fields| fields['UID']&.text == '0' }.map do |fields|
         name = fields['NAME'].text
         marker = Marker.decode(name, Xml.index_children(fields['TEMPLATE'])[Marker::ATTRIBUTE]&.text)
-        Image.new(fields['ID'].text.to_i, name, fields['STATE'].text.to_i, fields['SOURCE']&.text.to_s, marker)
+        Image.new(fields['ID'].text.to_i, name, fields['STATE'].text.to_i, fields['SOURCE']&.text.to_s, marker, Xml.read_ids(fields['VMS']))
       end
       @image_names = @images.reject(&:marker).to_h { |image| [image.name.downcase, true] }
     end

@@ -9,8 +9,9 @@ module SiteRestore
     Network = Struct.new(:id, :name, :owner_id, :group_id, :clusters)
     NEW_ADDRESSES = 'or allow other addresses with --new-addresses'.freeze
 
-    def initialize(cloud, request, same_cloud)
+    def initialize(cloud, request, inventory, same_cloud)
       @cloud = cloud
+      @inventory = inventory
       @request = request
       @same_cloud = same_cloud
       @networks = read_networks(cloud)
@@ -99,7 +100,10 @@ module SiteRestore
     def record_leases(network, range, leases)
       leases&.element_children&.each do |element|
         lease = Xml.read_texts(element)
-        holder = lease['VM'].to_i >= 0 && lease['VM'] ? "leased to VM #{lease['VM']}" : 'reserved or on hold'
+        vm_id = lease.fetch('VM', -1).to_i
+        next if vm_id >= 0 && @inventory.abandoned?(vm_id)
+
+        holder = vm_id >= 0 ? "leased to VM #{vm_id}" : 'reserved or on hold'
         lease.values_at('IP', 'IP6', 'MAC').compact.each { |address| @holders[[network.id, address]] = range['SHARED'] == 'YES' ? :shared : holder }
       end
     end

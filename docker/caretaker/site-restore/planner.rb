@@ -31,7 +31,7 @@ module SiteRestore
       entries = list_entries.select { |entry| @request.selects?(entry.summary) }
       directories = entries.select(&:original).group_by { |entry| entry.summary['host'] }
       @survey = HostSurvey.new(@cloud, @request, directories.transform_values { |own| own.map { |entry| entry.summary['directory'] } })
-      @networks = NetworkMatcher.new(@cloud, @request, @source.same_cloud?)
+      @networks = NetworkMatcher.new(@cloud, @request, @inventory, @source.same_cloud?)
       @placer = Placer.new(@inventory, @survey, @request)
       entries = entries.reject { |entry| irrelevant?(entry) }.sort_by { |entry| [-entry.priority, entry.id] }
       # Within a tier, large VMs are placed first, because small VMs fit into the capacity that remains.

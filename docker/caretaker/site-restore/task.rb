@@ -1,5 +1,6 @@
 require_relative '../runtime/commands'
 require_relative '../runtime/lock'
+require_relative 'abandoned_allocations'
 require_relative 'planner'
 require_relative 'request'
 require_relative 'runner'
@@ -60,13 +61,14 @@ module SiteRestore
       Request.parse($stdin.gets)
     end
 
-    # Stops an earlier run of the same restore, whose connection may have broken unnoticed, and yields an empty directory for disks.
+    # Stops an earlier run of the same restore, whose connection may have broken unnoticed, cleans up after it, and yields an empty directory for disks.
     def with_scratch(request)
       name = ['site-restore', *request.isolated].join('-')
       scratch = "#{VmBackup::Plan::SCRATCH}/#{name}"
       Lock.take_over(name, 'stopping an earlier run of this restore') do
         FileUtils.rm_rf(scratch)
         FileUtils.mkdir_p(scratch, mode: 0o700)
+        AbandonedAllocations.new(@cloud, request.isolated).release
         yield scratch
       ensure
         FileUtils.rm_rf(scratch)

@@ -44,20 +44,24 @@ describe("A site restore with three replicas and simulated hosts", function () {
   });
   after(() => remains.run());
 
-  it("resumes without duplicates after the leader is killed during a copy and during a start", async () => {
+  it("resumes without duplicates after an interrupted allocation and two leader kills", async () => {
     const { name, namespace } = frontEnd;
     const request = JSON.parse(await runFixture("add_vms")) as SiteRestoreRequest;
+    await runFixture("abandon_allocation");
     const api = await KubeApi.open(resolveKubeContext({}, { cwd: ".", env: process.env }));
     const pod = { apiVersion: "v1", kind: "Pod", name: frontEnd.pod, namespace };
-    // The simulated driver never answers the first deployment, so only a new leader can start that VM.
+    // The simulated driver never answers the next deployment, so the restore can't finish before its leader is killed.
     const orders = "/var/lib/one/datastores/.simulation/orders";
-    await frontEnd.run(`mkdir -p ${orders} && echo silence >${orders}/deploy`);
+    const stallDeployment = async () =>
+      execInPod(await findLeader(), `mkdir -p ${orders} && echo silence >${orders}/deploy`);
+    await stallDeployment();
     const log: string[] = [];
-    const triggers = [/: copied/, /: running/];
+    const triggers = [/: copied/, /resuming/];
     const killLeaderOnTrigger = async () => {
       const [trigger] = triggers;
       if (trigger === undefined || !log.some((line) => trigger.test(line))) return setTimeout(1000);
       triggers.shift();
+      if (triggers.length === 0) await stallDeployment();
       await frontEnd.waitUntilReady();
       return forceDeletePod(await findLeader());
     };
