@@ -116,6 +116,13 @@ export class KvmHost {
     return (await runForOutput("nsenter", [...target, ...chroot, ...command])).trim();
   }
 
+  /** Lists the mounted NFS exports as SERVER:PATH. Reads them from fstab, because the stub client mounts a directory. */
+  async listNfsMounts(): Promise<string[]> {
+    const mounted = await this.runAsRoot(`findmnt --fstab -t nfs -rno SOURCE,TARGET |
+      while read -r source target; do if mountpoint -q "$target"; then echo "$source"; fi; done`);
+    return mounted.split("\n").filter(Boolean);
+  }
+
   runAsRoot(script: string): Promise<string> {
     return this.exec("bash", "-ec", script);
   }

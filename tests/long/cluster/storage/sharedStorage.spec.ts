@@ -171,11 +171,9 @@ describe("Shared storage on real KVM hosts", function () {
       }
       await cloud.runManualCommands(manual.createNfsDatastores);
       for (const server of cloud.servers) {
-        const isMounted = async (): Promise<boolean> =>
-          (await server.exec("findmnt", "-no", "SOURCE")).match(/^nfs\.example\.net:/gm)?.length ===
-          2;
+        const isMounted = async () => (await server.listNfsMounts()).length === 2;
         await eventually(`${server.host.name} has mounted both datastores`, isMounted, 300, 3000);
-        expect(await server.exec("cat", "/etc/fstab")).to.contain("nfs.example.net:/export/disks ");
+        expect(await server.listNfsMounts()).to.include("nfs.example.net:/export/disks");
       }
       await cloud.importGuest("nfs-images");
       const id = await cloud.startVm("nfs", first);

@@ -62,8 +62,8 @@ export async function createStorageAndNetwork(site: Site, prefix?: string): Prom
 
 /** Lists the NFS servers that a site's host has mounted. */
 export async function listNfsServers(site: Site): Promise<string[]> {
-  const sources = await requireInitialized(site.servers[0]).exec("findmnt", "-no", "SOURCE");
-  return sources.match(/^nfs\.[^:]+/gm) ?? [];
+  const mounts = await requireInitialized(site.servers[0]).listNfsMounts();
+  return mounts.map((mount) => mount.replace(/:.*/, ""));
 }
 
 /** Starts db-0 on NFS, and on local disks app-0, web-0, and web-1, which opts out of backups. */
