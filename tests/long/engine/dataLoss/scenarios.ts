@@ -1,15 +1,12 @@
 import { expect } from "chai";
-import { DeployedCloud } from "../../support/engine/deployedCloud";
-import { type Program, pythonCommands, type Route } from "../../support/engine/routes";
-import { ControlPlane, controlPlaneCommands } from "../../support/kubernetes/controlPlane";
-import { watchUntil, kubectl } from "../../support/kubernetes/kubectl";
-import { skipBecause, skipWithout } from "../../support/mocha/skip";
+import { DeployedCloud } from "../../../support/engine/deployedCloud";
+import { type Program, pythonCommands, type Route } from "../../../support/engine/routes";
+import { compileCommit, previousRelease } from "../../../support/image/release";
+import { buildImageOfCommit } from "../../../support/image/testImage";
+import { ControlPlane, controlPlaneCommands } from "../../../support/kubernetes/controlPlane";
+import { watchUntil, kubectl } from "../../../support/kubernetes/kubectl";
+import { skipWithout } from "../../../support/mocha/skip";
 
-/** A compiled checkout of the previous release, and optionally the image built from that checkout. */
-const previous = {
-  checkout: process.env["OPENNEBULA_TEST_PREVIOUS_RELEASE"],
-  image: process.env["OPENNEBULA_TEST_PREVIOUS_IMAGE"],
-};
 const up = ["up", "--yes"];
 const upWithoutPreview = [...up, "--skip-preview"];
 const upWithRefresh = [...up, "--refresh"];
@@ -55,9 +52,8 @@ const rejections: Readonly<Record<string, Rejection>> = {
   "destroying the protected component": { command: destroy, message: isProtected },
 };
 
-// The scenarios of a route share one deployment, which is replaced after a failure. `-g` can therefore select any routes
-// and scenarios, as in `-g "through python.*deleted namespace"`.
-for (const route of ["wrapper", "typescript", "python"] as const) {
+/** Defines the scenarios of a route. They share one deployment, which is replaced after a failure, so `-g` can select any. */
+export function describeDataLoss(route: Route): void {
   describe(`destructive scenarios through ${route}`, function () {
     this.timeout(3_600_000);
     const cloud = new DeployedCloud(route);
@@ -69,11 +65,9 @@ for (const route of ["wrapper", "typescript", "python"] as const) {
 
     after(() => cloud.remove());
 
-    it("replaces only Jobs and pods in updates from the previous release", async function () {
-      if (previous.checkout === undefined) {
-        skipBecause(this, "OPENNEBULA_TEST_PREVIOUS_RELEASE is not set");
-      }
-      await cloud.deploy({ ...previous, checkout: previous.checkout });
+    it("replaces only Jobs and pods in updates from the previous release", async () => {
+      const { reference: image } = await buildImageOfCommit();
+      await cloud.deploy({ checkout: await compileCommit(previousRelease), image });
       const objects = await cloud.listObjects();
       // The first update keeps the previous image, as for a user who pins `image.reference`.
       for (const update of ["package", "image"]) {
