@@ -7,7 +7,7 @@ import {
   type ImageInputs,
   extractImageInputs,
 } from "../../../support/image/imageContract";
-import { extractCommit } from "../../../support/image/release";
+import { extractCommit, previousRelease } from "../../../support/image/release";
 import { skipBecause, skipWithout } from "../../../support/mocha/skip";
 import { projectRoot } from "../../../support/projectFiles";
 import { copyImageScripts } from "../../../support/scripts/imageScripts";
@@ -15,8 +15,18 @@ import type { JsonObject } from "../../../support/util/jsonPath";
 import { runCommand } from "../../../support/util/runCommand";
 
 const contracts = join(projectRoot, "tests", "fixtures", "images");
-const manual = readFileSync(join(projectRoot, "contributing", "stored-formats.md"), "utf8");
-const releases = [...new Set(manual.match(/(?<=commit )[0-9a-f]{7}\b/g))];
+
+/** Commits whose images read plan files differently. Add the commit of each release. */
+const releases = {
+  "05b33cd": "the oldest supported image",
+  "52503d3": "federation",
+  "55b2689": "VM backups",
+  dba368d: "immutable copies",
+  bf21d9d: "leases",
+  "76ec1bd": "format 1",
+  ed02ef8: "every required entry of format 1",
+  [previousRelease]: "the previous release",
+};
 
 /** Maps each plan file to the Ruby library in the image that parses it. */
 const readers = new Map([
@@ -65,8 +75,8 @@ describe("the image of a previous release", () => {
   describe("parses the current plan files", () => {
     skipWithout("git", "ruby", "tar");
 
-    for (const commit of releases) {
-      it(`with the scripts of ${commit}`, async function () {
+    for (const [commit, feature] of Object.entries(releases)) {
+      it(`with the scripts of ${commit} (${feature})`, async function () {
         const library = await extractLibrary(commit);
         if (library === undefined) {
           skipBecause(this, "this clone lacks the commit. Run `git fetch --unshallow`");
