@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { projectRoot } from "../../support/projectFiles";
-import { runForOutput } from "../../support/util/runCommand";
+import { type CommandResult, runForOutput } from "../../support/util/runCommand";
 import { createTempDir } from "../../support/util/tempDir";
 import type { Environment, Pod } from "./pod";
 
@@ -42,4 +42,13 @@ export async function createFastRepository(pod: Pod, password: string): Promise<
   ]);
   const unpack = "base64 -d | tar -x --no-same-owner && chown -R 9869:9869 -- *";
   await pod.asRoot(`cd /pod/repository && ${unpack}`, files);
+}
+
+/** Backs up a database that the SQL in `change` has modified, and runs `backup-verify` on the backup. */
+export async function verifyModifiedDatabase(pod: Pod, change: string): Promise<CommandResult> {
+  const database = "/pod/data/home/one.db";
+  await pod.asRoot(`cp -a ${database} /pod/one.db && sqlite3 ${database} "${change}"`);
+  await pod.complete("backup", backupEnvironment);
+  await pod.asRoot(`cp -a /pod/one.db ${database}`);
+  return pod.run("backup-verify", backupEnvironment);
 }

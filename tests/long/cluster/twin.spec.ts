@@ -23,6 +23,7 @@ import {
   tryExecInPod,
   startPod,
 } from "../../support/kubernetes/kubectl";
+import { skipBecause } from "../../support/mocha/skip";
 import { createInProcessRunner } from "../../support/pulumi/evaluateInProcess";
 
 const ssh =
@@ -104,7 +105,7 @@ describe("A clone with only one of its isolation barriers", () => {
   });
 
   it("connects to no host even with keys and network, because its drivers are simulated", async function () {
-    if (frontEnd.image.isStub) this.skip();
+    if (frontEnd.image.isStub) skipBecause(this, "the fake oned contacts no hosts");
     const cloneAddress = await readPodIp(namespace);
     const countLogins = async (): Promise<number> =>
       (await frontEnd.readLog("sshd")).split(cloneAddress).length;

@@ -4,15 +4,14 @@ import {
   runUpdateSequence,
 } from "../../support/updateModel/updateSequences";
 
-const seconds = Number(process.env["OPENNEBULA_TEST_SECONDS"] ?? 300);
-const firstSeed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? Date.now() % 1_000_000);
+const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 20);
+const firstSeed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? 1000);
 
 describe("random sequences of input changes", function () {
-  this.timeout((seconds + 60) * 1000);
+  this.timeout(rounds * 60_000);
 
   it(`lose no data (first seed ${String(firstSeed)})`, async () => {
-    const deadline = performance.now() + seconds * 1000;
-    for (let seed = firstSeed; performance.now() < deadline; seed += 1) {
+    for (let seed = firstSeed; seed < firstSeed + rounds; seed += 1) {
       const { log, broken } = await runUpdateSequence(generateUpdateSequence(seed));
       expect(broken, `OPENNEBULA_TEST_SEED=${String(seed)}\n${log.join("\n")}`).to.deep.equal([]);
     }

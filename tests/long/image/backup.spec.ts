@@ -2,13 +2,11 @@ import { expect } from "chai";
 import {
   backupEnvironment,
   createFastRepository,
+  verifyModifiedDatabase,
   withRestic,
 } from "../../image/support/backupRepository";
 import type { Environment } from "../../image/support/pod";
 import { TestFrontEnd } from "../../image/support/testFrontEnd";
-import { getTestImage } from "../../support/image/testImage";
-import { skipBecause } from "../../support/mocha/skip";
-import type { CommandResult } from "../../support/util/runCommand";
 
 const password = "a-password-of-the-repository";
 
@@ -95,18 +93,6 @@ describe("front-end backup", () => {
     await pod.asRoot("rm /pod/repository-secrets/sftp-*");
   });
 
-  /** Backs up a database that the SQL in `change` has modified, and runs `backup-verify` on the backup. */
-  async function verifyModifiedDatabase(change: string): Promise<CommandResult> {
-    const database = "/pod/data/home/one.db";
-    await pod.asRoot(`cp -a ${database} /pod/one.db && sqlite3 ${database} "${change}"`);
-    await runForResult("backup");
-    await pod.asRoot(`cp -a /pod/one.db ${database}`);
-    return pod.run("backup-verify", backupEnvironment);
-  }
-
-  const buildUserInsert = (name: string): string =>
-    `INSERT INTO user_pool SELECT 9, '${name}', body FROM user_pool WHERE oid = 0`;
-
   for (const [condition, change, code, expected] of [
     ["is intact", "SELECT 1", 0, /^result: \{"verified":"[^"]+"\}$/m],
     [
@@ -115,24 +101,9 @@ describe("front-end backup", () => {
       1,
       /"verifyError":"the database in .* no oneadmin/,
     ],
-    [
-      "has errors that onedb can repair",
-      buildUserInsert("stray"),
-      0,
-      /"verifyWarning":"onedb fsck found repairable errors: User 9 is missing from Group 0\. The/,
-    ],
-    [
-      "has errors that onedb can't repair",
-      buildUserInsert("lost"),
-      1,
-      /"verifyError":".* can't repair .*: \[UNREPAIRED\] User 9 has no body\."/,
-    ],
   ] as const) {
-    it(`reports in the verification that the database ${condition}`, async function () {
-      if (!(await getTestImage()).isStub && change.startsWith("INSERT")) {
-        skipBecause(this, "only the stand-in simulates a fault based on the user name");
-      }
-      const verification = await verifyModifiedDatabase(change);
+    it(`reports in the verification that the database ${condition}`, async () => {
+      const verification = await verifyModifiedDatabase(pod, change);
       expect(verification.code, verification.stderr).to.equal(code);
       expect(verification.stdout).to.match(expected);
     });

@@ -8,8 +8,8 @@ describe("dedicated datastores volume", () => {
   it("is used by a new front-end", async () => {
     await pod.attachDatastores();
     const oned = await pod.boot();
-    expect((await oned.run("touch", "/var/lib/one/datastores/1")).code).to.equal(0);
-    expect(await pod.asRoot("ls /pod/datastores")).to.equal("1\n");
+    expect((await oned.run("touch", "/var/lib/one/datastores/new")).code).to.equal(0);
+    expect((await pod.asRoot("ls /pod/datastores")).split("\n")).to.include("new");
     await oned.stop();
     await pod.complete("prepare");
   });

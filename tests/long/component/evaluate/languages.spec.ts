@@ -73,7 +73,7 @@ async function prepareProject(
       isInProject ? join(project.directory, tool) : tool,
       ...args,
     );
-    if (code !== 0) return `${tool} ${args.join(" ")} failed: ${(stderr + stdout).trim()}`;
+    expect(code, stderr + stdout).to.equal(0);
   }
   return undefined;
 }

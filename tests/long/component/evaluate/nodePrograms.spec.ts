@@ -1,6 +1,5 @@
 import { expect } from "chai";
-import { renderProgram } from "../../../support/cli/userProject";
-import { skipBecause } from "../../../support/mocha/skip";
+import { renderProgram, UserProject } from "../../../support/cli/userProject";
 
 const esModule = {
   "package.json": '{ "type": "module" }',
@@ -21,11 +20,12 @@ describe("offline evaluation of a TypeScript ES module", () => {
     expect([explicit.stderr, explicit.manifests]).to.deep.equal(["", {}]);
   });
 
-  it("suggests a loader if Node.js can't run TypeScript", async function () {
-    if (process.features.typescript) {
-      skipBecause(this, "this Node.js version strips types natively");
-    }
-    const { code, stderr } = await renderProgram(buildProject("nodejs"));
+  it("suggests a loader if Node.js can't run TypeScript", async () => {
+    const env = process.features.typescript
+      ? { NODE_OPTIONS: "--no-experimental-strip-types" }
+      : {};
+    const project = new UserProject(buildProject("nodejs"));
+    const { code, stderr } = await project.runCli("opennebulaRehearse", [], env);
     expect(stderr).to.contain("runtime.options.nodeargs: --import=tsx");
     expect(code).to.equal(1);
   });

@@ -2,7 +2,6 @@ import { readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { UserProject } from "../../../support/cli/userProject";
-import { skipBecause } from "../../../support/mocha/skip";
 import { projectRoot } from "../../../support/projectFiles";
 import { runCommand } from "../../../support/util/runCommand";
 import { createTempDir } from "../../../support/util/tempDir";
@@ -64,13 +63,13 @@ for (const version of [range.replace("^", ""), "latest"]) {
     this.timeout(300_000);
     let modules = join(projectRoot, "node_modules");
 
-    before(async function () {
+    before(async () => {
       if (version === "latest") return;
       const cwd = createTempDir();
       const packages = [`@pulumi/pulumi@${version}`, "typescript@5"];
       const install = ["install", "--no-audit", "--no-fund", ...packages];
       const { code, stderr } = await runCommand("npm", install, { cwd, seconds: 240 });
-      if (code !== 0) skipBecause(this, `the installation failed: ${stderr.trim()}`);
+      expect(code, stderr).to.equal(0);
       modules = join(cwd, "node_modules");
     });
 

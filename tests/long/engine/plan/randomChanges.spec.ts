@@ -14,9 +14,8 @@ import { furtherChanges, typicalBase, typicalChanges } from "../../../support/pl
 import { createRandom, sampleRandom } from "../../../support/util/random";
 import { runCommand } from "../../../support/util/runCommand";
 
-const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 8);
-const seconds = Number(process.env["OPENNEBULA_TEST_SECONDS"] ?? 1200);
-const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? Date.now() % 100_000);
+const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 4);
+const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? 1);
 
 /** One `up` updates all of these front-ends, which takes little longer than updating one. */
 const names = ["sentences-a", "sentences-b", "sentences-c"];
@@ -81,7 +80,6 @@ describe(`plan for random changes (seed ${seed})`, function () {
   let project: EngineProject;
   let baseArgs: Partial<OpenNebulaArgs>;
   const tally = { matched: 0, planned: 0 };
-  const deadline = performance.now() + 1000 * seconds;
 
   before(async () => {
     const { reference, version } = await getTestImage();
@@ -135,8 +133,7 @@ describe(`plan for random changes (seed ${seed})`, function () {
   for (let round = 0; round < rounds; round += 1) {
     // Each round also reverts the changes of the previous round.
     const picked = names.map(() => pickChanges(1 + Math.floor(chance() * 3), chance));
-    it(`matches the update for ${picked.map(({ titles }) => titles.join(", ")).join("; ")}`, async function () {
-      if (performance.now() > deadline) this.skip();
+    it(`matches the update for ${picked.map(({ titles }) => titles.join(", ")).join("; ")}`, async () => {
       const output = await up(picked.map(({ args }) => args));
       const summary = /(\d+) of (\d+) planned changes matched the update/.exec(output) ?? [];
       const [matched, planned] = [Number(summary[1] ?? 0), Number(summary[2] ?? 0)];

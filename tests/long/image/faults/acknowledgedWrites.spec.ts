@@ -3,7 +3,6 @@ import { BusyFrontEnd, type FrontEndOptions } from "../../../image/support/busyF
 import { mariaDbEnvironment, startPersistentMariaDb } from "../../../image/support/mariaDb";
 import { requireDocker } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
-import { skipBecause } from "../../../support/mocha/skip";
 import { sampleRandom } from "../../../support/util/random";
 import { type Outcome, runScenarios } from "../../histories/scenarioRunner";
 import { frontEndFaults } from "./frontEndFaults";
@@ -21,12 +20,6 @@ for (const [database, options] of Object.entries(databases)) {
 
     before(async function () {
       await requireDocker(this);
-      if (options.database !== undefined && process.env["OPENNEBULA_TEST_ROUNDS"] === undefined) {
-        skipBecause(
-          this,
-          "it includes a minute of database downtime; set OPENNEBULA_TEST_ROUNDS to run it",
-        );
-      }
       frontEnd = await BusyFrontEnd.start(options);
       remains.add(() => frontEnd.remove());
     });

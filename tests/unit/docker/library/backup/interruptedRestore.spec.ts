@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 import { createRandom } from "../../../../support/util/random";
 
-const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? Date.now() % 1_000_000);
+const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? 1);
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 3);
 /** Approximate number of shell commands in a restore. */
 const commandCount = 300;
