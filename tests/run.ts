@@ -1,7 +1,7 @@
 // Entry point of `npm test`: builds the package, runs the test levels side by side, and prints a summary.
 import { appendFileSync, existsSync, readdirSync } from "node:fs";
 import { join, relative, sep } from "node:path";
-import { type Level, parseTestOptions } from "./runner/levels";
+import { type Level, parseTestOptions, type TestOptions } from "./runner/levels";
 import {
   emptyResults,
   formatCounts,
@@ -13,6 +13,7 @@ import {
   sumResults,
 } from "./runner/results";
 import { countTests, type MochaOptions, runMocha } from "./runner/runMocha";
+import { findShardOf } from "./runner/shards";
 import { startTimer } from "./runner/timer";
 import { shareImage } from "./support/image/testImage";
 import { findDockerClient } from "./support/mocha/prerequisites";
@@ -37,17 +38,22 @@ function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
-function loadSuite(level: Level, root: string, long: boolean): Suite {
+function loadSuite(level: Level, root: string, { long, shard }: TestOptions): Suite {
   const directory = join(root, level.name);
   const files = existsSync(directory)
     ? readdirSync(directory, { recursive: true, encoding: "utf8" })
     : [];
-  const specs = files.filter((file) => file.endsWith(".spec.ts")).sort();
+  const specs = files
+    .filter((file) => file.endsWith(".spec.ts"))
+    .filter((file) => shard === undefined || findShardOf(`${level.name}/${file}`) === shard)
+    .sort();
   const slow = (level.slowSpecs ?? [])
     .map((name) => `${name}.spec.ts`)
     .filter((file) => specs.includes(file));
   return {
     ...level,
+    // Two long suites would overload a small cluster.
+    jobs: long && level.resource === "cluster" ? 1 : level.jobs,
     specs: [...new Set([...slow, ...specs])].map((file) => join(directory, file)),
     // Long tests build programs in other languages, whose package registries are configured in the home directory.
     keepsHome: long || level.findSkipReason !== undefined,
@@ -162,12 +168,14 @@ function printSummary(suites: readonly Suite[], root: string, results: ResultsBy
 
 async function main(): Promise<number> {
   process.umask(0o022);
-  const { levels, mochaArgs, long } = parseTestOptions(process.argv.slice(2));
+  const options = parseTestOptions(process.argv.slice(2));
+  const { levels, mochaArgs, long, shard } = options;
+  if (shard?.stubs === true) process.env["OPENNEBULA_TEST_REPOSITORY"] = "";
   const root = join(customDirectory ?? __dirname, long ? "long" : "");
   const client = await findDockerClient();
   if (client !== undefined) process.env["TEST_DOCKER"] = client;
   const buildResults = customDirectory === undefined ? await build() : {};
-  const suites = levels.map((level) => loadSuite(level, root, long));
+  const suites = levels.map((level) => loadSuite(level, root, options));
   const withSpecs = suites.filter(({ specs }) => specs.length > 0);
   const local = withSpecs.filter(({ resource }) => resource === undefined);
   const integration = withSpecs.filter(({ resource }) => resource !== undefined);
@@ -178,7 +186,12 @@ async function main(): Promise<number> {
     runIntegrationSuites(integration, mochaArgs, canIntegrate),
   ]);
   const results = { ...buildResults, ...localResults, ...integrationResults };
-  return isSuccess(printSummary(suites, root, results)) ? 0 : 1;
+  const total = printSummary(shard === undefined ? suites : withSpecs, root, results);
+  if (shard !== undefined && total.skipped > 0) {
+    print("The shard failed, because it skipped tests. Their titles say what is missing.");
+    return 1;
+  }
+  return isSuccess(total) ? 0 : 1;
 }
 
 main().then(

@@ -4,6 +4,7 @@ import {
   getDockerSkipReason,
   getEngineSkipReason,
 } from "../support/mocha/prerequisites";
+import { getShard, type Shard } from "./shards";
 
 /** A test level: the specs in the directory of that name under tests/. */
 export interface Level {
@@ -62,6 +63,8 @@ export interface TestOptions {
   mochaArgs: string[];
   /** Whether to run the specs in tests/long/ instead. */
   long: boolean;
+  /** The only shard of the long tests to run. */
+  shard?: Shard | undefined;
 }
 
 const optionsWithValue = new Set(["--grep", "-g", "--fgrep", "-f", "--timeout", "-t"]);
@@ -79,12 +82,15 @@ function getLevel(name: string): Level {
 export function parseTestOptions(argv: readonly string[]): TestOptions {
   // npm strips the "--" before options, but tsx doesn't.
   const args = argv.filter((arg) => arg !== "--long" && arg !== "--");
+  const shardIndex = args.indexOf("--shard");
+  const shard = shardIndex < 0 ? undefined : getShard(args.splice(shardIndex, 2)[1] ?? "");
   const isLevel = (arg: string, index: number): boolean =>
     !arg.startsWith("-") && !optionsWithValue.has(args[index - 1] ?? "");
   const selected = args.filter(isLevel).map(getLevel);
   return {
     levels: selected.length > 0 ? selected : levels,
     mochaArgs: args.filter((arg, index) => !isLevel(arg, index)),
-    long: argv.includes("--long"),
+    long: argv.includes("--long") || shard !== undefined,
+    shard,
   };
 }

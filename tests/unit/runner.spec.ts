@@ -1,9 +1,10 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { parseTestOptions } from "../runner/levels";
 import { emptyResults, isSuccess, listSlowest, sumResults } from "../runner/results";
 import { runMocha } from "../runner/runMocha";
+import { findShardOf, shards } from "../runner/shards";
 import { runCommand, type CommandResult } from "../support/util/runCommand";
 import { useTempDir } from "../support/util/tempDir";
 
@@ -27,6 +28,25 @@ describe("test runner options", () => {
     expect(() => parseTestOptions(["units"])).to.throw(
       'Unknown test level "units". Use one of: static,',
     );
+  });
+});
+
+describe("shards of the long tests", () => {
+  const specs = readdirSync(join(root, "tests/long"), { recursive: true, encoding: "utf8" }).filter(
+    (file) => file.endsWith(".spec.ts"),
+  );
+
+  it("include every spec", () => {
+    expect(specs.filter((spec) => findShardOf(spec) === undefined)).to.deep.equal([]);
+  });
+
+  it("each name existing specs of one level", () => {
+    for (const [name, shard] of Object.entries(shards)) {
+      const own = specs.filter((spec) => findShardOf(spec) === shard);
+      const unused = shard.specs.filter((prefix) => !own.some((spec) => spec.startsWith(prefix)));
+      expect(unused, name).to.deep.equal([]);
+      expect(new Set(own.map((spec) => spec.split("/")[0])), name).to.have.lengthOf(1);
+    }
   });
 });
 
@@ -110,6 +130,14 @@ describe("test runner", () => {
     const { code, stdout } = await runTests(["component", "--long", "-g", "c"]);
     expect(stdout).to.match(/\n1 passed, 0 failed, 0 skipped\n$/);
     expect(code).to.equal(0);
+  });
+
+  it("runs only the specs of a shard, and fails it for a skipped test", async () => {
+    folder.write("long/component/a.spec.ts", 'it("a", () => {}); it.skip("b");');
+    folder.write("long/component/backup/c.spec.ts", 'it("c", () => { throw new Error("ran"); });');
+    const { code, stdout } = await runTests(["--shard", "component"]);
+    expect(stdout).to.contain("\n1 passed, 0 failed, 1 skipped\nThe shard failed");
+    expect(code).to.equal(1);
   });
 
   for (const [title, text, jobs] of [
