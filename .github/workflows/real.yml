@@ -35,14 +35,9 @@ jobs:
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
-      - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
+      - uses: ./.github/actions/test
         with:
-          node-version: 22
-          cache: npm
-      - run: .ci/tools >> "$GITHUB_PATH"
-      - run: npm ci
-      - run: .github/kind >> "$GITHUB_ENV"
-      - run: npm test -- image cluster
+          arguments: image cluster
 
   engine:
     name: Engine
@@ -52,16 +47,9 @@ jobs:
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
-      - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
+      - uses: ./.github/actions/test
         with:
-          node-version: 22
-          cache: npm
-      - run: npm ci
-      # Without a command, the action only installs the CLI.
-      - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
-      - run: pulumi install --no-dependencies
-      - run: .github/kind >> "$GITHUB_ENV"
-      - run: npm test -- engine
+          arguments: engine
 
   preview:
     name: Preview
@@ -81,7 +69,7 @@ jobs:
           node-version: 22
           cache: npm
       - run: npm ci
-      - run: .github/kind >> "$GITHUB_ENV"
+      - run: kind create cluster --wait 120s
       # The state is only used for this preview.
       - name: Create a temporary backend and passphrase
         run: |

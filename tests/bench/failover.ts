@@ -3,12 +3,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { coreServices, replicaTestArgs } from "../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../support/cluster/testFrontEnd";
 import { Writers } from "../support/cluster/writers";
+import { getTestbedSkipReason } from "../support/hosts/testbed";
 import { buildImageOfCommit } from "../support/image/testImage";
 import { forceDeletePod } from "../support/kubernetes/kubectl";
 import { Cleanup } from "../support/mocha/cleanup";
 import { createFault, type Outage } from "../support/nodeFaults/faults";
 import { Scenario } from "../support/nodeFaults/scenario";
-import { workerNodesGap } from "../support/nodeFaults/workerNodes";
 import { formatFigure, measureRounds } from "./figure";
 import type { Benchmark } from "./run";
 
@@ -22,7 +22,7 @@ export const part: Benchmark = { runs: 5, measure };
 const writeMilliseconds = 200;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const gap = workerNodesGap();
+  const gap = getTestbedSkipReason();
   if (gap !== undefined) throw new Error(gap);
   const remains = new Cleanup();
   try {

@@ -1,4 +1,5 @@
 import { Pod } from "../image/support/pod";
+import { hostDriver } from "../long/cluster/faults/kvmHost";
 import type { KvmHost } from "../long/cluster/faults/kvmHost";
 import { addServer, createDatastoreDirectory } from "../long/cluster/faults/realCloud";
 import { Guests } from "../long/engine/hosts/guests";
@@ -89,7 +90,7 @@ async function measureByHand(remains: Cleanup, image: string): Promise<number> {
       if (code !== 0) throw new Error(`${script} failed: ${stderr}${stdout}`);
       return stdout.trim();
     };
-    await run(`onehost create ${server.host.address} -i kvm -v kvm`);
+    await run(`onehost create ${server.host.address} -i ${hostDriver} -v ${hostDriver}`);
     const isMonitored = async () => (await run("onehost list --no-header -l STAT")) === "on";
     await eventually("the host is monitored", isMonitored, 120, 250);
     await startGuest(new Guests(run), server, server.host.address);

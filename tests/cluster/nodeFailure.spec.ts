@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import { getLoadBalancerSkipReason } from "../support/cluster/loadBalancer";
 import { serverDescription } from "../support/cluster/replicaSettings";
+import { getTestbedSkipReason } from "../support/hosts/testbed";
 import { Cleanup } from "../support/mocha/cleanup";
 import { skipBecause } from "../support/mocha/skip";
 import { createFault } from "../support/nodeFaults/faults";
 import { Scenario } from "../support/nodeFaults/scenario";
-import { workerNodesGap } from "../support/nodeFaults/workerNodes";
 
 // This runs beside other tests, so it sets no time limits. tests/long/cluster/faults/nodes.spec.ts does.
 describe(`three replicas of ${serverDescription} on three nodes`, () => {
@@ -13,7 +13,7 @@ describe(`three replicas of ${serverDescription} on three nodes`, () => {
   let scenario: Scenario;
 
   before(async function () {
-    const gap = workerNodesGap() ?? getLoadBalancerSkipReason();
+    const gap = getTestbedSkipReason() ?? getLoadBalancerSkipReason();
     if (gap !== undefined) skipBecause(this, gap);
     scenario = await Scenario.start(remains);
   });

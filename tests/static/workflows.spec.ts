@@ -35,9 +35,11 @@ function findStep({ steps }: Job, action: string): Job["steps"][number] {
 
 describe("GitHub workflows", () => {
   it("pin every third-party action by commit, with its version in a comment", () => {
-    const references = [...listWorkflows(), "action.yml"].flatMap(
-      (file) => read(file).match(/(?<=uses: )[^.].*/g) ?? [],
-    );
+    const references = [
+      ...listWorkflows(),
+      "action.yml",
+      ".github/actions/test/action.yml",
+    ].flatMap((file) => read(file).match(/(?<=uses: )[^.].*/g) ?? []);
     expect(references).not.to.be.empty;
     for (const reference of references) {
       expect(reference).to.match(/@[0-9a-f]{40} # v\d+\.\d+\.\d+$/);
@@ -45,7 +47,7 @@ describe("GitHub workflows", () => {
   });
 
   it("test the Kubernetes version that quickstart installs, and that the manual adds nodes with", () => {
-    expect(read(".github/workflows/long.yml")).to.contain(`"${k3sChannel.slice(1)}.`);
+    expect(read(".github/workflows/long.yml")).to.contain(`"${k3sChannel.slice(1)}"`);
     expect(read("docs/getting-started/quickstart.md")).to.contain(
       `INSTALL_K3S_CHANNEL=${k3sChannel} `,
     );

@@ -9,6 +9,7 @@ import {
   waitForLeaderPod,
 } from "../../support/cluster/replicaSettings";
 import type { TestFrontEnd } from "../../support/cluster/testFrontEnd";
+import { getWorkstationAddress } from "../../support/hosts/testbed";
 import { eventually } from "../../support/image/docker";
 import { forceDeletePod } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
@@ -119,7 +120,7 @@ describe("A VM's console in Sunstone", function () {
     await frontEnd.enroll({
       access: {
         hypervisorRanges: [`${server.host.address}/32`],
-        clientRanges: [`${process.env["TESTBED_NODE_IP"]}/32`, `${frontEnd.address}/32`],
+        clientRanges: [`${getWorkstationAddress()}/32`, `${frontEnd.address}/32`],
         destinations: [{ range: "192.0.2.1/32" }],
       },
       expose: { type: "LoadBalancer", externalTrafficPolicy: "Local", annotations },

@@ -8,6 +8,7 @@ import type { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import { ExternalAccessFixture } from "../../support/hosts/externalAccess";
 import type { ExternalHost } from "../../support/hosts/externalHost";
 import { MonitoringProxy } from "../../support/hosts/monitoringProxy";
+import { getFirstNodeAddress, getWorkstationAddress } from "../../support/hosts/testbed";
 import { eventually } from "../../support/image/docker";
 import { applyManifests, kubectl, execInPod, readJsonPath } from "../../support/kubernetes/kubectl";
 import { skipBecause } from "../../support/mocha/skip";
@@ -96,9 +97,8 @@ describe("A front-end with other `expose` settings", () => {
     await kubectl(["delete", "service", "-n", frontEnd.namespace, "one-udp"]);
   });
 
-  it("receives monitoring at a node port equal to `monitorPort`", async function () {
-    const node = process.env["TESTBED_NODE_IP"];
-    if (node === undefined) skipBecause(this, "TESTBED_NODE_IP is not set");
+  it("receives monitoring at a node port equal to `monitorPort`", async () => {
+    const node = getFirstNodeAddress();
     await frontEnd.update({
       monitorPort: 31124,
       monitorAddress: node,
@@ -132,9 +132,10 @@ describe("A front-end with other `expose` settings", () => {
   });
 
   it("receives monitoring with `hostNetwork`, without a load balancer", async function () {
-    const node = process.env["TESTBED_NODE_IP"];
+    const node = getFirstNodeAddress();
+    // Docker opens all ports to a node that is a container.
     const lowest = Number(readFileSync("/proc/sys/net/ipv4/ip_unprivileged_port_start", "utf8"));
-    if (node === undefined || lowest > 22) {
+    if (node === getWorkstationAddress() && lowest > 22) {
       skipBecause(this, "the node's sysctl net.ipv4.ip_unprivileged_port_start is above 22");
     }
     await frontEnd.update({

@@ -7,8 +7,9 @@ import {
 } from "../../support/cluster/loadBalancer";
 import { exposedServices } from "../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
-import { getExternalHostSkipReason, type ExternalHost } from "../../support/hosts/externalHost";
+import { type ExternalHost } from "../../support/hosts/externalHost";
 import { MonitoringProxy } from "../../support/hosts/monitoringProxy";
+import { getTestbedSkipReason } from "../../support/hosts/testbed";
 import { eventually } from "../../support/image/docker";
 import { applyManifests, kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
 import { getRestartCounts } from "../../support/kubernetes/podStatus";
@@ -45,7 +46,7 @@ describe("A front-end with TLS and restricted access", () => {
   const remains = new Cleanup();
 
   before(async function () {
-    const gap = getExternalHostSkipReason() ?? getLoadBalancerSkipReason();
+    const gap = getTestbedSkipReason() ?? getLoadBalancerSkipReason();
     if (gap !== undefined) skipBecause(this, gap);
     [hypervisor, client, stranger] = await Promise.all([
       remains.addExternalHost(),

@@ -105,7 +105,7 @@ describe("A user's project with an object as its provider's kubeconfig", () => {
     await project.succeed([...project.cli, "preview", "--expect-no-changes"], selectOther());
   });
 
-  it("runs the preflight check as a Job if an admission policy rejects bare pods", async function () {
+  it("runs the preflight check as a Job if an admission policy rejects bare pods (Kubernetes 1.30 and later)", async function () {
     const resources = await kubectl(["api-resources", "--api-group=admissionregistration.k8s.io"]);
     if (!/\/v1 .*ValidatingAdmissionPolicy$/m.test(resources)) {
       skipBecause(this, "ValidatingAdmissionPolicy needs Kubernetes 1.30");

@@ -6,7 +6,8 @@ import {
   useEngineProject,
   captureFailure,
 } from "../../support/engine/engineProject";
-import { type ExternalHost, getExternalHostSkipReason } from "../../support/hosts/externalHost";
+import { type ExternalHost } from "../../support/hosts/externalHost";
+import { getTestbedSkipReason } from "../../support/hosts/testbed";
 import { kubectl, runJob } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
 import { skipBecause } from "../../support/mocha/skip";
@@ -26,7 +27,7 @@ describe("front-end lifecycle under the Pulumi engine", () => {
   let host: ExternalHost;
 
   before(async function () {
-    const skipReason = getExternalHostSkipReason();
+    const skipReason = getTestbedSkipReason();
     if (skipReason !== undefined) skipBecause(this, skipReason);
     ({ project } = engine);
     host = await remains.addExternalHost();

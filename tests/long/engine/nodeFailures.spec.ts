@@ -6,11 +6,12 @@ import {
   EngineProject,
   buildEngineEnv,
 } from "../../support/engine/engineProject";
+import { getTestbedSkipReason } from "../../support/hosts/testbed";
 import { getTestImage } from "../../support/image/testImage";
 import { watchUntil, kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
 import { requireInitialized } from "../../support/mocha/requireInitialized";
 import { skipBecause } from "../../support/mocha/skip";
-import { findNodeOf, WorkerNodes, workerNodesGap } from "../../support/nodeFaults/workerNodes";
+import { findNodeOf, WorkerNodes } from "../../support/nodeFaults/workerNodes";
 import { readManualCommands } from "../../support/util/manualCommands";
 import { type CommandResult, runForOutput, runCommand } from "../../support/util/runCommand";
 
@@ -35,6 +36,7 @@ class Deployment {
       replicas: "3",
       "storage.storageClass": storageClass,
       "storage.datastores.accessMode": "ReadWriteMany",
+      "storage.datastores.storageClass": "network",
       "backup.repository.volume.storageClass": storageClass,
       "backup.schedule": "0 0 1 1 *",
       [`scheduling.nodeSelector["${label}"]`]: group,
@@ -161,7 +163,7 @@ function deployForSuite(
 ): () => Deployment {
   let deployment: Deployment | undefined;
   before(async function () {
-    const gap = workerNodesGap();
+    const gap = getTestbedSkipReason();
     if (gap !== undefined) skipBecause(this, gap);
     deployment = await Deployment.prepare(namespace, storageClass);
     for (const [index, node] of hasZones ? deployment.nodes.names.entries() : []) {

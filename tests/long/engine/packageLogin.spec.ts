@@ -7,6 +7,7 @@ import {
 } from "../../support/cluster/loadBalancer";
 import { captureFailure, EngineProject } from "../../support/engine/engineProject";
 import type { ExternalHost } from "../../support/hosts/externalHost";
+import { getWorkstationAddress } from "../../support/hosts/testbed";
 import { findInImage } from "../../support/image/findInImage";
 import { startRepository } from "../../support/image/packageRepository";
 import { kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
@@ -46,9 +47,11 @@ describe("`pulumi up` with a package repository that requires a login", () => {
   before(async function () {
     await requireRealHosts(this);
     const packages = await startRepository();
-    // Pods and hosts reach this workstation at the node's address.
-    const node = requireInitialized(process.env["TESTBED_NODE_IP"]);
-    repository = await new PrivateRepository(packages.url, withoutSpaces).start(node, node);
+    const workstation = getWorkstationAddress();
+    repository = await new PrivateRepository(packages.url, withoutSpaces).start(
+      workstation,
+      workstation,
+    );
     remains.add(() => {
       repository.stop();
     });

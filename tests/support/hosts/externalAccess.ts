@@ -4,7 +4,8 @@ import { TestFrontEnd } from "../cluster/testFrontEnd";
 import { Cleanup } from "../mocha/cleanup";
 import { requireInitialized } from "../mocha/requireInitialized";
 import { skipBecause } from "../mocha/skip";
-import { getExternalHostSkipReason, ExternalHost } from "./externalHost";
+import { ExternalHost } from "./externalHost";
+import { getTestbedSkipReason } from "./testbed";
 
 /** A front-end, and a host outside the cluster that authorizes its oneadmin key. All tests of a suite share them. */
 export class ExternalAccessFixture {
@@ -20,7 +21,7 @@ export class ExternalAccessFixture {
     const fixture = new ExternalAccessFixture();
     const cleanup = new Cleanup();
     before(async function () {
-      const reason = getExternalHostSkipReason() ?? getLoadBalancerSkipReason();
+      const reason = getTestbedSkipReason() ?? getLoadBalancerSkipReason();
       if (reason !== undefined) skipBecause(this, reason);
       const host = cleanup.addExternalHost().then((created) => (fixture.createdHost = created));
       const frontEnd = await TestFrontEnd.deploy({ services: lowCpuServices });

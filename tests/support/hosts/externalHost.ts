@@ -9,20 +9,12 @@ import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { buildHypervisorImage } from "../image/auxiliaryImages";
 import { dockerCommand, docker, eventually } from "../image/docker";
-import type { SkipReason } from "../mocha/prerequisites";
 import { projectRoot } from "../projectFiles";
 import { runForOutput, runCommand, type CommandResult } from "../util/runCommand";
 import { getTestbedCommand, runTestbed } from "./testbed";
 
 const oneadminUid = 9869;
 const home = "/var/lib/one";
-
-/** Returns a skip reason if hosts outside the cluster are unavailable. */
-export function getExternalHostSkipReason(): SkipReason {
-  return getTestbedCommand() === undefined
-    ? "TESTBED doesn't name a test bed, which provides the hosts outside the cluster"
-    : undefined;
-}
 
 type Spawned = ChildProcessByStdio<null, Readable, Readable>;
 
@@ -134,7 +126,7 @@ export class ExternalHost {
   /** Starts a local program in the host's network namespace. Removing the host kills the program. */
   spawn(...command: string[]): Spawned {
     const args = ["host", "exec", this.name, "--", ...command];
-    return spawn(getTestbedCommand() ?? "", args, { stdio: ["ignore", "pipe", "pipe"] });
+    return spawn(getTestbedCommand(), args, { stdio: ["ignore", "pipe", "pipe"] });
   }
 
   /**
@@ -172,7 +164,7 @@ export class ExternalHost {
 
   /** Runs a local program in the host's network namespace. */
   exec(...command: string[]): Promise<CommandResult> {
-    return runCommand(getTestbedCommand() ?? "", ["host", "exec", this.name, "--", ...command], {
+    return runCommand(getTestbedCommand(), ["host", "exec", this.name, "--", ...command], {
       seconds: 60,
     });
   }

@@ -1,22 +1,31 @@
 import { join } from "node:path";
+import type { SkipReason } from "../mocha/prerequisites";
+import { requireInitialized } from "../mocha/requireInitialized";
 import { runForOutput } from "../util/runCommand";
 
-/** Returns the path of the test bed's command, or undefined if there is no test bed. */
-export function getTestbedCommand(): string | undefined {
-  const directory = process.env["TESTBED"] ?? "";
-  return directory === "" ? undefined : join(directory, "testbed");
+/** Returns a skip reason if there is no test bed, which provides worker nodes and hosts outside the cluster. */
+export function getTestbedSkipReason(): SkipReason {
+  return process.env["TESTBED"]
+    ? undefined
+    : "TESTBED doesn't name a test bed. See contributing/test-bed.md";
 }
 
-/**
- * Runs a `host` or `node` command of the test bed. Additions and removals run one at a time across all processes,
- * because each rewrites the hosts files of all the other hosts and nodes.
- */
-export function runTestbed(
-  kind: "host" | "node",
-  action: string,
-  ...args: string[]
-): Promise<string> {
-  const testbed = getTestbedCommand() ?? "";
-  const lock = ["add", "rm"].includes(action) ? ["flock", "--close", testbed] : [];
-  return runForOutput("env", [...lock, testbed, kind, action, ...args], { seconds: 300 });
+/** Returns the path of the test bed's command. */
+export function getTestbedCommand(): string {
+  return join(requireInitialized(process.env["TESTBED"]), "testbed");
+}
+
+/** Runs a `host` or `node` command of the test bed. */
+export function runTestbed(kind: "host" | "node", ...args: string[]): Promise<string> {
+  return runForOutput(getTestbedCommand(), [kind, ...args], { seconds: 300 });
+}
+
+/** Returns the address of the Kubernetes node that runs every pod without a node selector. */
+export function getFirstNodeAddress(): string {
+  return requireInitialized(process.env["TESTBED_NODE_IP"]);
+}
+
+/** Returns the address at which pods and hosts reach a server that a test has started. */
+export function getWorkstationAddress(): string {
+  return process.env["TESTBED_WORKSTATION_IP"] ?? getFirstNodeAddress();
 }

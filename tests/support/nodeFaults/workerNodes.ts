@@ -1,19 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { getTestbedCommand, runTestbed } from "../hosts/testbed";
+import { runTestbed } from "../hosts/testbed";
 import { watchUntil, kubectl, readJsonPath } from "../kubernetes/kubectl";
-import type { SkipReason } from "../mocha/prerequisites";
-import { runForOutput } from "../util/runCommand";
 
 const groupLabel = "testbed/group";
-const bridges = ["tb-hosts", "tb-pods"];
-
-/** The reason why worker nodes are unavailable, or undefined if they are available. */
-export function workerNodesGap(): SkipReason {
-  return getTestbedCommand() === undefined
-    ? "TESTBED doesn't name a test bed, which provides the worker nodes"
-    : undefined;
-}
 
 /** Returns the name of the node that a pod is scheduled on. */
 export function findNodeOf(namespace: string, pod: string): Promise<string> {
@@ -22,27 +11,6 @@ export function findNodeOf(namespace: string, pod: string): Promise<string> {
 
 async function runNodeCommand(action: string, name: string): Promise<void> {
   await runTestbed("node", action, name);
-}
-
-/**
- * Fixes the MAC addresses of the first node's bridges. A Linux bridge otherwise uses the lowest address of its ports, so
- * any node or pod that comes or goes could cut the others off from their gateway until their ARP entries expire.
- */
-async function pinGatewayAddresses(): Promise<void> {
-  for (const bridge of bridges) {
-    const address = readFileSync(`/sys/class/net/${bridge}/address`, "utf8").trim();
-    await runForOutput("ip", ["link", "set", bridge, "address", address]);
-  }
-}
-
-/**
- * Deletes the network interfaces of the pods on a node that is off. Unclosed connections keep a killed pod's network
- * namespace alive for minutes, where it would answer ARP requests for an address that a new pod has after the boot.
- */
-async function deletePodInterfaces(node: string): Promise<void> {
-  // An interface may disappear on its own in the meantime.
-  const script = `for path in /sys/class/net/veth*; do ip link delete "\${path##*/}" || test ! -e "$path" || exit; done`;
-  await runTestbed("host", "exec", node, "--", "sh", "-c", script);
 }
 
 /** Worker nodes of the test bed that belong to one test and can lose their power or network. */
@@ -54,7 +22,6 @@ export class WorkerNodes {
 
   /** Starts nodes whose names begin with the prefix, and waits until they are Ready. */
   static async add(prefix: string, count: number): Promise<WorkerNodes> {
-    await pinGatewayAddresses();
     const nodes = new WorkerNodes(`${prefix}-${randomBytes(2).toString("hex")}`);
     try {
       while (nodes.names.length < count) await nodes.addNode();
@@ -88,9 +55,8 @@ export class WorkerNodes {
   }
 
   /** Boots a node that is off. */
-  async powerOn(name: string): Promise<void> {
-    await deletePodInterfaces(name);
-    await runNodeCommand("on", name);
+  powerOn(name: string): Promise<void> {
+    return runNodeCommand("on", name);
   }
 
   /** Silently drops all packets of a node, which keeps running. */

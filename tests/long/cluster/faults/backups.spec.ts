@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
+import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { Cloud, running } from "../../histories/cloud";
@@ -31,10 +32,10 @@ describe("VM failover from a real host that fails during a backup", function () 
     }
     const controller = new FakeBmc(servers);
     remains.add(() => controller.close());
-    const redfish = await controller.listen(process.env["TESTBED_NODE_IP"] ?? "");
-    const hypervisors = [...servers.values()].map(({ host }) => ({
-      ...host.toHypervisorArgs(),
-      powerControl: { redfish, system: host.name },
+    const redfish = await controller.listen(getWorkstationAddress());
+    const hypervisors = [...servers.values()].map((server) => ({
+      ...server.toHypervisorArgs(),
+      powerControl: { redfish, system: server.host.name },
     }));
     const services = { ...lowCpuServices, ...coreServices };
     frontEnd = await TestFrontEnd.deploy({ services, hypervisors, recovery: {} });

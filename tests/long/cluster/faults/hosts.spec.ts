@@ -7,6 +7,7 @@ import {
   waitForLeaderPod,
 } from "../../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
+import { getWorkstationAddress, getFirstNodeAddress } from "../../../support/hosts/testbed";
 import { eventually } from "../../../support/image/docker";
 import { forceDeletePod } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
@@ -54,16 +55,16 @@ describe("Real hypervisors that fail, with `recovery` enabled,", function () {
     }
     const controller = new FakeBmc(servers);
     remains.add(() => controller.close());
-    await deploy(await controller.listen(process.env["TESTBED_NODE_IP"] ?? ""));
+    await deploy(await controller.listen(getWorkstationAddress()));
     await createVms();
   });
 
   after(() => remains.run());
 
   async function deploy(redfish: string): Promise<void> {
-    const hypervisors = [...servers.values()].map(({ host }) => ({
-      ...host.toHypervisorArgs(),
-      powerControl: { redfish, system: host.name },
+    const hypervisors = [...servers.values()].map((server) => ({
+      ...server.toHypervisorArgs(),
+      powerControl: { redfish, system: server.host.name },
     }));
     const { services: little, ...volumes } = replicaTestArgs;
     // The recovery watch runs in the sshd container.
@@ -179,10 +180,10 @@ describe("Real hypervisors that fail, with `recovery` enabled,", function () {
     await forceDeletePod({ namespace: frontEnd.namespace, pod: await waitForLeaderPod(frontEnd) });
   }
 
-  /** Hosts send to the load balancer, and see pod traffic from the node, which is their gateway. */
+  /** Hosts send to the load balancer, and see pod traffic from the node's address in their own network. */
   function getFrontEndNetworks(): string[] {
-    const gateway = (process.env["TESTBED_HOST_NET"] ?? "").replace(/\d+\/\d+$/, "1");
-    return [requireInitialized(frontEnd.address), gateway];
+    const gateway = process.env["TESTBED_HOST_NET"]?.replace(/\d+\/\d+$/, "1");
+    return [requireInitialized(frontEnd.address), gateway ?? getFirstNodeAddress()];
   }
 
   it("never cause a split-brain on a disk", async () => {

@@ -1,12 +1,16 @@
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Hypervisor } from "../../../../index";
 import type { ExternalHost } from "../../../support/hosts/externalHost";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { runForOutput, runCommand } from "../../../support/util/runCommand";
 
 const everywhere = "0.0.0.0/0";
 const boot = join(__dirname, "..", "..", "..", "outside-host", "boot");
+
+/** The hosts' OpenNebula driver. Their VMs are always emulated, but libvirt accepts KVM domains only with /dev/kvm. */
+export const hostDriver = existsSync("/dev/kvm") ? "kvm" : "qemu";
 
 /** The processes of a host that is powered on. */
 interface Running {
@@ -34,6 +38,11 @@ export class KvmHost {
 
   get isOn(): boolean {
     return this.running !== undefined;
+  }
+
+  /** Returns the host's entry for the `hypervisors` argument. */
+  toHypervisorArgs(): Hypervisor {
+    return { ...this.host.toHypervisorArgs(), imDriver: hostDriver, vmDriver: hostDriver };
   }
 
   /** Powers the host on and waits for its SSH server. */

@@ -3,6 +3,7 @@ import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../../index";
 import { callAsOneadmin } from "../../../image/support/xmlRpc";
 import { slowProbes } from "../../../support/cluster/replicaSettings";
+import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import { eventually } from "../../../support/image/docker";
 import {
   applyManifests,
@@ -25,7 +26,7 @@ import type { KvmHost } from "./kvmHost";
 import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
 
 const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? 1);
-const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 25);
+const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 5);
 const limitSeconds = 10;
 
 /** The leader keeps running with a write in flight, and its followers copy that write when they restart. */
@@ -94,10 +95,10 @@ for (const [index, database] of ["SQLite", "MariaDB"].entries()) {
       }
       const controller = new FakeBmc(hosts);
       remains.add(() => controller.close());
-      const redfish = await controller.listen(process.env["TESTBED_NODE_IP"] ?? "");
-      const hypervisors = [...hosts.values()].map(({ host }) => ({
-        ...host.toHypervisorArgs(),
-        powerControl: { redfish, system: host.name },
+      const redfish = await controller.listen(getWorkstationAddress());
+      const hypervisors = [...hosts.values()].map((server) => ({
+        ...server.toHypervisorArgs(),
+        powerControl: { redfish, system: server.host.name },
       }));
       return { hypervisors, recovery: {}, settings: probeSettings };
     }

@@ -1,10 +1,10 @@
-import { chownSync, existsSync } from "node:fs";
+import { chownSync } from "node:fs";
 import type { Context } from "mocha";
 import type { OpenNebulaArgs } from "../../../../index";
 import { getLoadBalancerSkipReason } from "../../../support/cluster/loadBalancer";
 import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
-import { getExternalHostSkipReason } from "../../../support/hosts/externalHost";
+import { getTestbedSkipReason } from "../../../support/hosts/testbed";
 import { getTestImage } from "../../../support/image/testImage";
 import type { Cleanup } from "../../../support/mocha/cleanup";
 import { skipBecause } from "../../../support/mocha/skip";
@@ -26,9 +26,8 @@ export const withBackups = {
 
 /** Skips the suite, with the reason, where real hosts can't run. */
 export async function requireRealHosts(context: Context): Promise<void> {
-  const gap = getExternalHostSkipReason() ?? getLoadBalancerSkipReason();
+  const gap = getTestbedSkipReason() ?? getLoadBalancerSkipReason();
   if (gap !== undefined) skipBecause(context, gap);
-  if (!existsSync("/dev/kvm")) skipBecause(context, "libvirt requires /dev/kvm");
   if ((await getTestImage()).isStub) {
     skipBecause(context, "the fake oned can't manage hosts");
   }
@@ -48,7 +47,7 @@ export async function startRealCloud(
   for (const { host } of servers) {
     for (const other of servers) host.addHostsEntry(other.host.name, other.host.address);
   }
-  const hypervisors = servers.map(({ host }) => host.toHypervisorArgs());
+  const hypervisors = servers.map((server) => server.toHypervisorArgs());
   const services = { ...lowCpuServices, ...coreServices };
   const frontEnd = await TestFrontEnd.deploy((address) => ({
     services,

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { getString } from "../../../../cli/lib/util/json";
 import { installNfsClient } from "../../../support/hosts/nfsClient";
+import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { readManualCommands } from "../../../support/util/manualCommands";
@@ -10,7 +11,7 @@ import type { KvmHost } from "../faults/kvmHost";
 import { requireRealHosts } from "../faults/realCloud";
 import { findRbdImage, waitForWrites, writeMarker } from "./cephDisks";
 import { CephServer } from "./cephServer";
-import { getNodeAddress, StorageCloud } from "./storageCloud";
+import { StorageCloud } from "./storageCloud";
 
 const manual = {
   createPool: readManualCommands("hosts/shared-storage.md", "Ceph RBD"),
@@ -56,7 +57,7 @@ describe("Shared storage on real KVM hosts", function () {
     let ceph: CephServer;
 
     before(async () => {
-      ceph = await CephServer.start(cleanup, getNodeAddress());
+      ceph = await CephServer.start(cleanup, getWorkstationAddress());
       await ceph.run(`cd /root\n${manual.createPool}`);
       for (const file of ["ceph.conf", "ceph.client.libvirt.keyring"]) {
         const text = `${await ceph.run(`cat /root/${file}`)}\n`;
@@ -66,7 +67,7 @@ describe("Shared storage on real KVM hosts", function () {
       }
       for (const server of cloud.servers) await server.exec("bash", "-ec", manual.configureHost);
       await cloud.runManualCommands(
-        manual.createCephDatastores.replace("ceph1 ceph2 ceph3", getNodeAddress()),
+        manual.createCephDatastores.replace("ceph1 ceph2 ceph3", getWorkstationAddress()),
       );
       await cloud.importGuest("ceph-images");
     });

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { getObjects, isObject, type JsonObject } from "../../../../cli/lib/util/json";
 import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
+import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import { eventually } from "../../../support/image/docker";
 import { kubectl, runJob } from "../../../support/kubernetes/kubectl";
 import type { Cleanup } from "../../../support/mocha/cleanup";
@@ -13,9 +14,6 @@ import { FakeBmc } from "../faults/fakeBmc";
 import type { KvmHost } from "../faults/kvmHost";
 import { addServer, createDatastoreDirectory, withBackups } from "../faults/realCloud";
 import { WritingVms } from "../faults/writingVms";
-
-/** The address at which pods and KVM hosts reach the servers that a test starts. */
-export const getNodeAddress = (): string => requireInitialized(process.env["TESTBED_NODE_IP"]);
 
 /** Seconds between a host's probes. Each probe starts Ruby, and the hosts share their CPUs with Ceph and the pods. */
 const probePeriods = { STATE_VM: "60", EXEC_VM: "120", MONITOR_VM: "300", MONITOR_HOST: "300" };
@@ -48,12 +46,12 @@ export class StorageCloud {
     }
     const bmc = new FakeBmc(new Map(servers.map((server) => [server.host.name, server])));
     cleanup.add(() => bmc.close());
-    const redfish = await bmc.listen(getNodeAddress());
+    const redfish = await bmc.listen(getWorkstationAddress());
     const frontEnd = await TestFrontEnd.deploy((address) => ({
       services: { ...lowCpuServices, ...coreServices, sshd: {} },
-      hypervisors: servers.map(({ host }) => ({
-        ...host.toHypervisorArgs(),
-        powerControl: { redfish, system: host.name },
+      hypervisors: servers.map((server) => ({
+        ...server.toHypervisorArgs(),
+        powerControl: { redfish, system: server.host.name },
       })),
       settings: Object.entries(probePeriods).map(([name, value]) => ({
         file: "/etc/one/monitord.conf",

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { createServer, request } from "node:http";
 import type { AddressInfo } from "node:net";
 import { ObjectLockStore } from "../../../support/backups/objectLockStore";
+import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import type { Cleanup } from "../../../support/mocha/cleanup";
 import { closeServer } from "../../../support/servers/fakeHttpServer";
 
@@ -25,7 +26,7 @@ export class LoggingObjectStore {
       });
       incoming.pipe(outgoing).on("error", (error) => response.destroy(error));
     });
-    const address = process.env["TESTBED_NODE_IP"] ?? "";
+    const address = getWorkstationAddress();
     await once(proxy.listen(0, address), "listening");
     remains.add(() => {
       closeServer(proxy);

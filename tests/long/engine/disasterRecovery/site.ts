@@ -79,7 +79,7 @@ export class Site {
       expose: { type: "LoadBalancer" },
       storage: { size: "2Gi" },
       services: { ...lowCpuServices, ...coreServices, onegate: { enabled: false } },
-      hypervisors: servers.map(({ host }) => host.toHypervisorArgs()),
+      hypervisors: servers.map((server) => server.toHypervisorArgs()),
       settings: monitoringSettings,
       startTimeoutSeconds: 1200,
       enrolment: { timeoutSeconds: 900 },

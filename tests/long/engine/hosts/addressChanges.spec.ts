@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../../index";
 import { coreServices } from "../../../support/cluster/replicaSettings";
+import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
@@ -13,7 +14,6 @@ import { hostname, UserCloud } from "./userCloud";
 describe("Changing the front-end's addresses while a VM runs", function () {
   this.timeout(1_800_000);
   const remains = new Cleanup();
-  const mirrorAddress = process.env["TESTBED_NODE_IP"] ?? "";
   const mirror = createServer((_, response) => response.end("mirror"));
   let cloud: UserCloud;
   let request: (port: number, path?: string) => Promise<string>;
@@ -28,7 +28,7 @@ describe("Changing the front-end's addresses while a VM runs", function () {
 
   before(async function () {
     await requireRealHosts(this);
-    await once(mirror.listen(0, mirrorAddress), "listening");
+    await once(mirror.listen(0, getWorkstationAddress()), "listening");
     remains.add(() => Promise.resolve(void mirror.close()));
     cloud = await UserCloud.create(remains, "address-changes");
     await cloud.up({ services: { ...coreServices, onegate: {} } });
@@ -80,7 +80,7 @@ describe("Changing the front-end's addresses while a VM runs", function () {
     "`tproxy` to disabled": [() => Promise.resolve({ tproxy: { enabled: false } }), []],
     "`tproxy` to enabled, with entries for this and another network": [
       () => {
-        cloud.setDnsRecord("mirror.example.net", mirrorAddress);
+        cloud.setDnsRecord("mirror.example.net", getWorkstationAddress());
         const entries = [buildMirrorEntry(8080, ["private"]), buildMirrorEntry(8081, ["other"])];
         return Promise.resolve({ tproxy: { enabled: true, entries } });
       },
@@ -114,7 +114,7 @@ describe("Changing the front-end's addresses while a VM runs", function () {
       120,
       2000,
     );
-    cloud.setDnsRecord("mirror.example.net", mirrorAddress);
+    cloud.setDnsRecord("mirror.example.net", getWorkstationAddress());
     await eventually(
       "the new target is used",
       async () => (await request(8081)) === "mirror",

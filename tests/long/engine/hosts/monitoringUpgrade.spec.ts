@@ -6,11 +6,12 @@ import { waitForLeaderPod } from "../../../support/cluster/replicaSettings";
 import { readLoadBalancerIp } from "../../../support/engine/planEffects";
 import { UpgradedCloud } from "../../../support/engine/upgradedCloud";
 import { MonitoringProxy } from "../../../support/hosts/monitoringProxy";
+import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import { eventually } from "../../../support/image/docker";
 import { execInPod, forceDeletePod } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { FakeBmc } from "../../cluster/faults/fakeBmc";
-import type { KvmHost } from "../../cluster/faults/kvmHost";
+import { hostDriver, type KvmHost } from "../../cluster/faults/kvmHost";
 import {
   addServer,
   createDatastoreDirectory,
@@ -50,19 +51,16 @@ describe("Authenticated monitoring in a cloud of the previous release", function
     const bmc = new FakeBmc(new Map([[first.host.name, first]]));
     remains.add(() => bmc.close());
     const powerControl = {
-      redfish: await bmc.listen(process.env["TESTBED_NODE_IP"] ?? ""),
+      redfish: await bmc.listen(getWorkstationAddress()),
       system: first.host.name,
     };
     cloud.setJson(
       "hypervisors",
-      JSON.stringify([
-        { ...first.host.toHypervisorArgs(), powerControl },
-        third.host.toHypervisorArgs(),
-      ]),
+      JSON.stringify([{ ...first.toHypervisorArgs(), powerControl }, third.toHypervisorArgs()]),
     );
     cloud.setJson("recovery", "{}");
     await cloud.project.stack.up();
-    await run(`onehost create ${second.host.name}.hosts.testbed -i kvm -v kvm`);
+    await run(`onehost create ${second.host.address} -i ${hostDriver} -v ${hostDriver}`);
     await eventually(
       "all hosts are monitored",
       async () => !/init|err/.test(await run("onehost list")),
@@ -71,7 +69,7 @@ describe("Authenticated monitoring in a cloud of the previous release", function
     );
     await guests.prepare(first);
     await guests.start(first);
-    await guests.start(second, `${second.host.name}.hosts.testbed`);
+    await guests.start(second, second.host.address);
   });
 
   after(() => remains.run());

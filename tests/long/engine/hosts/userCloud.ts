@@ -63,7 +63,7 @@ export class UserCloud {
       hostname,
       monitorAddress: cloud.address,
       tproxy: { enabled: true },
-      hypervisors: [{ name: server.host.name, address: server.host.address }],
+      hypervisors: [{ ...server.toHypervisorArgs(), sshHostKey: undefined }],
     };
     return cloud;
   }

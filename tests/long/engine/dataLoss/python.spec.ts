@@ -1,0 +1,3 @@
+import { describeDataLoss } from "./scenarios";
+
+describeDataLoss("python");
