@@ -23,7 +23,8 @@ describe("consistency check on random clouds", function () {
     const files = [...scripts, join(fixtures, "histories")];
     const code = `(1..${clouds * rounds}).each { |seed| puts ${expression} }`;
     const requires = files.flatMap((file) => ["-r", file]);
-    return runForOutput("ruby", [...requires, "-e", code], { seconds: 3600 * rounds });
+    const options = { env: { ...process.env, LIBRARY: library }, seconds: 3600 * rounds };
+    return runForOutput("ruby", [...requires, "-e", code], options);
   };
 
   it("finds 10,000 inconsistencies of all kinds, without false positives", async () => {
