@@ -56,8 +56,6 @@ nodes:
       - { hostPath: $STATE/registries, containerPath: /etc/containerd/certs.d }
       - { hostPath: $STATE/volumes, containerPath: /var/shared-volumes }
 YAML
-  # kubeadm excludes the control plane from load balancers, but most tests have no other node.
-  kubectl label node "$CONTROL_PLANE" node.kubernetes.io/exclude-from-external-load-balancers-
   add_pod_route "$CONTROL_PLANE"
 }
 

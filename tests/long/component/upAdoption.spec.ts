@@ -238,7 +238,10 @@ describe("`up` on a stack whose state is lost", () => {
     expect((await upWith("--yes")).text).to.match(
       /still exists\. .*\n {2}kubectl patch pv pv-1 .*\n {2}kubectl patch pv pv-2 /,
     );
-    cluster.objects.splice(0, 1, { ...volume, spec: { claimRef: { ...claimRef, uid: "" } } });
+    cluster.objects.splice(0, 1, {
+      ...volume,
+      spec: { claimRef: { name: "data-one-0", namespace: "one" } },
+    });
     expect((await upWith("--yes --refresh")).code).to.equal(0);
     cluster.objects.length = 0;
     expect((await upWith("--yes --refresh --new-cloud")).code).to.equal(0);

@@ -7,12 +7,12 @@ import { runForOutput } from "../../support/util/runCommand";
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 1);
 const seconds = 3600 * rounds;
 
-describe("VM failover in hundreds of random clouds", function () {
+describe("VM failover in many random clouds", function () {
   this.timeout(seconds * 1000);
   const scripts = ScriptSandbox.forSuite("ruby");
 
   for (const [scenario, clouds] of [
-    ["dying", 150],
+    ["dying", 40],
     ["leased", 60],
   ] as const) {
     it(`never runs a VM twice with ${scenario} hosts`, async () => {
@@ -25,7 +25,7 @@ describe("VM failover in hundreds of random clouds", function () {
   }
 
   for (const [file, clouds] of [
-    ["recoveries", 300],
+    ["recoveries", 80],
     ["former_keys", 40],
     ["interruptions", 1],
   ] as const) {

@@ -25,8 +25,9 @@ describe("image build verification", () => {
     [
       "a file of a gem",
       "packages",
-      "rm /usr/share/one/gems/gems/json-*/lib/json/ext/generator/state.rb",
-      /json\/ext\/generator\/state/,
+      // A build from source may take the json gem from Debian.
+      "cd /usr/share/one/gems/gems && rm json-*/lib/json/ext/generator/state.rb || rm *augeas-*/lib/augeas.rb",
+      /json\/ext\/generator\/state|augeas/,
     ],
     ["a command", "packages", "rm /usr/bin/qemu-img", /the command qemu-img is missing/],
     ["a service", "packages", "rm -r /usr/lib/one/onegate", /onegate-server\.rb is missing/],

@@ -118,10 +118,12 @@ describe("the tag of a release", function () {
       const contexts: Record<string, string> = {
         "github.event.pull_request.base.sha": resolveCommit("HEAD~1"),
         "github.event.pull_request.head.sha": resolveCommit("HEAD"),
+        "github.event.pull_request.number": "1",
         "github.token": "token",
       };
+      // In a pull request, the first operand of each `||` has a value.
       const expand = (text: string): string =>
-        text.replace(/\$\{\{ (?:inputs\.)?(\S+) \}\}/g, (_, name: string) =>
+        text.replace(/\$\{\{ (?:inputs\.)?(\S+)(?: \|\| \S+)* \}\}/g, (_, name: string) =>
           expand(contexts[name] ?? inputs[name]?.default ?? ""),
         );
       for (const step of runs.steps) {

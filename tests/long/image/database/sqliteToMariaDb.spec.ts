@@ -74,7 +74,7 @@ describe("database migration from SQLite to MariaDB", () => {
       rm $HOME/one.db; OPENNEBULA_DB_BACKEND= role || tail -n 1 /tmp/log`);
     expect(filled).to.contain("already have users");
     expect(foreign).to.contain("has tables that don't belong to OpenNebula (theirs)");
-    expect(withoutMigrateFrom).to.contain('set database.migrateFrom to "sqlite"');
+    expect(withoutMigrateFrom).to.contain('Set database.migrateFrom to "sqlite"');
     expect(withoutDatabase).to.match(
       /Configure the database setting again\. To roll back .* cp .*before-move-\S+\.db \S+one\.db$/,
     );

@@ -140,7 +140,7 @@ describe("OpenNebula's programs on a database server with require_secure_transpo
 
   it("migrates from SQLite, and runs oned and onemonitord", async () => {
     expect(await oned.log()).to.contain("identical rows");
-    expect(await pod.read("etc/oned.conf")).to.contain('"/usr/local/bin/onemonitord"');
+    expect(await pod.read("etc/oned.conf")).to.contain("/monitoring/proxy.rb");
     if (image.isStub) return;
     const count = "SELECT COUNT(*) FROM information_schema.processlist WHERE db = 'opennebula'";
     expect(Number(await runSqlAsRoot(server, count)), "25 of oned and 15 of onemonitord").to.equal(
