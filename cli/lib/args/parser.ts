@@ -70,6 +70,12 @@ export function parseCommandArguments<const Specs extends OptionSpecs>(
   return { ...parsed, positionals: command.args };
 }
 
+/**
+ * Options that are never restored from npm's variables, because npm has its own setting of that name. npm always exports
+ * its installation prefix, and `npx --yes` confirms a package installation, not our prompts.
+ */
+const npmSettings = new Set(["force", "prefix", "registry", "yes"]);
+
 function addNpmOptions(
   argv: readonly string[],
   env: NodeJS.ProcessEnv,
@@ -77,9 +83,8 @@ function addNpmOptions(
   hasPositionals: boolean,
 ): string[] {
   const listNames = (type: string): string[] =>
-    Object.keys(options).filter((name) => options[name]?.type === type);
-  // Don't restore --yes from npm's variables: `npx --yes` confirms a package installation, not our prompts.
-  const flags = listNames("boolean").filter((name) => name !== "yes");
+    Object.keys(options).filter((name) => options[name]?.type === type && !npmSettings.has(name));
+  const flags = listNames("boolean");
   const args = restoreNpmOptions(
     argv,
     env,
