@@ -93,6 +93,17 @@ class FailoverTest < Minitest::Test
     assert_equal [[13], [], { 13 => 'poweroff', 14 => 'hold' }], [backed_up, oned.booted, states]
   end
 
+  def test_deploys_a_vm_itself_if_the_scheduler_chooses_an_incompatible_datastore
+    @site.add_datastore(102, 'local', 1)
+    # The system datastore 0 has another transfer driver than the VM's images.
+    oned.define_singleton_method(:schedule) { |id| find('vm', id).notes['ERROR'] = 'Image Datastore does not support transfer mode: shared' }
+    oned.define_singleton_method(:vm_deploy) { |*given| given[3].zero? ? raise(Standin::Refusal.new(:state, 'incompatible')) : super(*given) }
+    add_vm(13, state: MachineState::HOLD)
+    add_vm(14, state: MachineState::HOLD, attributes: { 'SCHED_DS_REQUIREMENTS' => 'ID = 0' })
+    assert_match(/\Avm14 .*transfer mode: shared\z/, step('stop')[:failures].join("\n"))
+    assert_equal [[], { 13 => 'poweroff', 14 => 'hold' }], [oned.booted, states]
+  end
+
   def test_a_notice_for_this_site_locks_all_vms_until_an_administrator_overrules_it
     add_vm(10, state: MachineState::POWEROFF)
     ['', 'time=1 forged', write_notice('1' * 16)].each { |text| step('notice', text) }

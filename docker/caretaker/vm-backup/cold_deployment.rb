@@ -1,5 +1,7 @@
 require_relative '../check/hypervisors'
+require_relative '../placement/requirement'
 require_relative '../runtime/clock'
+require_relative '../runtime/host_state'
 require_relative 'machine'
 require_relative 'restorer'
 
@@ -16,6 +18,7 @@ module VmBackup
     # The maximum waits for OpenNebula's scheduler, and for a state change. Transferring the disks has no limit.
     SCHEDULER_SECONDS = 300
     CHANGE_SECONDS = 60
+    ENABLED_SYSTEM_DATASTORE = 'self::*[TYPE = 1 and STATE = 0]'.freeze
 
     # Returns why a VM couldn't be deployed, by VM ID.
     def self.run(cloud, ids)
@@ -41,6 +44,7 @@ module VmBackup
       machine = show
       return unless WAITING_STATES.include?(machine.state) || ColdDeployment.interrupted?(machine)
 
+      @earlier_error = machine.error
       type = machine.text('TEMPLATE/OS/MACHINE').to_s.delete_prefix(MachineTemplate::NO_BOOT)
       update_machine_type("#{MachineTemplate::NO_BOOT}#{type}")
       failure = power_off
@@ -90,10 +94,42 @@ module VmBackup
     end
 
     def await_scheduler
-      return if within(SCHEDULER_SECONDS, every: POLL_SECONDS) { show.state != MachineState::PENDING }
+      within(SCHEDULER_SECONDS, every: POLL_SECONDS) { show.then { |vm| vm.state != MachineState::PENDING || vm.error != @earlier_error } }
+      machine = show
+      return if machine.state != MachineState::PENDING
+
+      rejected = machine.error != @earlier_error
+      return if rejected && deploy_without_scheduler(machine)
 
       @cloud.call('vm.action', 'hold', @id)
-      Cloud.reason(show.text('USER_TEMPLATE/SCHED_MESSAGE')) || 'the scheduler found no host'
+      Cloud.reason(rejected ? machine.error : machine.text('USER_TEMPLATE/SCHED_MESSAGE')) || 'the scheduler found no host'
+    end
+
+    # The scheduler ignores transfer drivers, so it can keep choosing a system datastore that oned rejects for the VM's images.
+    # Returns true if oned has accepted another placement. oned checks the capacity.
+    def deploy_without_scheduler(machine)
+      return false unless machine.text('USER_TEMPLATE/SCHED_DS_REQUIREMENTS').to_s.empty?
+
+      list_placements(machine).any? do |host, datastore|
+        @cloud.call('vm.deploy', @id, host, true, datastore)
+        within(CHANGE_SECONDS, every: POLL_SECONDS) { show.state != MachineState::PENDING }
+      rescue Cloud::Refusal => e
+        e.leaderless? ? raise : show.state != MachineState::PENDING
+      end
+    end
+
+    # Returns the IDs of each host that meets the VM's requirements, with those of a system datastore in its cluster.
+    def list_placements(machine)
+      requirements = %w[TEMPLATE/AUTOMATIC_REQUIREMENTS USER_TEMPLATE/SCHED_REQUIREMENTS].map { |path| Placement::Requirement.new(machine.text(path).to_s) }
+      datastores = @cloud.list('datastore').select { |datastore| datastore.at_xpath(ENABLED_SYSTEM_DATASTORE) }
+      @cloud.list('host').flat_map do |host|
+        next [] unless HostState::WORKING.include?(host.at_xpath('STATE').text.to_i) && requirements.all? { |requirement| requirement.met?(host) }
+
+        own = datastores.select { |datastore| datastore.xpath('CLUSTERS/ID').map(&:text).include?(host.at_xpath('CLUSTER_ID').text) }
+        own.map { |datastore| [host, datastore].map { |element| element.at_xpath('ID').text.to_i } }
+      end
+    rescue Placement::Requirement::Unreadable
+      []
     end
 
     # oned applies most actions asynchronously.
