@@ -57,7 +57,7 @@ export async function createStorageAndNetwork(site: Site, prefix?: string): Prom
     .replace("nfs.example.net", `nfs.${site.namespace}.example.net`)
     .replaceAll('NAME="nfs-', `NAME="${prefix ?? "nfs-"}`);
   await site.exec(`set -e; one() { "$@"; }\n${commands}
-    printf 'NAME=${prefix ?? ""}public\\nVN_MAD=bridge\\nBRIDGE=${prefix ?? ""}br\\nAR=[TYPE=IP4,IP=10.2.0.10,SIZE=50]' | onevnet create`);
+    printf 'NAME=${prefix ?? ""}public\\nVN_MAD=bridge\\nBRIDGE=${prefix ?? ""}public\\nAR=[TYPE=IP4,IP=10.2.0.10,SIZE=50]' | onevnet create`);
 }
 
 /** Lists the NFS servers that a site's host has mounted. */
