@@ -33,9 +33,9 @@ module Failover
     end
 
     # Returns true if the VM is off, and the backup has its disks as they are now. Every operation on a VM starts or ends a history record, and
-    # a backup starts one.
+    # a backup starts one. That record inherits the previous action, so only its running time tells whether the VM ran after the backup began.
     def unchanged_since?(backup)
-      off? && !backup.nil? && !MachineAction::ENDS.include?(read_history('ACTION')) && backup.time >= read_history('STIME')
+      off? && !backup.nil? && read_history('RETIME') <= read_history('RSTIME') && backup.time >= read_history('STIME')
     end
 
     private

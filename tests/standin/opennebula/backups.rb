@@ -98,10 +98,17 @@ module Standin
       id
     end
 
+    # The new history record inherits the previous action, and has no running time if the VM is off.
+    def record_backup(machine)
+      action = machine.records.last.to_h.fetch('ACTION', 0)
+      put(machine, machine.host, 50)
+      machine.records.last.then { |record| record.merge!('ACTION' => action, 'RETIME' => machine.state == 3 ? 0 : record['RSTIME']) }
+    end
+
     def save(number, id, job)
       machine = find('vm', number.to_i)
       job.fields['OUTDATED_VMS']['ID'].delete(number)
-      put(machine, machine.host, 50)
+      record_backup(machine)
       return add_backup(number.to_i, job.template['DATASTORE_ID'].to_i, job: id).then { job.fields['UPDATED_VMS']['ID'] << number } unless machine.plays['fails']
 
       job.fields['ERROR_VMS']['ID'] << number
@@ -114,7 +121,7 @@ module Standin
 
       machine = free('vm', id)
       former = machine.state
-      put(machine, machine.host, 50)
+      record_backup(machine)
       machine.become(SAVING.fetch(former))
       after(2) do
         add_backup(id, store)

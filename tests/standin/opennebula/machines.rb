@@ -155,7 +155,7 @@ module Standin
         finish(id, machine)
       when 'poweroff'
         must_be(machine, %w[RUNNING UNKNOWN], failure)
-        machine.records.last.merge!('ACTION' => 19, 'RETIME' => Time.now.to_i)
+        machine.records.last.then { |record| record.merge!('ACTION' => 19, 'RETIME' => [Time.now.to_i, record['RSTIME'].to_i + 1].max) }
         machine.become(18)
         after(1) { machine.become(0, POWEROFF) if machine.lcm == 18 }
       when 'resume'

@@ -17,7 +17,8 @@ import { addServer, createDatastoreDirectory } from "../../cluster/faults/realCl
 const monitoringSettings = [
   // Backups wait until OpenNebula has monitored their datastore, by default for up to 5 minutes.
   { file: "/etc/one/oned.conf", path: "MONITORING_INTERVAL_DATASTORE", value: "120" },
-  ...slowProbes(170, "STATE_VM", "EXEC_VM", "MONITOR_VM", "MONITOR_HOST"),
+  // STATE_VM keeps its period, because the probe may report a stopped VM as running for three periods.
+  ...slowProbes(170, "EXEC_VM", "MONITOR_VM", "MONITOR_HOST"),
 ];
 
 /** A running CLI command. */
