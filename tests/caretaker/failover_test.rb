@@ -25,6 +25,7 @@ class FailoverTest < Minitest::Test
     assert_equal({ 10 => [true, 2], 11 => [true, nil], 12 => [false, nil], 13 => [false, nil], 14 => [false, nil] },
                  record.vms.transform_values { |vm| vm.values_at('running', 'lock') })
     assert_equal [['vm14'], { 'MACHINE' => '' }], [oned.booted, oned.find('vm', 13).template['OS']]
+    assert_equal 'one-13', oned.find('vm', 13).fields['DEPLOY_ID']
   end
 
   def test_cancel_brings_back_the_power_states_locks_and_backup_jobs

@@ -47,7 +47,7 @@ module VmBackup
       @earlier_error = machine.error
       type = machine.text('TEMPLATE/OS/MACHINE').to_s.delete_prefix(MachineTemplate::NO_BOOT)
       update_machine_type("#{MachineTemplate::NO_BOOT}#{type}")
-      failure = power_off
+      failure = power_off || record_deploy_id
       update_machine_type(type)
       raise Problem, "it can't be deployed for its backup: #{failure}" if failure
 
@@ -63,6 +63,16 @@ module VmBackup
 
     def update_machine_type(type)
       @cloud.call('vm.updateconf', @id, Cloud.template('OS' => { 'MACHINE' => type }), Cloud::APPEND)
+    end
+
+    # oned stores no DEPLOY_ID for a VM that has never booted, and has no API for it. Without one, the backup driver's arguments shift, and it writes to
+    # the wrong repository. Returns the reason of a failure, or nil.
+    def record_deploy_id
+      empty, named = ['', "one-#{@id}"].map { |name| "'</ETIME><DEPLOY_ID>#{name}</DEPLOY_ID>'" }
+      sql = "UPDATE vm_pool SET body = REPLACE(body, #{empty}, #{named}), short_body = REPLACE(short_body, #{empty}, #{named}) WHERE oid = #{@id}"
+      # A concurrent update by oned can undo the change.
+      recorded = within(CHANGE_SECONDS, every: POLL_SECONDS) { !show.text('DEPLOY_ID').to_s.empty? || @cloud.call('system.sql', sql, false).then { false } }
+      "its DEPLOY_ID can't be set. See `onevm show #{@id}`" unless recorded
     end
 
     # Returns the reason of a failure, or nil.
