@@ -57,6 +57,15 @@ jobs:
           persist-credentials: false
           # Upgrade tests build the previous release from the git history.
           fetch-depth: 0
+      - name: Download the Kubernetes binaries that the test host of quickstart runs
+        if: matrix.shard == 'quickstart'
+        run: |
+          mkdir "$RUNNER_TEMP/kubernetes" && cd "$RUNNER_TEMP/kubernetes"
+          for name in kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet; do
+            curl -fsSLO "https://dl.k8s.io/release/v1.34.3/bin/linux/amd64/$name" && chmod +x "$name"
+          done
+          curl -fsSL https://github.com/coredns/coredns/releases/download/v1.13.1/coredns_1.13.1_linux_amd64.tgz | tar -xz
+          echo "OPENNEBULA_TEST_KUBERNETES=$PWD" >> "$GITHUB_ENV"
       - uses: ./.github/actions/test
         with:
           arguments: --shard ${{ matrix.shard }} ${{ matrix.kubernetes == '1.29' && '--invert --grep Kubernetes.1.30.and.later' || '' }}

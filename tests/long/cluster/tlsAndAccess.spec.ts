@@ -7,7 +7,7 @@ import {
 } from "../../support/cluster/loadBalancer";
 import { exposedServices } from "../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
-import { type ExternalHost } from "../../support/hosts/externalHost";
+import type { ExternalHost } from "../../support/hosts/externalHost";
 import { MonitoringProxy } from "../../support/hosts/monitoringProxy";
 import { getTestbedSkipReason } from "../../support/hosts/testbed";
 import { eventually } from "../../support/image/docker";
