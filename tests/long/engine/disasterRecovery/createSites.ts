@@ -94,6 +94,9 @@ export async function startVms(site: Site): Promise<void> {
 
 /** Writes the next generation of data to each VM, then backs up the VMs and the front-end and replicates both. */
 export async function backUpSite(site: Site, generation: number): Promise<void> {
+  // Until a restored database has been checked against the hosts, a backup Job refuses to prune, and fails.
+  const isChecked = async () => !/RESTORED_BACKUP="\d/.test(await site.exec("onecluster show 0"));
+  await eventually("the database has been checked against the hosts", isChecked, 600, 5000);
   await writeMarkers(site, generation);
   for (const job of ["vm-backup", "backup", "vm-backup-copy", "backup-copy"]) {
     await site.runJob(job, `${job}-${generation}`);
