@@ -15,13 +15,29 @@ import {
   PrivateRepository,
   sampleLogins,
 } from "../../support/servers/privateRepository";
+import { runCommand } from "../../support/util/runCommand";
 import { createTempDir } from "../../support/util/tempDir";
 
-const image = "opennebula-test-package-login";
+const image = "opennebula-test-published";
 const library = "/usr/local/lib/opennebula-kubernetes";
 const { withSpaces, withoutSpaces } = sampleLogins;
 
-describe("an image without migrators, from a repository that requires a login", () => {
+// Only the module "either" is redistributable.
+const addedFiles = {
+  "/usr/share/one/gems/specifications/odd-1.0.gemspec": "Gem::Specification.new",
+  "/usr/lib/one/node_modules/closed/package.json":
+    '{"name": "closed", "version": "1.0.0", "license": "UNLICENSED"}',
+  "/usr/lib/one/node_modules/both/package.json":
+    '{"name": "both", "version": "1.0.0", "license": "(MIT AND CC-BY-NC-4.0)"}',
+  "/usr/lib/one/node_modules/either/package.json":
+    '{"name": "either", "version": "1.0.0", "license": "(MIT OR CC-BY-NC-4.0)"}',
+  "/usr/lib/one/ruby/onedb/migrator.rb": "# Licensed under LICENSE.onsla",
+};
+
+const checkLicenses = (reference: string) =>
+  runCommand("scripts/release/check-licenses", [reference], { cwd: projectRoot, seconds: 300 });
+
+describe("an image for publishing, built from a repository that requires a login", () => {
   const remains = new Cleanup();
   let repository: PrivateRepository;
 
@@ -134,5 +150,29 @@ describe("an image without migrators, from a repository that requires a login", 
   it("never sent the login to the server that downloads are redirected to", () => {
     expect(repository.publicRequests).to.have.length.above(2);
     expect(repository.publicRequests.filter(({ hasLogin }) => hasLogin)).to.deep.equal([]);
+  });
+
+  it("passes the release's license check", async () => {
+    const { code, stdout, stderr } = await checkLicenses(image);
+    expect(code, stderr).to.equal(0);
+    expect(stdout).to.match(/^packages +\d+ main$/m);
+  });
+
+  it("fails the license check with software that isn't redistributable", async () => {
+    const name = `opennebula-test-licenses-${process.pid}`;
+    remains.add(() => tryDocker(["image", "rm", "--force", name]));
+    remains.add(() => tryDocker(["rm", "--force", name]));
+    const script = Object.entries(addedFiles)
+      .map(([path, text]) => `mkdir -p $(dirname ${path}) && echo '${text}' >${path}`)
+      .join("\n");
+    const container = ["--name", name, "--user", "0", "--network", "none", "--entrypoint", "bash"];
+    await docker(["run", ...container, image, "-c", script]);
+    await docker(["commit", name, name]);
+    const { code, stderr } = await checkLicenses(name);
+    expect(code).to.equal(1);
+    expect(stderr).to.contain("gems odd-1.0: no license");
+    expect(stderr).to.contain("modules closed: UNLICENSED");
+    expect(stderr).to.contain("modules both: (MIT AND CC-BY-NC-4.0)").and.not.contain("either");
+    expect(stderr).to.contain("/usr/lib/one/ruby/onedb/migrator.rb");
   });
 });
