@@ -7,13 +7,14 @@ import { eventually } from "../../support/image/docker";
 import { findKubeObject, kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
 import { isReady, type Pod, getRestartCounts } from "../../support/kubernetes/podStatus";
 
+// OneFlow expects a mapping here, and crashes on a string.
 const brokenSetting = {
   file: "/etc/one/oneflow-server.conf",
-  path: ":core_auth",
+  path: ":log",
   value: "nonsense",
 };
 const cause =
-  /Liveness probe failed: oneflow is down: the process exited .* with code 1: .*core_auth nonsense/;
+  /Liveness probe failed: oneflow is down: the process exited .* with code 1: .*TypeError/;
 
 // The tests share one front-end and depend on their order.
 describe("A front-end with a bundled database in another team's namespace", () => {

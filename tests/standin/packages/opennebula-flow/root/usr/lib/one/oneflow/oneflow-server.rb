@@ -2,6 +2,6 @@ require 'load_opennebula_paths'
 require '/usr/lib/one/standin/standin'
 
 Standin.daemon('oneflow') do |conf|
-  core_auth = conf.fetch(:core_auth, 'cipher')
-  raise "there is no core_auth #{core_auth}" unless %w[cipher x509].include?(core_auth)
+  # Like the real OneFlow, this raises a TypeError if :log isn't a mapping.
+  conf.fetch(:log, {})[:level]
 end
