@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { GuardError, packageName } from "../util";
 import {
+  beforeCreate,
   beforeUpdate,
   checkInput,
   componentNameRule,
@@ -14,6 +15,7 @@ import {
 } from "../validation";
 import { explainExistingObject } from "./adoption";
 import { checkBarePods } from "./barePods";
+import { connectToNamespace, type LiveFrontEnd } from "./cluster";
 import { transferFieldsAfterCreate } from "./fieldOwnership";
 import type { Scope, ScopeSettings } from "./scope";
 
@@ -97,6 +99,7 @@ function createDeletableNamespace(
   const hooks = {
     ...opts.hooks,
     ...explainExistingObject(resource, describeUnmanagedNamespace),
+    ...beforeCreate(`${resource}-is-new`, () => rejectExistingNamespace(scope)),
     ...beforeUpdate(`${resource}-is-own`, ({ oldInputs }) => {
       rejectUnmanagedNamespace(name, oldInputs);
     }),
@@ -104,6 +107,18 @@ function createDeletableNamespace(
   const aliases = [{ type: "kubernetes:core/v1:NamespacePatch" }];
   return new k8s.core.v1.Namespace(resource, { metadata }, { ...opts, hooks, aliases }).metadata
     .name;
+}
+
+/**
+ * Rejects creating a namespace that exists without this front-end's labels. The provider would take it over if
+ * `upsertExistingObjects` is set, or if it is older than 4.34.
+ */
+export async function rejectExistingNamespace(frontEnd: LiveFrontEnd): Promise<void> {
+  const live = await connectToNamespace(frontEnd);
+  const object = (await live?.cluster.find("Namespace", live.namespace))?.object;
+  if (object === undefined) return;
+  if (hasOwnerLabels(valueAt(object, ["metadata", "labels"]), frontEnd.name)) return;
+  throw new GuardError("NamespaceNotOwned", describeUnmanagedNamespace());
 }
 
 /** Rejects an update after which `destroy` would delete a namespace that the front-end didn't create. */

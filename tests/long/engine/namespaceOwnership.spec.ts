@@ -6,8 +6,6 @@ import {
   captureFailure,
 } from "../../support/engine/engineProject";
 import { findKubeObject, readJsonPath } from "../../support/kubernetes/kubectl";
-import { skipBecause } from "../../support/mocha/skip";
-import { findExecutableOnPath } from "../../support/util/findExecutable";
 
 const name = "namespace-test";
 
@@ -37,12 +35,7 @@ describe("stack in a namespace that another team created", () => {
     await expectUnchanged();
   });
 
-  it("is rejected, with a hint, if `destroy` would delete the namespace", async function () {
-    // Pulumi prefers a provider on PATH regardless of its version, and versions before 4.34 don't reject an existing
-    // object.
-    if (findExecutableOnPath("pulumi-resource-kubernetes", process.env)) {
-      skipBecause(this, "the provider on PATH may be too old");
-    }
+  it("is rejected, with a hint, if `destroy` would delete the namespace", async () => {
     await project.configure({ "storage.retain": "false" });
     const failure = await captureFailure(() => project.stack.up());
     expect(failure).to.contain(

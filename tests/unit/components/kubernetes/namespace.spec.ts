@@ -4,7 +4,11 @@ import {
   getPodSecurityLevel,
   type LiveNamespace,
   isManagedNamespace,
+  rejectExistingNamespace,
 } from "../../../../components/kubernetes/namespace";
+import { useFakeApiServer } from "../../../support/kubernetes/fakeApiServer";
+import { buildLiveFrontEnd } from "../../../support/kubernetes/guardHarness";
+import { expectRejection } from "../../../support/mocha/errors";
 import { expectProblems, validate } from "../../../support/validation/problems";
 import { describeRule } from "../../../support/validation/ruleCases";
 
@@ -126,5 +130,25 @@ describe("the Pod Security level of a namespace", () => {
     expect(getPodSecurityLevel({ labels: { [label]: "baseline" } })).to.equal("baseline");
     expect(getPodSecurityLevel({ labels: {} })).to.equal("privileged");
     expect(getPodSecurityLevel({})).to.equal("privileged");
+  });
+});
+
+describe("creating a namespace that `destroy` deletes", () => {
+  const server = useFakeApiServer();
+  const frontEnd = buildLiveFrontEnd(server);
+  const buildNamespace = (instance: string) => {
+    const labels = {
+      "app.kubernetes.io/managed-by": "opennebula-kubernetes",
+      "app.kubernetes.io/instance": instance,
+    };
+    return { apiVersion: "v1", kind: "Namespace", metadata: { name: "one", labels } };
+  };
+
+  it("is rejected only if the namespace exists and belongs to someone else", async () => {
+    await rejectExistingNamespace(frontEnd);
+    server.objects[0] = buildNamespace("one");
+    await rejectExistingNamespace(frontEnd);
+    server.objects[0] = buildNamespace("two");
+    await expectRejection(rejectExistingNamespace(frontEnd), "NamespaceNotOwned");
   });
 });
