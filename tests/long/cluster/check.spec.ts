@@ -9,6 +9,12 @@ import { requireRealHosts, type RealCloud, startRealCloud, withBackups } from ".
 import { WritingVms } from "./faults/writingVms";
 
 const datastore = "/var/lib/one/datastores/0";
+const vxlan = `NAME=between
+VN_MAD=vxlan
+PHYDEV=eth0
+AUTOMATIC_VLAN_ID=YES
+GUEST_MTU=1450
+AR=[TYPE=ETHER,SIZE=4]`;
 
 describe("`check` on real KVM hosts", function () {
   this.timeout(1_800_000);
@@ -29,20 +35,26 @@ describe("`check` on real KVM hosts", function () {
   afterEach(() => vms.terminateAll());
   after(() => remains.run());
 
-  /** Runs `check` in the pod as the CLI does, and returns its JSON result. */
-  async function check(...args: string[]): Promise<JsonObject> {
+  /** Runs a script in the container that the CLI uses. */
+  function runInPod(script: string): Promise<string> {
     const target = ["-n", cloud.frontEnd.namespace, cloud.frontEnd.pod, "-c", "sshd"];
-    const command = ["/usr/local/bin/entrypoint", "check", ...args];
-    const output = await kubectl(["exec", ...target, "--", ...command], { seconds: 300 });
+    return kubectl(["exec", ...target, "--", "bash", "-c", script], { seconds: 900 });
+  }
+
+  /** Runs a task in the pod as the CLI does, and returns its JSON result. */
+  async function runTask(...args: string[]): Promise<JsonObject> {
+    const output = await runInPod(`entrypoint ${args.join(" ")}`);
     const result: unknown = JSON.parse(output.trim().split("\n").at(-1) ?? "");
     return isObject(result) ? result : {};
   }
 
   const listFindingIds = async (...args: string[]): Promise<string[]> =>
-    getObjects(await check(...args), "findings").map((finding) => getString(finding, "id") ?? "");
+    getObjects(await runTask("check", ...args), "findings").map(
+      (finding) => getString(finding, "id") ?? "",
+    );
 
   async function repair(id: string): Promise<void> {
-    const result = await check("--repair", id);
+    const result = await runTask("check", "--repair", id);
     expect(result["repaired"], JSON.stringify(result)).to.deep.equal([id]);
   }
 
@@ -67,6 +79,30 @@ describe("`check` on real KVM hosts", function () {
     const isOn = async (): Promise<boolean> => (await vms.readRecord(id)).starts === starts + 1;
     await eventually("the VM has booted from its previous disk", isOn, 60);
   }
+
+  describe("with `--all`", () => {
+    before(async () => {
+      await vms.run(`onevnet create <<<'${vxlan}'`);
+      const hasBackupJob = async (): Promise<boolean> =>
+        (await vms.run("onebackupjob list --no-header -l NAME")) !== "";
+      await eventually("there is a backup job", hasBackupJob, 300);
+    });
+
+    const listResources = (): Promise<string> =>
+      vms.run("onevm list --no-header; oneimage list --no-header; onevnet list -l NAME");
+
+    it("passes the smoke test after a killed run, and leaves nothing of either behind", async () => {
+      const before = await listResources();
+      await runInPod("(timeout -s KILL 20 entrypoint proof || true) &>/dev/null");
+      expect(await listResources()).not.to.equal(before);
+      const steps = getObjects(await runTask("proof"), "steps");
+      const results = steps.flatMap((step) => getObjects(step, "results"));
+      const failures = results.filter((result) => getString(result, "state") !== "proven");
+      expect(failures, JSON.stringify(steps, undefined, 1)).to.deep.equal([]);
+      expect(steps).to.have.length(7);
+      expect(await listResources()).to.equal(before);
+    });
+  });
 
   it("reports the remains of a migration after a killed VM or a failed host", async () => {
     const id = await vms.start("moving", first);

@@ -72,6 +72,22 @@ for (const [location, client] of Object.entries(clients)) {
       expect(names).to.deep.equal(["opennebula", "opennebula_1", "opennebula_2"]);
     });
 
+    if (!hasServer) {
+      it("route the Service to the leader, and run OneFlow only there", async () => {
+        const leader = await waitForLeaderPod(frontEnd);
+        const slices = ["endpointslices", "-l", "kubernetes.io/service-name=one"];
+        const endpoints = readJsonPath("{..targetRef.name}", "-n", frontEnd.namespace, ...slices);
+        expect(await endpoints).to.equal(leader);
+        const probe = "healthy oneflow && nc -z 127.0.0.1 2474 && echo yes || echo no";
+        const isRunning = async (pod: string): Promise<boolean> =>
+          (await frontEnd.run(probe, pod, "oneflow")) === "yes";
+        await eventually("OneFlow runs beside the leader", () => isRunning(leader));
+        for (const other of replicaPodNames.filter((pod) => pod !== leader)) {
+          expect(await isRunning(other), other).to.equal(false);
+        }
+      });
+    }
+
     it("elect another leader when the leader's volume becomes unwritable", async () => {
       const unfit = await waitForLeaderPod(frontEnd);
       const folder = "~/.opennebula-kubernetes";

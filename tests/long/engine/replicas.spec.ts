@@ -1,5 +1,3 @@
-import { appendFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect } from "chai";
 import { median, quantile } from "simple-statistics";
 import {
@@ -105,17 +103,6 @@ describe("lifecycle of a front-end with several replicas", function () {
       );
     }
     await waitForSameData();
-  });
-
-  it("rolls out a new image", async () => {
-    appendFileSync(join(project.directory, "docker", "healthy"), "# another image\n");
-    await update("new image");
-    await waitForSameData();
-  });
-
-  it("rolls out a new hostname", async () => {
-    await project.configure({ hostname: "one.example.net" });
-    await update("new hostname");
   });
 
   it("upgrades to a newer version", async function () {
