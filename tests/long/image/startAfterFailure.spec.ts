@@ -19,9 +19,11 @@ const fatalStates: readonly (readonly [condition: string, script: string, expect
     "rm /pod/data/home/.one/one_key",
     "one_key is missing",
   ],
+  ["the database is lost", "rm /pod/data/home/one.db", "this front-end previously had users in it"],
   [
-    "the database is lost but its images are not",
-    "cd /pod/data/home && rm one.db && mkdir -p datastores/1 && echo image >datastores/1/0a1b",
+    "the database and its record are lost but its images are not",
+    `cd /pod/data/home && rm one.db .opennebula-kubernetes/database
+    mkdir -p datastores/1 && echo image >datastores/1/0a1b`,
     "the database is empty, but the volume has data",
   ],
   [
@@ -51,8 +53,15 @@ describe("front-end start after a failure", () => {
   });
 
   describe("after a clean shutdown", () => {
+    // A first boot takes longer than most of these tests, so each gets a copy of the same volumes.
+    let volumes: string | undefined;
     beforeEach(async () => {
-      await (await pod.boot()).stop();
+      if (volumes === undefined) {
+        await (await pod.boot()).stop();
+        volumes = await pod.asRoot("tar -C /pod --warning=no-file-ignored -cz . | base64");
+      } else {
+        await pod.asRoot("rm -r /pod/* && base64 -d | tar -C /pod -xzp", volumes);
+      }
     });
 
     const expectLogin = async (oned: RunningContainer): Promise<void> => {
