@@ -58,6 +58,8 @@ describe("front-end start after a failure", () => {
     beforeEach(async () => {
       if (volumes === undefined) {
         await (await pod.boot()).stop();
+        // Records the database on the volume, which a first boot does only after 30 seconds.
+        await pod.complete("database");
         volumes = await pod.asRoot("tar -C /pod --warning=no-file-ignored -cz . | base64");
       } else {
         await pod.asRoot("rm -r /pod/* && base64 -d | tar -C /pod -xzp", volumes);
