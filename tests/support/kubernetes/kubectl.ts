@@ -97,13 +97,12 @@ export async function runJob(namespace: string, cronJob: string, job = "now"): P
 /** Waits for a Job to finish, and returns its log. Throws if the Job fails. */
 export async function waitForJob(namespace: string, job: string): Promise<string> {
   const jobArgs = ["-n", namespace, `job/${job}`];
-  // Matches any true condition, including Failed.
-  const anyCondition = "jsonpath={.status.conditions[?(@.status=='True')].type}";
-  const wait = ["wait", ...jobArgs, `--for=${anyCondition}`, "--timeout=590s"];
-  const { stderr } = await tryKubectl(wait, { seconds: 600 });
+  const isFinished = (conditions: string): boolean => /\b(Complete|Failed)\b/.test(conditions);
+  const conditions = "{.status.conditions[?(@.status=='True')].type}";
+  await watchUntil(`Job ${job} finishes`, isFinished, 590, conditions, ...jobArgs);
   const log = await kubectl(["logs", ...jobArgs]);
   if ((await readJsonPath("{.status.succeeded}", ...jobArgs)) !== "1") {
-    throw new Error(`${stderr}\n${log}`);
+    throw new Error(`Job ${job} failed:\n${log}`);
   }
   return log;
 }

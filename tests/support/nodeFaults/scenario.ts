@@ -96,7 +96,10 @@ export class Scenario {
     remains.add(() => frontEnd.remove());
     const scenario = new Scenario(frontEnd, nodes);
     remains.add(() => scenario.stop());
-    await scenario.waitUntilHealthy();
+    await scenario.waitUntilHealthy().catch(async (error: unknown) => {
+      process.stdout.write(`${await scenario.readLogs(new Date(0))}\n`);
+      throw error;
+    });
     return scenario;
   }
 
