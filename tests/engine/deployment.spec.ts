@@ -1,10 +1,6 @@
 import { expect } from "chai";
 import { isPortOpen, getStringOutput } from "../support/cluster/connectivity";
-import {
-  type EngineProject,
-  useEngineProject,
-  testImageServicesConfig,
-} from "../support/engine/engineProject";
+import { type EngineProject, useEngineProject } from "../support/engine/engineProject";
 import { recordResourceChanges } from "../support/engine/resourceChanges";
 import { readJsonPath } from "../support/kubernetes/kubectl";
 
@@ -13,7 +9,7 @@ const password = "A-canary-of-the-engine-test";
 
 // The tests share one deployment and run in order.
 describe("front-end deployed by the Pulumi engine", () => {
-  const engine = useEngineProject(namespace, testImageServicesConfig);
+  const engine = useEngineProject(namespace, {}, { build: true });
   let project: EngineProject;
 
   before(async () => {

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { useEngineProject, testImageServicesConfig } from "../../support/engine/engineProject";
+import { useEngineProject } from "../../support/engine/engineProject";
 import { recordResourceChanges } from "../../support/engine/resourceChanges";
 
 const namespace = "first-preview-test";
@@ -8,7 +8,7 @@ const namespace = "first-preview-test";
 describe("first preview after a front-end was created", function () {
   this.timeout(900_000);
   const engine = useEngineProject(namespace, {
-    ...testImageServicesConfig,
+    "tproxy.enabled": "true",
     hostname: "one.example.net",
     "tproxy.onegateRemoteAddr": "192.0.2.10",
     "expose.loadBalancerSourceRanges[0]": "0.0.0.0/0",

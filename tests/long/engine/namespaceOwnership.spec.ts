@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { ForeignNamespace } from "../../support/cluster/foreignNamespace";
 import {
+  getTestImageConfig,
   useEngineProject,
   EngineProject,
   captureFailure,
@@ -14,7 +15,7 @@ describe("stack in a namespace that another team created", () => {
   let project: EngineProject;
 
   before(async () => {
-    project = await EngineProject.withFrontEnd(name);
+    project = await EngineProject.withFrontEnd(name, await getTestImageConfig());
     await project.configure({ namespace: team.name });
   });
 

@@ -4,7 +4,6 @@ import {
   type EngineProject,
   useEngineProject,
   captureFailure,
-  testImageServicesConfig,
 } from "../../support/engine/engineProject";
 import { recordResourceChanges } from "../../support/engine/resourceChanges";
 import { readJsonPath } from "../../support/kubernetes/kubectl";
@@ -19,7 +18,7 @@ const readUid = (kind: string, name: string): Promise<string> =>
 const readPvcUid = (): Promise<string> => readUid("pvc", `data-${namespace}-0`);
 
 describe("repeated and rejected updates under the Pulumi engine", () => {
-  const engine = useEngineProject(namespace, testImageServicesConfig);
+  const engine = useEngineProject(namespace, {}, { build: true });
   let project: EngineProject;
 
   before(async () => {

@@ -26,21 +26,28 @@ const sources = [
 /**
  * Configuration that enables the same services as the shared test image, so that the build reuses its package layers.
  */
-export const testImageServicesConfig = {
+const testImageServicesConfig = {
   "tproxy.enabled": "true",
   "services.oneform.enabled": "true",
   "services.oneks.enabled": "true",
 } as const;
 
-/** Provides a front-end stack with this additional configuration for the suite. The stack is not deployed yet. */
+/**
+ * Provides a front-end stack with this additional configuration for the suite. The stack is not deployed yet. It uses
+ * the shared test image unless `build` is set.
+ */
 export function useEngineProject(
   name: string,
   values: Readonly<Record<string, string>>,
+  { build = false } = {},
 ): { readonly project: EngineProject } {
   let project: EngineProject | undefined;
   before(async () => {
-    project = await EngineProject.withFrontEnd(name);
-    await project.configure(values);
+    project = await EngineProject.withFrontEnd(
+      name,
+      build ? undefined : await getTestImageConfig(),
+    );
+    await project.configure({ ...(build && testImageServicesConfig), ...values });
   });
   after(() => project?.remove(name));
   return {
