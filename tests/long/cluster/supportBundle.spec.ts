@@ -228,7 +228,8 @@ describe("`support-bundle` and `logs` with real OpenNebula", function () {
       const victim = replicaPodNames.find((name) => name !== leader) ?? "";
       const spec = {
         podSelector: { matchLabels: { "statefulset.kubernetes.io/pod-name": victim } },
-        policyTypes: ["Ingress"],
+        // With egress, the follower could still win an election, and would then reach the others as their leader.
+        policyTypes: ["Ingress", "Egress"],
       };
       await applyManifests([
         {

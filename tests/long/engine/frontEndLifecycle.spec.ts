@@ -111,6 +111,8 @@ describe("front-end lifecycle under the Pulumi engine", () => {
 
     await project.stack.destroy();
     await kubectl(["delete", "pvc", ...namespaceFlags, `data-${name}-0`]);
+    // A generation above 1 would replace the restored password.
+    await project.stack.removeConfig("keyRotation.oneadminPasswordGeneration", true);
     await project.configure({ "restore.repository.volume.existingClaim": `${name}-backup` });
     await project.configureSecret("restore.password", password);
     const restored = (await project.stack.up()).outputs;

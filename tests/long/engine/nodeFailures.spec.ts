@@ -119,6 +119,11 @@ class Deployment {
     );
   }
 
+  async backUp(): Promise<void> {
+    const { code, text } = await this.cli("backup");
+    expect(code, text).to.equal(0);
+  }
+
   /** Creates a user through the leader, which needs quorum. */
   async write(user: string): Promise<string> {
     const { code, text } = await this.cli("one", "oneuser", "create", user, "a-password");
@@ -190,7 +195,7 @@ describe("Three replicas with local volumes on three nodes", function () {
     // The first backup decides the node of its volume.
     const others = deployment.nodes.names.filter((name) => name !== node);
     await kubectl(["cordon", ...others]);
-    expect((await deployment.cli("backup")).code).to.equal(0);
+    await deployment.backUp();
     await kubectl(["uncordon", ...others]);
   });
 
@@ -263,7 +268,7 @@ describe("Three replicas with local volumes on three nodes", function () {
     ];
     for (const step of steps) await deployment.follow(step, node, "one-0");
     await deployment.expectUserInReplica("one-0", "node-down");
-    expect((await deployment.cli("backup")).code).to.equal(0);
+    await deployment.backUp();
     expect((await deployment.cli("status")).text).not.to.match(/^Availability/m);
   });
 

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { callAsOneadmin } from "../../image/support/xmlRpc";
@@ -29,6 +29,8 @@ describe("the YAML example, with Pulumi's YAML language host", () => {
       .replace(/reference: .*/, `reference: ${reference}`)
       .replace(/version: .*/, `version: ${version}\n      namespace: ${namespace}`);
     project.write("Pulumi.yaml", program);
+    // The test bed's stubs of the random and tls providers load their SDKs from the project.
+    symlinkSync(join(projectRoot, "node_modules"), join(project.path, "node_modules"));
     await runPulumi("stack", "init", "test");
   });
   after(() => removeNamespace(namespace));
