@@ -19,20 +19,20 @@ class ResultsReporter extends Mocha.reporters.Spec {
     const bySpec: ResultsBySpec = {};
     const on = (
       event: string,
-      update: (results: Results, title: string) => Partial<Results>,
+      update: (results: Results, title: string, error?: Error) => Partial<Results>,
     ): void => {
-      runner.on(event, (runnable: Mocha.Runnable) => {
+      runner.on(event, (runnable: Mocha.Runnable, error?: Error) => {
         const results = (bySpec[runnable.file ?? ""] ??= { ...emptyResults });
-        Object.assign(results, update(results, runnable.fullTitle()));
+        Object.assign(results, update(results, runnable.fullTitle(), error));
         results.seconds += (runnable.duration ?? 0) / 1000;
       });
     };
     const { constants } = Mocha.Runner;
     on(constants.EVENT_TEST_PASS, ({ passed }) => ({ passed: passed + 1 }));
     on(constants.EVENT_TEST_PENDING, ({ skipped }) => ({ skipped: skipped + 1 }));
-    on(constants.EVENT_TEST_FAIL, ({ failed, failures }, title) => ({
+    on(constants.EVENT_TEST_FAIL, ({ failed, failures }, title, error) => ({
       failed: failed + 1,
-      failures: [...failures, title],
+      failures: [...failures, `${title}\n${summarizeError(error)}`],
     }));
     on(constants.EVENT_HOOK_END, () => ({}));
     runner.once(constants.EVENT_RUN_END, () => {
@@ -45,6 +45,17 @@ class ResultsReporter extends Mocha.reporters.Spec {
     if (this.junit === undefined) exit(failures);
     else this.junit.done(failures, exit);
   }
+}
+
+/** Shortens an error for the summary, which is all that remains of a truncated CI log. */
+function summarizeError(error?: Error): string {
+  const lines = (error?.stack ?? error?.message ?? "").split("\n");
+  const frame = lines.find((line) => /^\s+at .*\.spec\.ts:/.test(line)) ?? [];
+  const message = lines.filter((line) => !/^\s+at /.test(line)).slice(0, 8);
+  return [...message, frame]
+    .flat()
+    .map((line) => `  ${line.slice(0, 300)}`)
+    .join("\n");
 }
 
 export = ResultsReporter;

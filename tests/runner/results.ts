@@ -3,7 +3,7 @@ export interface Results {
   passed: number;
   failed: number;
   skipped: number;
-  /** Full titles of the failed tests. */
+  /** The full title and the shortened error of each failed test. */
   failures: string[];
   /** Wall time of the tests and hooks. */
   seconds: number;

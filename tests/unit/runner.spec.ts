@@ -112,7 +112,7 @@ describe("test runner", () => {
     });
     expect(stdout).to.match(/{"HOME":"[^"]+\/test-\w+","TZ":"UTC","LANG":"C.UTF-8","umask":18}/);
     expect(stdout).to.contain("failed: c");
-    expect(stdout).to.contain("\nfailed: g\n");
+    expect(stdout).to.match(/\nfailed: g\n {2}Error: busy\n +at .*\.spec\.ts:\d+/);
     expect(stdout).to.match(/^unit\/a\.spec\.ts: \d+\.\d s, \d+\.\d s of CPU$/m);
     expect(stdout).to.match(/^image +0 passed, 0 failed, 2 skipped: .*[Dd]ocker/m);
     expect(stdout).to.match(
@@ -121,7 +121,7 @@ describe("test runner", () => {
     expect(code).to.equal(1);
     const read = (path: string) => readFileSync(folder.resolve(path), "utf8");
     expect(read("reports/component-unit.xml")).to.match(/name="g"[^>]*><failure>busy/);
-    expect(read("summary.md")).to.contain("failed: g\n1 passed, 2 failed, 4 skipped\n");
+    expect(read("summary.md")).to.match(/failed: g\n( .*\n)+1 passed, 2 failed, 4 skipped\n/);
   });
 
   it("runs only the selected tests", async () => {
