@@ -4,9 +4,7 @@ import type { Pod } from "./support/pod";
 import type { RunningContainer } from "./support/runningContainer";
 import { usePod } from "./support/suiteHooks";
 
-// A running oned rewrites these two files periodically.
-const skipVolatileFiles = "! -name given ! -name reserve";
-const checksumVolume = `cd /pod/data && find . ${skipVolatileFiles} | sort && find . -type f ${skipVolatileFiles} | sort | xargs sha256sum`;
+const checksumVolume = "cd /pod/data && find . | sort && find . -type f | sort | xargs sha256sum";
 
 describe("data volume lock", () => {
   const pod = usePod();
@@ -33,13 +31,20 @@ describe("data volume lock", () => {
   const writingCommands = ["prepare", "database", "oned"];
 
   it("stops a second front-end before it changes anything, and reports the lock holder", async () => {
-    const runSql = (sql: string) => pod.asRoot(`sqlite3 /pod/data/home/one.db "${sql}"`);
-    await runSql("UPDATE local_db_versioning SET version = '7.2.0'");
+    const setVersion = (version: string) =>
+      pod.asRoot(
+        `sqlite3 -cmd '.timeout 30000' /pod/data/home/one.db "UPDATE local_db_versioning SET version = '${version}'"`,
+      );
+    await setVersion("7.2.0");
+    // A paused container keeps the lock, but can't write to the volume.
+    await docker(["pause", oned.container]);
     const before = await pod.asRoot(checksumVolume);
     // Run in parallel, because each command first waits in case the lock holder is terminating.
     const results = await Promise.all(writingCommands.map((command) => other.run(command)));
-    expect(await pod.asRoot(checksumVolume)).to.equal(before);
-    await runSql("UPDATE local_db_versioning SET version = '7.4.0'");
+    const after = await pod.asRoot(checksumVolume);
+    await docker(["unpause", oned.container]);
+    await setVersion("7.4.0");
+    expect(after).to.equal(before);
     for (const [index, { code, stderr }] of results.entries()) {
       expect(code).to.equal(75);
       expect(stderr).to.match(

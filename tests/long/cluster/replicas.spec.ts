@@ -15,7 +15,7 @@ import { skipBecause } from "../../support/mocha/skip";
 
 /** The SQL client command for each database location. */
 const clients = {
-  "in its volume": "sqlite3 ~/one.db",
+  "in its volume": "sqlite3 -cmd '.timeout 30000' ~/one.db",
   "on a server":
     'mysql --defaults-file=/run/one/database.cnf -N "$(cat /run/one/database.cnf.name)" -e',
 };

@@ -164,7 +164,7 @@ export class RaftCluster {
       (_, ordinal) => `${this.frontEnd.name}-${ordinal}`,
     );
     const query = "SELECT oid, name, body FROM user_pool ORDER BY oid";
-    const script = `sqlite3 /var/lib/one/one.db "${query}" | sha256sum`;
+    const script = `sqlite3 -cmd '.timeout 30000' /var/lib/one/one.db "${query}" | sha256sum`;
     return Promise.all(pods.map((pod) => execInPod(this.getContainerRef(pod), script)));
   }
 }
