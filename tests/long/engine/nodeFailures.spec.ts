@@ -68,8 +68,8 @@ class Deployment {
     return toOutcome(await runCommand("node", [main, ...args], this.options));
   }
 
-  async up(): Promise<string> {
-    const { code, text } = await this.pulumi("up", "--yes", "--skip-preview");
+  async up(...options: string[]): Promise<string> {
+    const { code, text } = await this.pulumi("up", "--yes", "--skip-preview", ...options);
     expect(code, text).to.equal(0);
     return text;
   }
@@ -192,9 +192,11 @@ describe("Three replicas with local volumes on three nodes", function () {
   before(async () => {
     const deployment = get();
     node = await findNodeOf(deployment.namespace, "one-0");
-    // The first backup decides the node of its volume.
+    // `up` has bound the backup volume on any of the nodes. Recreate it on the node that fails.
     const others = deployment.nodes.names.filter((name) => name !== node);
     await kubectl(["cordon", ...others]);
+    await kubectl(["delete", "pvc", "-n", deployment.namespace, "one-backup"]);
+    await deployment.up("--refresh");
     await deployment.backUp();
     await kubectl(["uncordon", ...others]);
   });
