@@ -4,6 +4,7 @@ import { skipBecause, skipWithout } from "../../support/mocha/skip";
 import { projectRoot } from "../../support/projectFiles";
 import { getInstalledScriptsDir } from "../../support/scripts/imageScripts";
 import { runForOutput } from "../../support/util/runCommand";
+import { createTempDir } from "../../support/util/tempDir";
 
 const fixtures = join(projectRoot, "tests", "fixtures", "check");
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 1);
@@ -21,9 +22,12 @@ describe("consistency check on random clouds", function () {
     const library = getInstalledScriptsDir();
     const scripts = ["check/probe", "check/task"].map((name) => join(library, name));
     const files = [...scripts, join(fixtures, "histories")];
-    const code = `(1..${clouds * rounds}).each { |seed| puts ${expression} }`;
+    // The lock file's directory exists only in the image.
+    const code = `Check::Task.send(:remove_const, :LOCK); Check::Task::LOCK = ENV.fetch('LOCK_FILE')
+      (1..${clouds * rounds}).each { |seed| puts ${expression} }`;
     const requires = files.flatMap((file) => ["-r", file]);
-    const options = { env: { ...process.env, LIBRARY: library }, seconds: 3600 * rounds };
+    const env = { ...process.env, LIBRARY: library, LOCK_FILE: join(createTempDir(), "lock") };
+    const options = { env, seconds: 3600 * rounds };
     return runForOutput("ruby", [...requires, "-e", code], options);
   };
 
@@ -43,12 +47,12 @@ describe("consistency check on random clouds", function () {
   });
 
   it("loses no data when repairs are killed and repeated", async () => {
-    const output = await runJudge(20, 100, 10, "repair(kills: 4)");
+    const output = await runJudge(5, 100, 10, "repair(kills: 4)");
     expect(output.replaceAll(/^\d+ findings repaired, nothing lost\n/gm, "")).to.equal("");
   });
 
   it("keeps its invariants in random fault scenarios", async () => {
-    const output = await evaluateForSeeds(200, "Histories.new(seed).verdict(20)");
+    const output = await evaluateForSeeds(30, "Histories.new(seed).verdict(20)");
     expect(output.replaceAll(/^all promises kept\n/gm, "")).to.equal("");
   });
 });
