@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { startMariaDb } from "../support/mariaDb";
-import { runWithClientLibrary } from "../support/mysqlClient";
-import type { RunningContainer } from "../support/runningContainer";
-import { usePod } from "../support/suiteHooks";
+import { startMariaDb } from "../../../image/support/mariaDb";
+import { runWithClientLibrary } from "../../../image/support/mysqlClient";
+import type { RunningContainer } from "../../../image/support/runningContainer";
+import { usePod } from "../../../image/support/suiteHooks";
 
 describe("oned's handling of MySQL server failures (failures.so)", () => {
   const pod = usePod();
