@@ -5,6 +5,7 @@ import { expect } from "chai";
 import { TextSink } from "../../../cli/lib/kubernetes/streams";
 import { encodeEveryWay, findLeaks, readBundle } from "../../support/cli/supportBundleArchive";
 import { buildCliArgs, printToLog, selectStatelessStack } from "../../support/cluster/frontEndCli";
+import { partitionPod } from "../../support/cluster/leaderFailover";
 import {
   coreServices,
   replicaPodNames,
@@ -228,8 +229,7 @@ describe("`support-bundle` and `logs` with real OpenNebula", function () {
       const victim = replicaPodNames.find((name) => name !== leader) ?? "";
       const spec = {
         podSelector: { matchLabels: { "statefulset.kubernetes.io/pod-name": victim } },
-        // With egress, the follower could still win an election, and would then reach the others as their leader.
-        policyTypes: ["Ingress", "Egress"],
+        policyTypes: ["Ingress"],
       };
       await applyManifests([
         {
@@ -239,6 +239,8 @@ describe("`support-bundle` and `logs` with real OpenNebula", function () {
           spec,
         },
       ]);
+      // The policy blocks only new connections.
+      const heal = await partitionPod({ namespace, pod: victim, container: "oned" });
       const readUnreachable = () =>
         readJsonPath(
           "{..annotations.opennebula-kubernetes/unreachable-replicas}",
@@ -253,6 +255,7 @@ describe("`support-bundle` and `logs` with real OpenNebula", function () {
         2000,
       );
       const files = await collect(frontEnd, "partition");
+      await heal();
       await kubectl(["delete", "networkpolicy", "-n", namespace, "baseline"]);
       expect(files["summary.txt"]).to.contain(`Replica ${victim} is unavailable`);
       expect(files["kubernetes/NetworkPolicy.yaml"]).to.contain(`pod-name: ${victim}`);

@@ -1,13 +1,6 @@
 import { eventually } from "../image/docker";
-import {
-  applyManifests,
-  kubectl,
-  forceDeletePod,
-  execInPod,
-  type ContainerRef,
-  tryExecInPod,
-} from "../kubernetes/kubectl";
-import { runCommand } from "../util/runCommand";
+import { forceDeletePod, execInPod, type ContainerRef, tryExecInPod } from "../kubernetes/kubectl";
+import { runCommand, runForOutput } from "../util/runCommand";
 import { waitForLeaderPod } from "./replicaSettings";
 import type { Writers } from "./writers";
 
@@ -48,24 +41,31 @@ const portableFaults: readonly LeaderFault[] = [
       };
     },
   },
-  { name: "the leader is partitioned", inject: isolatePod },
+  { name: "the leader is partitioned", inject: partitionPod },
 ];
 
-/** Isolates a pod with a NetworkPolicy that denies all traffic. */
-async function isolatePod({ namespace, pod }: ContainerRef): Promise<() => Promise<void>> {
-  const policy = {
-    apiVersion: "networking.k8s.io/v1",
-    kind: "NetworkPolicy",
-    metadata: { name: "cut-off", namespace },
-    spec: {
-      podSelector: { matchLabels: { "statefulset.kubernetes.io/pod-name": pod } },
-      policyTypes: ["Ingress", "Egress"],
-    },
+/**
+ * Drops all of a pod's traffic, and returns a function that ends the partition. Needs root, and nodes that run on this
+ * machine. A NetworkPolicy wouldn't do, because it spares the connections that the replicas keep open.
+ */
+export async function partitionPod(pod: ContainerRef): Promise<() => Promise<void>> {
+  const inode = (await execInPod(pod, "stat -L -c %i /proc/self/ns/net")).trim();
+  const pids = await runForOutput("lsns", ["--noheadings", "--output", "PID", inode]);
+  const runNft = async (script: string): Promise<void> => {
+    await runForOutput("nsenter", [
+      "--target",
+      pids.trim().split("\n")[0] ?? "",
+      "--net",
+      "nft",
+      script,
+    ]);
   };
-  await applyManifests([policy]);
-  return async () => {
-    await kubectl(["delete", "networkpolicy", "-n", namespace, "cut-off"]);
-  };
+  const chains = [
+    `chain input { type filter hook input priority 0; iifname != "lo" drop; };`,
+    `chain output { type filter hook postrouting priority 0; oifname != "lo" drop; };`,
+  ];
+  await runNft(`table inet partition { ${chains.join(" ")} }`);
+  return () => runNft("delete table inet partition");
 }
 
 /** Deletes the pod while the kubelet is frozen, so its containers keep running. */
