@@ -9,7 +9,8 @@ import { runCommand } from "../../../support/util/runCommand";
 import { useTempDir, createTempDir } from "../../../support/util/tempDir";
 
 const password = "a-password-of-12";
-const settings = { password, keepLast: 2, machines: "all", server: "one", timeoutSeconds: 60 };
+// The fake cloud's clock runs 20 times faster, so a real backup has 45 s.
+const settings = { password, keepLast: 2, machines: "all", server: "one", timeoutSeconds: 900 };
 const library = "/usr/local/lib/opennebula-kubernetes";
 const fixtures = join(projectRoot, "tests/fixtures");
 
@@ -104,7 +105,7 @@ describe("repeated VM backups with injected faults", function () {
     cloud.read(readFileSync(scratch.resolve("cloud"), "utf8"));
     const [, ...rounds] = stdout.split(/== round \d+\n/);
     expect(rounds[schedule.hangs - 1]).to.contain(
-      "failed: vm4 (4): its backup was canceled after 60 s",
+      "failed: vm4 (4): its backup was canceled after 900 s",
     );
     expect(rounds[schedule.away - 1]).to.contain("job_100 of datastore 101 can't be opened");
     expect(rounds.at(-1)).not.to.contain("failed");
