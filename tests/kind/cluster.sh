@@ -61,6 +61,12 @@ YAML
 
 # Lets the tests and the hosts connect to the pods of a node.
 add_pod_route() {
+  local deadline=$((SECONDS + 60))
+  # kubeadm can return before the kubelet has registered its node.
+  until kubectl get node "$1" &>/dev/null; do
+    ((SECONDS < deadline)) || fail "the node $1 didn't register. See: docker exec $1 journalctl -u kubelet"
+    sleep 0.5
+  done
   kubectl wait "node/$1" --for 'jsonpath={.spec.podCIDR}' --timeout 60s
   ip route replace "$(kubectl get node "$1" -o 'jsonpath={.spec.podCIDR}')" via "$(get_container_address "$1")"
 }
