@@ -7,7 +7,7 @@ import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { Cloud, running } from "../../histories/cloud";
-import { FakeBmc } from "./fakeBmc";
+import { FakeBmc, waitForFencingTests } from "./fakeBmc";
 import type { KvmHost } from "./kvmHost";
 import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
 
@@ -45,6 +45,7 @@ describe("VM failover from a real host that fails during a backup", function () 
     const noOutput = (): Promise<string> => Promise.resolve("");
     cloud = new Cloud({ address, password, template, run: noOutput, check: noOutput });
     await cloud.populate([...servers.keys()], 1);
+    await waitForFencingTests(servers.size, () => cloud.call("hostpool.info"));
   });
 
   after(() => remains.run());

@@ -1,9 +1,20 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { eventually } from "../../../support/image/docker";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import type { KvmHost } from "./kvmHost";
 
 const root = "/redfish/v1/Systems";
+
+/** Waits until the front-end has matched the BMCs of this many hosts. Until then, their VMs don't fail over. */
+export function waitForFencingTests(
+  hostCount: number,
+  readHostPool: () => Promise<string>,
+): Promise<void> {
+  const areTested = async (): Promise<boolean> =>
+    (await readHostPool()).split("<POWER_TRIED>").length > hostCount;
+  return eventually("all fencing devices were tested", areTested, 600, 2000);
+}
 
 /** A fake Redfish BMC that reports and switches off the power of all test hosts. */
 export class FakeBmc {

@@ -22,7 +22,7 @@ import {
   type FailoverTiming,
   readFailoverTimings,
 } from "./failoverTimings";
-import { FakeBmc } from "./fakeBmc";
+import { FakeBmc, waitForFencingTests } from "./fakeBmc";
 import { injectHostFault, type InjectedFault } from "./hostFaults";
 import type { KvmHost } from "./kvmHost";
 import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
@@ -101,10 +101,7 @@ describe("Real hypervisors that fail, with `recovery` enabled,", function () {
     diskMonitor = new DiskMonitor(files);
     remains.add(disks().close);
     await eventually("all VMs write", rebootIdleVms, 120, 8000);
-    // Until then, the BMCs aren't matched to their hosts.
-    const areTested = async (): Promise<boolean> =>
-      (await cloud.call("hostpool.info")).split("<POWER_TRIED>").length > hostCount;
-    await eventually("all fencing devices were tested", areTested, 120, 1000);
+    await waitForFencingTests(hostCount, () => cloud.call("hostpool.info"));
   }
 
   /** Returns true if all VMs write. Reboots the others, which may have booted before the guest was on their disk. */

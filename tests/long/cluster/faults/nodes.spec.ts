@@ -4,7 +4,6 @@ import type { OpenNebulaArgs } from "../../../../index";
 import { callAsOneadmin } from "../../../image/support/xmlRpc";
 import { slowProbes } from "../../../support/cluster/replicaSettings";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
-import { eventually } from "../../../support/image/docker";
 import {
   applyManifests,
   kubectl,
@@ -21,7 +20,7 @@ import {
 } from "../../../support/nodeFaults/faults";
 import { Scenario } from "../../../support/nodeFaults/scenario";
 import { blockLogWrites, countConnections, startExternalDatabase } from "./externalDatabase";
-import { FakeBmc } from "./fakeBmc";
+import { FakeBmc, waitForFencingTests } from "./fakeBmc";
 import type { KvmHost } from "./kvmHost";
 import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
 
@@ -68,11 +67,9 @@ for (const [index, database] of ["SQLite", "MariaDB"].entries()) {
       await scenario.frontEnd.waitForEnrollment();
       // Pulumi doesn't recreate the finished pods that a drain deletes.
       manifests = (await scenario.frontEnd.renderManifests()).filter(({ kind }) => kind !== "Pod");
-      // Until then, fencing is not armed.
-      const isArmed = async (): Promise<boolean> =>
-        (await callAsOneadmin(scenario.frontEnd, "hostpool.info")).split("<POWER_TRIED>").length >
-        hosts.size;
-      await eventually("all fencing devices were tested", isArmed, 300, 2000);
+      await waitForFencingTests(hosts.size, () =>
+        callAsOneadmin(scenario.frontEnd, "hostpool.info"),
+      );
     });
 
     after(() => remains.run());

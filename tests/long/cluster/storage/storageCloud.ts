@@ -10,7 +10,7 @@ import type { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { projectRoot } from "../../../support/projectFiles";
 import { runForOutput } from "../../../support/util/runCommand";
-import { FakeBmc } from "../faults/fakeBmc";
+import { FakeBmc, waitForFencingTests } from "../faults/fakeBmc";
 import type { KvmHost } from "../faults/kvmHost";
 import { addServer, createDatastoreDirectory, withBackups } from "../faults/realCloud";
 import { WritingVms } from "../faults/writingVms";
@@ -66,9 +66,8 @@ export class StorageCloud {
     }));
     cleanup.add(() => frontEnd.remove());
     await frontEnd.waitForEnrollment();
-    const cloud = new StorageCloud(frontEnd, servers);
-    await cloud.waitForFencingTests();
-    return cloud;
+    await waitForFencingTests(2, () => frontEnd.run("onehost list -x"));
+    return new StorageCloud(frontEnd, servers);
   }
 
   /** Runs commands from the manual in the front-end pod, with this cloud's hosts in place of kvm1 and kvm2. */
@@ -159,13 +158,6 @@ export class StorageCloud {
     const isRunning = async (): Promise<boolean> =>
       row.test(await this.frontEnd.run("onevm list --csv -l ID,STAT,HOST"));
     await eventually(`VM ${id} is running on ${host.name}`, isRunning, 600, 3000);
-  }
-
-  /** Waits until the front-end has matched each fencing device to its host. */
-  private async waitForFencingTests(): Promise<void> {
-    const areTested = async (): Promise<boolean> =>
-      (await this.frontEnd.run("onehost list -x")).split("<POWER_TRIED>").length > 2;
-    await eventually("all fencing devices were tested", areTested, 600, 3000);
   }
 }
 
