@@ -148,11 +148,13 @@ describe("quickstart steps", () => {
   /** Fakes libvirt with its default network. A network whose XML matches `fails` can't start. */
   const createFakeLibvirt = (fails: RegExp) => {
     const [host, active, defined] = [
-      new Host(new ProcessRunner({ cwd: ".", env: process.env })),
+      new Host(new ProcessRunner({ cwd: ".", env: {} })),
       new Set<string>(),
       new Map([["default", "<ip address='192.168.122.1'"]]),
     ];
     const autostarted = new Set<string>();
+    // The host has no routes.
+    host.shell.output = () => Promise.resolve("");
     host.runAsRoot = async (command, ...args) => {
       if (command === "bash") defined.set("opennebula", args.at(-1) ?? "");
       const [subcommand, name = ""] = [args[0], args.at(-1)];

@@ -5,6 +5,7 @@ import {
   recoverGeneratedValues,
 } from "../../../../../../cli/lib/adopt/providerState/secrets";
 import { getString } from "../../../../../../cli/lib/util/json";
+import { skipWithout } from "../../../../../support/mocha/skip";
 import { sampleKeys } from "../../../../../support/util/sampleKeys";
 import { TestCa } from "../../../../../support/util/testCa";
 
@@ -30,18 +31,22 @@ describe("recovery of generated secrets from the cluster", () => {
     });
   }
 
-  it("rebuilds a self-signed certificate only together with its key", async () => {
-    const files = await new TestCa().issue(["one-database"]);
-    const inputs = { privateKeyPem: "placeholder-for-one-tls-privateKeyPem", dnsNames: ["db"] };
-    const resource = { type: "tls:index/selfSignedCert:SelfSignedCert", name: "one-tls", inputs };
-    const values = new Map([["placeholder-for-one-tls-certPem", files["tls.crt"]]]);
-    expect(await buildGeneratedState(resource, values)).to.equal(undefined);
-    values.set(inputs.privateKeyPem, files["tls.key"]);
-    const outputs = (await buildGeneratedState(resource, values))?.outputs ?? {};
-    expect(outputs).to.deep.include({ certPem: files["tls.crt"], dnsNames: ["db"] });
-    expect(getString(outputs, "privateKeyPem", "plaintext")).to.equal(
-      JSON.stringify(files["tls.key"]),
-    );
+  describe("with a certificate", () => {
+    skipWithout("openssl");
+
+    it("rebuilds a self-signed certificate only together with its key", async () => {
+      const files = await new TestCa().issue(["one-database"]);
+      const inputs = { privateKeyPem: "placeholder-for-one-tls-privateKeyPem", dnsNames: ["db"] };
+      const resource = { type: "tls:index/selfSignedCert:SelfSignedCert", name: "one-tls", inputs };
+      const values = new Map([["placeholder-for-one-tls-certPem", files["tls.crt"]]]);
+      expect(await buildGeneratedState(resource, values)).to.equal(undefined);
+      values.set(inputs.privateKeyPem, files["tls.key"]);
+      const outputs = (await buildGeneratedState(resource, values))?.outputs ?? {};
+      expect(outputs).to.deep.include({ certPem: files["tls.crt"], dnsNames: ["db"] });
+      expect(getString(outputs, "privateKeyPem", "plaintext")).to.equal(
+        JSON.stringify(files["tls.key"]),
+      );
+    });
   });
 
   it("returns no state for a password that no Secret contains", async () => {

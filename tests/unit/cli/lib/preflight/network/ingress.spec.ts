@@ -10,6 +10,7 @@ import {
   type PreflightCase,
   type ApiServerOverrides,
 } from "../../../../../support/cli/preflightCases";
+import { skipWithout } from "../../../../../support/mocha/skip";
 import { TestCa, type CertificateFiles } from "../../../../../support/util/testCa";
 
 const ingress = (spec: JsonObject, annotations: JsonObject = {}): JsonObject =>
@@ -121,20 +122,24 @@ const withoutUserSecret: readonly (JsonObject | JsonObject[])[] = [
   ingress(tlsSpec, { "cert-manager.io/cluster-issuer": "letsencrypt" }),
 ];
 
-describePreflightCheck("user-supplied certificates", checkCertificates, [
-  ...withoutUserSecret.map((desired): PreflightCase => [desired, [], ""]),
-  [frontEnd, valid, /^ok .*Secret web in namespace one is valid until \d{4}-\d\d-\d\d\.\n$/],
-  [ingress(tlsSpec), valid, /^ok /],
-  [
-    frontEnd,
-    [],
-    /^fails .*Secret web in namespace one was not found.*correct tls\.certificateSecret\./,
-  ],
-  [ingress(tlsSpec), [], /^fails .*Secret web .*not found.*correct ingress\.tlsSecret\./],
-  [frontEnd, keyOnly, /^fails .*tls\.crt of Secret web .* isn't a certificate/],
-  [frontEnd, withAnotherKey, /^fails .*doesn't match tls\.crt/],
-  [ingress(tlsSpec), validFor(400, "a.example"), /^fails .*doesn't cover cloud\.example\.net\./],
-  [frontEnd, validFor(2), /^warning .*expires on \d{4}-\d\d-\d\d\. Renew it/],
-  [frontEnd, validFor(0), /^fails .*expired on /],
-  [frontEnd, [], /^warning .*you may not read/, { refuses: ["/secrets/", 403, "forbidden"] }],
-]);
+describe("with certificates from a test CA", () => {
+  skipWithout("openssl");
+
+  describePreflightCheck("user-supplied certificates", checkCertificates, [
+    ...withoutUserSecret.map((desired): PreflightCase => [desired, [], ""]),
+    [frontEnd, valid, /^ok .*Secret web in namespace one is valid until \d{4}-\d\d-\d\d\.\n$/],
+    [ingress(tlsSpec), valid, /^ok /],
+    [
+      frontEnd,
+      [],
+      /^fails .*Secret web in namespace one was not found.*correct tls\.certificateSecret\./,
+    ],
+    [ingress(tlsSpec), [], /^fails .*Secret web .*not found.*correct ingress\.tlsSecret\./],
+    [frontEnd, keyOnly, /^fails .*tls\.crt of Secret web .* isn't a certificate/],
+    [frontEnd, withAnotherKey, /^fails .*doesn't match tls\.crt/],
+    [ingress(tlsSpec), validFor(400, "a.example"), /^fails .*doesn't cover cloud\.example\.net\./],
+    [frontEnd, validFor(2), /^warning .*expires on \d{4}-\d\d-\d\d\. Renew it/],
+    [frontEnd, validFor(0), /^fails .*expired on /],
+    [frontEnd, [], /^warning .*you may not read/, { refuses: ["/secrets/", 403, "forbidden"] }],
+  ]);
+});
