@@ -7,14 +7,14 @@ import { eventually } from "../../support/image/docker";
 import { findKubeObject, kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
 import { isReady, type Pod, getRestartCounts } from "../../support/kubernetes/podStatus";
 
-// OneFlow expects a mapping here, and crashes on a string.
+// OneFlow's log levels end at 3, and it crashes on a higher one.
 const brokenSetting = {
   file: "/etc/one/oneflow-server.conf",
-  path: ":log",
-  value: "nonsense",
+  path: ":log/:level",
+  value: "9",
 };
 const cause =
-  /Liveness probe failed: oneflow is down: the process exited .* with code 1: .*TypeError/;
+  /Liveness probe failed: oneflow is down: the process exited .* with code 1: .*invalid log level/;
 
 // The tests share one front-end and depend on their order.
 describe("A front-end with a bundled database in another team's namespace", () => {

@@ -2,6 +2,5 @@ require 'load_opennebula_paths'
 require '/usr/lib/one/standin/standin'
 
 Standin.daemon('oneflow') do |conf|
-  # Like the real OneFlow, this raises a TypeError if :log isn't a mapping.
-  conf.fetch(:log, {})[:level]
+  raise ArgumentError, 'invalid log level' if conf.dig(:log, :level).to_i > 3
 end
