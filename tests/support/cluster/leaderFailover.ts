@@ -49,16 +49,9 @@ const portableFaults: readonly LeaderFault[] = [
  * machine. A NetworkPolicy wouldn't do, because it spares the connections that the replicas keep open.
  */
 export async function partitionPod(pod: ContainerRef): Promise<() => Promise<void>> {
-  const inode = (await execInPod(pod, "stat -L -c %i /proc/self/ns/net")).trim();
-  const pids = await runForOutput("lsns", ["--noheadings", "--output", "PID", inode]);
+  const pid = await findProcessInPodNetwork(pod);
   const runNft = async (script: string): Promise<void> => {
-    await runForOutput("nsenter", [
-      "--target",
-      pids.trim().split("\n")[0] ?? "",
-      "--net",
-      "nft",
-      script,
-    ]);
+    await runForOutput("nsenter", ["--target", pid, "--net", "nft", script]);
   };
   const chains = [
     `chain input { type filter hook input priority 0; iifname != "lo" drop; };`,
@@ -66,6 +59,20 @@ export async function partitionPod(pod: ContainerRef): Promise<() => Promise<voi
   ];
   await runNft(`table inet partition { ${chains.join(" ")} }`);
   return () => runNft("delete table inet partition");
+}
+
+/** Returns the local PID of a process in a pod's network namespace. Throws unless the pod has its own, on this machine. */
+async function findProcessInPodNetwork(pod: ContainerRef): Promise<string> {
+  const script = "cat /proc/sys/kernel/random/boot_id; stat -L -c %i /proc/self/ns/net";
+  const [bootId, inode = ""] = (await execInPod(pod, script)).split("\n");
+  const [ownBootId, ownInode] = (await runForOutput("bash", ["-c", script])).split("\n");
+  if (bootId !== ownBootId || inode === ownInode) {
+    throw new Error(
+      `Pod ${pod.pod} can't be partitioned. Run it on a node of this machine, without hostNetwork.`,
+    );
+  }
+  const pids = await runForOutput("lsns", ["--noheadings", "--output", "PID", inode]);
+  return pids.trim().split("\n")[0] ?? "";
 }
 
 /** Deletes the pod while the kubelet is frozen, so its containers keep running. */
