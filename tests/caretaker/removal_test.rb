@@ -66,6 +66,17 @@ class RemovalTest < Minitest::Test
     refute hosts.key?(0)
   end
 
+  def test_disabling_leases_releases_those_of_disabled_hosts_and_names_a_host_that_keeps_one
+    { 'kvm3' => HostState::DISABLED, 'kvm4' => HostState::OFFLINE }.each { |name, state| @oned.add_host(name, state: state) }
+    hosts, asked = @oned.objects['host'].values, []
+    hosts.each { |host| host.template['RECOVERY_LEASE'] = '1 2 80' }
+    free = ->(host, _) { Struct.new(:success?).new((asked << host.name) && host.name != 'kvm2') }
+    output = Recovery::Leases.stub(:ask, free) { capture_io { Enrolment::Steps.allocate.send(:release_leases) }.join }
+    assert_equal %w[kvm1 kvm2 kvm3], asked.sort
+    assert_equal(['', 'it is being released', '', '1 2 80'], hosts.map { |host| host.template['RECOVERY_LEASE'].to_s })
+    assert_equal ['kvm2'], output.scan(/warning: (\w+): may still hold/).flatten
+  end
+
   private
 
   # What a host says of its machines; nil if it is silent.

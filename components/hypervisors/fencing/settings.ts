@@ -22,7 +22,7 @@ export interface Recovery {
   silenceSeconds?: number;
   /**
    * Enables self-fencing: each hypervisor holds a sanlock lease on shared file storage, such as NFS. An expired lease
-   * confirms within 3 minutes that the host has failed, even without `powerControl`. A hypervisor that cannot write to
+   * confirms within 4 minutes that the host has failed, even without `powerControl`. A hypervisor that cannot write to
    * this storage for 80 seconds is reset by its watchdog, along with all its VMs. Default: false.
    */
   lease?: boolean;

@@ -70,8 +70,7 @@ module Enrolment
       synchronize_late_hosts
       update if @installation
       update_package_logins if @installation
-      # Without `recovery`, no pod does it.
-      Recovery::Leases.new(Oned.new(port: 2633)).give_back if !@plan.lease? && Hosts.new.any?(&:leased?)
+      release_leases if !@plan.lease? && Hosts.new.any?(&:leased?)
     end
 
     # The state of each declared host, and of others that miss something.
@@ -83,6 +82,13 @@ module Enrolment
     end
 
     private
+
+    # Without `recovery`, no pod does it.
+    def release_leases
+      Recovery::Leases.new(Oned.new(port: 2633)).give_back.each do |host|
+        Report.warn(host.name, 'may still hold its sanlock lease, so its watchdog resets it if the shared datastore is deleted. Reboot it first')
+      end
+    end
 
     def declared?(name)
       @plan.declared?(name)

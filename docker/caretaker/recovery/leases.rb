@@ -41,9 +41,11 @@ module Recovery
       end
     end
 
-    # Has the hosts give their leases back. Returns false if one doesn't answer.
+    # Releases the hosts' leases, and returns the hosts that don't answer. A disabled host still renews its lease and may run VMs. An
+    # offline host may belong to another site.
     def give_back
-      Command.parallel(in_service.select(&:leased?)) { |host| free(host, 'it is being released') && host.note(@cloud, Host::LEASE => '') }.all?
+      holders = Host.all(@cloud).select { |host| host.leased? && !host.offline? }
+      Command.parallel(holders) { |host| host unless free(host, 'it is being released') && host.note(@cloud, Host::LEASE => '') }.compact
     end
 
     # One look at these hosts.

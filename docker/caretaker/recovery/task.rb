@@ -50,7 +50,7 @@ module Recovery
       puts "monitoring the hosts: the VMs of a host fail over when it has been unresponsive for #{plan.after.to_i} s and is confirmed fenced"
       declare(plan.names)
       apart, leases = Apart.new(plan.powers), Leases.new(@oned)
-      beside(CALM) { plan.lease? ? leases.keep : (sleep(Leases::PAUSE) until leases.give_back) }
+      beside(CALM) { plan.lease? ? leases.keep : (sleep(Leases::PAUSE) until leases.give_back.empty?) }
       # Name servers may be away when a host is dead.
       beside { Command.parallel(plan.powers.values) { |power| power.place.look_up } }
       others = [Forecasts.new(@oned, Proofs.new(plan.powers, plan.expiry(@oned))), Drill.new(@oned, plan.powers, apart)]
