@@ -36,6 +36,16 @@ class FailoverTest < Minitest::Test
     assert_equal [%w[vm14 vm10 vm11], '12', nil], [oned.booted, oned.find('backupjob', 7).template['BACKUP_VMS'], record.state]
   end
 
+  def test_the_last_backup_includes_volatile_disks_and_later_backups_do_not
+    add_vm(10)
+    oned.find('vm', 10).template['DISK'] << { 'DISK_ID' => 1, 'TYPE' => 'fs', 'SIZE' => 1 }
+    job = oned.find('backupjob', 100)
+    step('stop')
+    assert_equal 'YES', job.template['BACKUP_VOLATILE']
+    step('cancel')
+    assert_equal 'NO', job.template['BACKUP_VOLATILE']
+  end
+
   def test_resumes_after_losing_oned_at_any_change_and_never_boots_a_vm_on_hold
     (1..).each do |changes|
       setup
