@@ -12,8 +12,8 @@ export interface BackupCopy {
   /** A directory on an SFTP server, instead of `s3`. SFTP has no Object Lock, so this requires `locked: false`. */
   sftp?: SftpFolder;
   /**
-   * Number of days for which a copy is immutable, from 1 to 3650. A copy is also kept for this many days after its
-   * original is deleted from the primary repository. Default: 30.
+   * Number of days for which a copy is immutable, from 1 to 3650. A VM backup's copy is also kept for this many days
+   * after its original is deleted from the primary repository. Default: 30.
    */
   days?: number;
   /** Requires Object Lock. If false, anyone with the credentials can delete the copies. Default: true. */

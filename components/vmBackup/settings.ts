@@ -37,7 +37,10 @@ export interface VmBackup {
   trial?: VmBackupTrial;
 }
 
-/** Repository for VM backups. Set exactly one property. Backups in a previous repository remain restorable. */
+/**
+ * Repository for VM backups. Set exactly one property. After a change, backups in a previous bucket remain restorable.
+ * A previous volume is kept, but no longer mounted.
+ */
 export interface VmBackupRepository {
   /** A front-end volume, which hypervisors access over SSH. It does not survive the loss of the cluster. */
   volume?: VmBackupVolume;

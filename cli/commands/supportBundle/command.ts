@@ -19,7 +19,7 @@ const defaults = { tailLines: 20_000, timeoutSeconds: 20 };
 const spec = {
   name: "support-bundle",
   description: `Collect versions, settings, Kubernetes objects, events, logs, Raft state, hosts and the last
-consistency check in one archive, with secrets removed. Works while the front-end is down. Changes nothing.`,
+consistency check in one archive, with known secrets removed. Works while the front-end is down. Changes nothing.`,
   example: "--since 2h --output bundle.tar.gz",
   options: {
     ...locationOptions,

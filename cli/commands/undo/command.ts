@@ -35,7 +35,7 @@ const spec = {
   undo all          restore all deleted objects
 
 Supports users, groups, VDCs, templates, service templates, networks, network templates, virtual routers, security groups,
-images and ACL rules, as of any minute in the last four weeks. A restored object keeps its ID, and nothing else changes.`,
+images and ACL rules, as of a time in the last four weeks. A restored object keeps its ID, and nothing else changes.`,
   options: {
     since: option(
       "TIME",

@@ -81,7 +81,7 @@ export function formatUpgradeTest(result: UpgradeTestResult, now = new Date()): 
 function describeDurations(result: UpgradeSuccess): string[] {
   const { outage, replicas, firstStart, wayBack: rollback } = result;
   const formatSeconds = (time: number): string => `${Math.max(1, Math.round(time))} s`;
-  const more = replicas === undefined ? "" : `, or up to a minute longer with ${replicas} replicas`;
+  const more = replicas === undefined ? "" : `, or longer with ${replicas} replicas`;
   return [
     outage === undefined ? [] : [`Expected API downtime: about ${formatSeconds(outage)}${more}.`],
     firstStart === undefined ? [] : [`The first start takes about ${formatSeconds(firstStart)}.`],

@@ -56,7 +56,7 @@ describe("upgrade test report", () => {
 
   it("predicts a longer downtime for several replicas", () => {
     expect(formatUpgradeTest({ ...success, replicas: 3 }, now)).to.contain(
-      "about 55 s, or up to a minute longer with 3 replicas.",
+      "about 55 s, or longer with 3 replicas.",
     );
   });
 
