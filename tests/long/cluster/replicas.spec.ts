@@ -86,16 +86,16 @@ for (const [location, client] of Object.entries(clients)) {
           expect(await isRunning(other), other).to.equal(false);
         }
       });
-    }
 
-    it("elect another leader when the leader's volume becomes unwritable", async () => {
-      const unfit = await waitForLeaderPod(frontEnd);
-      const folder = "~/.opennebula-kubernetes";
-      await frontEnd.run(`chmod 0500 ${folder}`, unfit, "sshd");
-      await waitForLeaderPod(frontEnd, unfit);
-      await frontEnd.run(`chmod 0700 ${folder}`, unfit, "sshd");
-      await frontEnd.waitUntilReady();
-    });
+      it("elect another leader when the leader's volume becomes unwritable", async () => {
+        const unfit = await waitForLeaderPod(frontEnd);
+        const folder = "~/.opennebula-kubernetes";
+        await frontEnd.run(`chmod 0500 ${folder}`, unfit, "sshd");
+        await waitForLeaderPod(frontEnd, unfit);
+        await frontEnd.run(`chmod 0700 ${folder}`, unfit, "sshd");
+        await frontEnd.waitUntilReady();
+      });
+    }
 
     it("remove an unreplicated record when oned rejoins, without a container restart", async () => {
       const lost = await findFollower();

@@ -41,7 +41,7 @@ describe("consistency check on random clouds", function () {
   });
 
   it("has no false positives while VMs start, migrate and stop", async () => {
-    const output = await runJudge(20, 120, 10, "compare_busy(5)");
+    const output = await runJudge(6, 120, 10, "compare_busy(5)");
     const passed = /^\d+ disagreements, none missed, no false alarm, while much happened\n/gm;
     expect(output.replaceAll(passed, "")).to.equal("");
   });

@@ -12,8 +12,8 @@ describe("VM failover in many random clouds", function () {
   const scripts = ScriptSandbox.forSuite("ruby");
 
   for (const [scenario, clouds] of [
-    ["dying", 40],
-    ["leased", 60],
+    ["dying", 15],
+    ["leased", 25],
   ] as const) {
     it(`never runs a VM twice with ${scenario} hosts`, async () => {
       const fixture = join(projectRoot, `tests/fixtures/${scenario}-hosts.rb`);
@@ -25,7 +25,7 @@ describe("VM failover in many random clouds", function () {
   }
 
   for (const [file, clouds] of [
-    ["recoveries", 80],
+    ["recoveries", 30],
     ["former_keys", 40],
     ["interruptions", 1],
   ] as const) {

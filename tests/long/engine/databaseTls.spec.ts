@@ -96,8 +96,8 @@ describe("TLS to the bundled database of three replicas of the previous release"
         "cat /run/one/mysql/ca.crt",
       );
     const before = await readCa();
-    for (const generations of ["[2,1]", "[2]"]) {
-      cloud.setJson("keyRotation", `{"databasePasswordGenerations":${generations}}`);
+    for (const databasePasswordGenerations of [[2, 1], [2]]) {
+      cloud.project.setInput("keyRotation", { databasePasswordGenerations });
       await cloud.updateWhileWriting();
     }
     expect(await readCa()).not.to.contain(before);

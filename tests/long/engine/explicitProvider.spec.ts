@@ -6,6 +6,7 @@ import { getTestImage } from "../../support/image/testImage";
 import { useFakeApiServer } from "../../support/kubernetes/fakeApiServer";
 import {
   applyManifests,
+  deleteNamespace,
   kubectl,
   readJsonPath,
   removeNamespace,
@@ -126,7 +127,7 @@ describe("A user's project with an object as its provider's kubeconfig", () => {
   });
 
   it("gets the data back after the namespace was deleted, but not into a larger PVC", async () => {
-    await kubectl(["delete", "namespace", namespace], { seconds: 600 });
+    await deleteNamespace(namespace);
     const refresh = [...up, "--refresh"];
     const lost = await project.run(refresh, selectOther());
     expect(lost.output).to.contain(`kubectl patch pv ${volume}`);

@@ -7,11 +7,12 @@ import { getTestImage } from "../../support/image/testImage";
 import {
   kubectl,
   createStorageClasses,
+  deleteNamespace,
   readJsonPath,
   runJob,
 } from "../../support/kubernetes/kubectl";
 import { readManualCommands } from "../../support/util/manualCommands";
-import { runForOutput, runCommand, type CommandResult } from "../../support/util/runCommand";
+import { runCommand, type CommandResult } from "../../support/util/runCommand";
 
 // These are the names in the manual, so that its commands run verbatim.
 const [stack, name] = ["hypervisors", "one"];
@@ -172,7 +173,7 @@ describe("disaster recovery with the commands from the manual", function () {
   });
 
   it("recovers with its volume after the namespace was deleted", async () => {
-    await runForOutput("kubectl", ["delete", "namespace", name], { seconds: 300 });
+    await deleteNamespace(name);
     const rejected = await run(`npx opennebula-kubernetes up --stack ${stack} --yes`);
     expect(rejected.stderr).to.match(
       /Namespace one is gone.* Its volume still exists\. .*\n {2}kubectl patch pv pvc-/,

@@ -6,24 +6,26 @@ import {
   type FailoverTimes,
   RaftCluster,
 } from "../../support/cluster/leaderFailover";
+import { coreServices, lowCpuServices, quickStart } from "../../support/cluster/replicaSettings";
+import { ReplicationTraffic } from "../../support/cluster/replicationTraffic";
 import { Writers } from "../../support/cluster/writers";
 import { EngineProject } from "../../support/engine/engineProject";
 import { readLoadBalancerIp } from "../../support/engine/planEffects";
-import { eventually } from "../../support/image/docker";
 import { getConfiguredRepository } from "../../support/image/packageRepository";
+import { getImageForVersion } from "../../support/image/testImage";
 import { skipBecause } from "../../support/mocha/skip";
 
 const name = "zone-test";
 const password = "A-password-of-the-zone-test";
-const services = ["hem", "fireedge", "guacd", "oneflow", "onegate", "sshd"];
 /** Number of leader failures to inject. Each kind is injected at least once. */
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 0);
 /** The version to upgrade from. The package repository must contain it. */
 const previousVersion = process.env["OPENNEBULA_TEST_FORMER_VERSION"];
 
 describe("lifecycle of a front-end with several replicas", function () {
-  this.timeout(600_000 + rounds * 60_000);
+  this.timeout(900_000 + rounds * 60_000);
   const zone = new RaftCluster({ namespace: name, name });
+  const traffic = new ReplicationTraffic(name);
   // The writers of all steps. Every acknowledged write must still exist at the end.
   const allWriters: Writers[] = [];
   let project: EngineProject;
@@ -34,13 +36,13 @@ describe("lifecycle of a front-end with several replicas", function () {
     const repository = getConfiguredRepository();
     if (repository === undefined) skipBecause(this, "the oned stand-in doesn't replicate its log");
     newest = repository.version;
-    project = await EngineProject.withFrontEnd(name);
-    await project.configure({ version: previousVersion ?? newest });
+    project = await EngineProject.withFrontEnd(
+      name,
+      await getVersionConfig(previousVersion ?? newest),
+    );
     await project.configureSecret("credentials.oneadminPassword", password);
-    // Three pods must fit on a small node. oned keeps its default CPU request.
-    for (const service of services) {
-      await project.configure({ [`services.${service}.resources.requests.cpu`]: "1m" });
-    }
+    project.setInput("services", { ...lowCpuServices, ...coreServices });
+    project.setInput("settings", quickStart);
     await project.configure({ "storage.datastores.accessMode": "ReadWriteMany" });
     await project.stack.up();
     address = await readLoadBalancerIp(name);
@@ -71,17 +73,10 @@ describe("lifecycle of a front-end with several replicas", function () {
     });
   }
 
-  /** Waits until all replicas have applied the log and list the same users. */
-  async function waitForSameData(): Promise<void> {
-    const isSame = async (): Promise<boolean> =>
-      new Set(await zone.readUserChecksums(3)).size === 1;
-    await eventually("the replicas have the same users", isSame);
-  }
-
   it("scales from one replica to three", async () => {
     await project.configure({ replicas: "3" });
     await update("1 -> 3");
-    await waitForSameData();
+    await traffic.waitUntilEncrypted();
   });
 
   it("elects a new leader after each kind of leader failure", async () => {
@@ -102,21 +97,32 @@ describe("lifecycle of a front-end with several replicas", function () {
         ),
       );
     }
-    await waitForSameData();
+    await traffic.waitUntilEncrypted();
   });
 
   it("upgrades to a newer version", async function () {
     if (previousVersion === undefined) {
       skipBecause(this, "it needs OPENNEBULA_TEST_FORMER_VERSION");
     }
-    await project.configure({ version: newest });
+    await project.configure(await getVersionConfig(newest));
     await update(`${previousVersion} -> ${newest}`);
-    await waitForSameData();
+    await traffic.waitUntilEncrypted();
   });
 
-  it("scales down to one replica", async () => {
+  it("stays encrypted through a rotation of the SSH host key", async () => {
+    for (const hostKeyGenerations of [[1, 2], [2]]) {
+      project.setInput("keyRotation", { hostKeyGenerations });
+      await update(`host keys ${hostKeyGenerations.join()}`);
+    }
+    await traffic.waitUntilEncrypted();
+  });
+
+  it("scales up to five replicas, and down to one", async () => {
+    await project.configure({ replicas: "5" });
+    await update("3 -> 5");
+    await traffic.waitUntilEncrypted();
     await project.configure({ replicas: "1" });
-    await update("3 -> 1");
+    await update("5 -> 1");
   });
 
   it("keeps every write after `destroy` and `up`", async () => {
@@ -126,6 +132,10 @@ describe("lifecycle of a front-end with several replicas", function () {
     for (const writers of allWriters) expect(await writers.findLost(address)).to.deep.equal([]);
   });
 });
+
+async function getVersionConfig(version: string): Promise<Record<string, string>> {
+  return { version, "image.reference": await getImageForVersion(version) };
+}
 
 function report(text: string): void {
   process.stdout.write(`      ${text}\n`);

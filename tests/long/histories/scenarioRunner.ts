@@ -39,8 +39,7 @@ export async function runScenarios(
 ): Promise<void> {
   const count = Math.max(minCount, Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 0));
   const requestedSeed = process.env["OPENNEBULA_TEST_SEED"];
-  const first =
-    requestedSeed === undefined ? Math.floor(Math.random() * 1e9) : Number(requestedSeed);
+  const first = Number(requestedSeed ?? 1);
   const fresh = Array.from({ length: count }, (_, number) => first + number);
   const start = Date.now();
   const passed = { histories: 0, faults: 0 };

@@ -99,6 +99,13 @@ export class EngineProject {
     await this.stack.setAllConfig(Object.fromEntries(config), true);
   }
 
+  /** Replaces a top-level input. Unlike `configure`, it takes whole lists and maps. */
+  setInput(input: string, value: unknown): void {
+    const key = `  opennebula-kubernetes:${input}:`;
+    const others = this.configText.replace(new RegExp(`^${key}.*\\n(    .*\\n)*`, "m"), "");
+    this.configText = others.replace(/^config:\n/m, `config:\n${key} ${JSON.stringify(value)}\n`);
+  }
+
   /** The text of the stack configuration file. */
   get configText(): string {
     return readFileSync(this.configFile, "utf8");

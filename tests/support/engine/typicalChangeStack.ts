@@ -51,8 +51,8 @@ export class TypicalChangeStack {
     readonly project: EngineProject,
   ) {}
 
-  static async deploy(name: string, image?: Record<string, string>): Promise<TypicalChangeStack> {
-    const stack = await TypicalChangeStack.prepare(name, image);
+  static async deploy(name: string): Promise<TypicalChangeStack> {
+    const stack = await TypicalChangeStack.prepare(name);
     // Update every object once. Before its first update, the provider's previews still show removed list items.
     const first = { labels: { deployed: "first" } };
     stack.configure(first);

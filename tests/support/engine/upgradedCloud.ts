@@ -50,13 +50,6 @@ export class UpgradedCloud {
     return this.project.configure({ "image.reference": this.previousImage });
   }
 
-  /** Replaces a top-level input, which may contain lists. */
-  setJson(input: string, json: string): void {
-    const key = `  opennebula-kubernetes:${input}:`;
-    const others = this.project.configText.replace(new RegExp(`^${key}.*\\n(    .*\\n)*`, "m"), "");
-    this.project.configText = others.replace(/^config:\n/m, `config:\n${key} ${json}\n`);
-  }
-
   /** Returns oneadmin's access to the API through the load balancer. */
   async getAccess(): Promise<OnedAccess> {
     return { address: await readLoadBalancerIp(this.name), password: this.password };
@@ -89,13 +82,8 @@ export class UpgradedCloud {
     project.installSources(await compileCommit(previousRelease));
     await project.configureSecret("credentials.oneadminPassword", this.password);
     await project.configure({ "storage.datastores.accessMode": "ReadWriteMany", ...config });
-    // Five pods must fit on a small node. oned keeps its default CPU request.
-    const services = { ...lowCpuServices, ...coreServices };
-    this.setJson("services", JSON.stringify(services));
-    this.setJson(
-      "settings",
-      JSON.stringify([...quickStart, ...slowProbes(60, "STATE_VM", "EXEC_VM")]),
-    );
+    project.setInput("services", { ...lowCpuServices, ...coreServices });
+    project.setInput("settings", [...quickStart, ...slowProbes(60, "STATE_VM", "EXEC_VM")]);
     await project.stack.up();
   }
 }

@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { createInterface } from "node:readline";
+import { eventually } from "../image/docker";
 import {
   type CommandOptions,
   type CommandResult,
@@ -155,6 +156,18 @@ export function useNamespace(prefix: string, labels: object = {}): string {
   );
   after(() => removeNamespace(name));
   return name;
+}
+
+/** Deletes a namespace, and waits until it is gone. Its retained volumes stay. */
+export async function deleteNamespace(name: string): Promise<void> {
+  await kubectl(["delete", "namespace", name, "--wait=false"]);
+  // The controller checks again after half of the pods' termination grace period, or when the namespace changes.
+  const annotate = () => ["annotate", "--overwrite", "namespace", name, `polled=${Date.now()}`];
+  const isGone = async (): Promise<boolean> => {
+    await runCommand("kubectl", annotate());
+    return (await findKubeObject(["namespace", name])) === undefined;
+  };
+  await eventually(`namespace ${name} is gone`, isGone, 600, 2000);
 }
 
 /** Deletes a namespace and its retained volumes, without waiting. */

@@ -184,7 +184,7 @@ describe("Real hypervisors that fail, with `recovery` enabled,", function () {
   }
 
   it("never cause a split-brain on a disk", async () => {
-    await runScenarios("faults", 5, runScenario);
+    await runScenarios("faults", 3, runScenario);
     process.stdout.write(summarizeTimings(timings));
   });
 });

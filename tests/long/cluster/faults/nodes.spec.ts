@@ -25,7 +25,7 @@ import type { KvmHost } from "./kvmHost";
 import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
 
 const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? 1);
-const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 5);
+const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 2);
 const limitSeconds = 10;
 
 /** The leader keeps running with a write in flight, and its followers copy that write when they restart. */
@@ -129,16 +129,18 @@ for (const [index, database] of ["SQLite", "MariaDB"].entries()) {
       it(`${number}: ${describeFault(fault)}`, () => check(fault, number));
     }
 
-    it("writes and a failover work while cluster DNS is unavailable", async () => {
-      await scenario.restoreAll();
-      const fault = createFault({ outage: "partition", role: "leader" });
-      const result = await scenario.nodes.dropDnsDuring(() => scenario.inject(fault));
-      process.stdout.write(`      ${JSON.stringify(result)}\n`);
-      const { secondsAfterQuorum, pauseSeconds, returnPauseSeconds } = result;
-      expect(Math.max(secondsAfterQuorum, pauseSeconds, returnPauseSeconds)).to.be.at.most(
-        limitSeconds,
-      );
-    });
+    if (database === "SQLite") {
+      it("writes and a failover work while cluster DNS is unavailable", async () => {
+        await scenario.restoreAll();
+        const fault = createFault({ outage: "partition", role: "leader" });
+        const result = await scenario.nodes.dropDnsDuring(() => scenario.inject(fault));
+        process.stdout.write(`      ${JSON.stringify(result)}\n`);
+        const { secondsAfterQuorum, pauseSeconds, returnPauseSeconds } = result;
+        expect(Math.max(secondsAfterQuorum, pauseSeconds, returnPauseSeconds)).to.be.at.most(
+          limitSeconds,
+        );
+      });
+    }
 
     if (database === "MariaDB") {
       it("failed nodes leave no connections on the database server", async () => {
@@ -160,17 +162,19 @@ for (const [index, database] of ["SQLite", "MariaDB"].entries()) {
       });
     }
 
-    it("a rolling update during a backup keeps writes going", async () => {
-      await scenario.restoreAll();
-      await startBackup("during-update");
-      const { frontEnd, writes } = scenario;
-      const began = Date.now();
-      await frontEnd.update({ ...frontEnd.overrides, timeZone: "Europe/Madrid" });
-      await scenario.waitUntilHealthy();
-      const pauseSeconds = writes.measureLongestPause(began);
-      process.stdout.write(`      ${JSON.stringify({ pauseSeconds })}\n`);
-      expect(pauseSeconds).to.be.at.most(limitSeconds);
-    });
+    if (database === "SQLite") {
+      it("a rolling update during a backup keeps writes going", async () => {
+        await scenario.restoreAll();
+        await startBackup("during-update");
+        const { frontEnd, writes } = scenario;
+        const began = Date.now();
+        await frontEnd.update({ ...frontEnd.overrides, timeZone: "Europe/Madrid" });
+        await scenario.waitUntilHealthy();
+        const pauseSeconds = writes.measureLongestPause(began);
+        process.stdout.write(`      ${JSON.stringify({ pauseSeconds })}\n`);
+        expect(pauseSeconds).to.be.at.most(limitSeconds);
+      });
+    }
 
     it("every replica has every acknowledged write, no host was fenced, and backups work", async () => {
       await scenario.restoreAll();

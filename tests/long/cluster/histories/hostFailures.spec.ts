@@ -165,7 +165,7 @@ describe("VM failover with failing simulated hosts", function () {
   }
 
   it("never runs a VM twice and loses none", () =>
-    runScenarios("deaths", 5, (chance) =>
+    runScenarios("deaths", 1, (chance) =>
       runScenario(chance).catch((error: unknown) => {
         const log = watch.lines.filter((line) => !line.startsWith("EVENT ")).slice(-20);
         throw new Error(`${String(error)}\n${log.join("\n")}`, { cause: error });

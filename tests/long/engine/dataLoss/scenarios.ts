@@ -4,7 +4,7 @@ import { type Program, pythonCommands, type Route } from "../../../support/engin
 import { compileCommit, previousRelease } from "../../../support/image/release";
 import { buildImageOfCommit } from "../../../support/image/testImage";
 import { ControlPlane, controlPlaneCommands } from "../../../support/kubernetes/controlPlane";
-import { watchUntil, kubectl } from "../../../support/kubernetes/kubectl";
+import { deleteNamespace, watchUntil, kubectl } from "../../../support/kubernetes/kubectl";
 import { skipWithout } from "../../../support/mocha/skip";
 
 const up = ["up", "--yes"];
@@ -52,7 +52,10 @@ const rejections: Readonly<Record<string, Rejection>> = {
   "destroying the protected component": { command: destroy, message: isProtected },
 };
 
-/** Defines the scenarios of a route. They share one deployment, which is replaced after a failure, so `-g` can select any. */
+/**
+ * Defines the scenarios of a route. They share one deployment, which is replaced after a failure, so `-g` can select
+ * any. Every route runs the rejections. A slow recovery runs through each route that has its own code for it.
+ */
 export function describeDataLoss(route: Route): void {
   describe(`destructive scenarios through ${route}`, function () {
     this.timeout(3_600_000);
@@ -65,21 +68,7 @@ export function describeDataLoss(route: Route): void {
 
     after(() => cloud.remove());
 
-    it("replaces only Jobs and pods in updates from the previous release", async () => {
-      const { reference: image } = await buildImageOfCommit();
-      await cloud.deploy({ checkout: await compileCommit(previousRelease), image });
-      const objects = await cloud.listObjects();
-      // The first update keeps the previous image, as for a user who pins `image.reference`.
-      for (const update of ["package", "image"]) {
-        if (update === "image") cloud.declare();
-        const output = await cloud.succeed(up);
-        expect(await cloud.listObjects(), `${update}: ${output}`).to.include.members(objects);
-        await cloud.expectData();
-      }
-      // The provider sometimes records a Service as it was before its update.
-      await cloud.succeed(["refresh", "--yes", "--skip-preview"]);
-      await cloud.succeed(["preview", "--expect-no-changes"]);
-    });
+    if (route !== "wrapper") describeReleaseUpdate(cloud);
 
     describe("on a running front-end", () => {
       beforeEach(async () => {
@@ -89,9 +78,27 @@ export function describeDataLoss(route: Route): void {
 
       describeUpdates(cloud);
       describeOtherCluster(cloud, route);
-      describeDeletedClaim(cloud);
+      describeDeletedClaim(cloud, route);
       describeDeletedNamespace(cloud, route);
     });
+  });
+}
+
+function describeReleaseUpdate(cloud: DeployedCloud): void {
+  it("replaces only Jobs and pods in updates from the previous release", async () => {
+    const { reference: image } = await buildImageOfCommit();
+    await cloud.deploy({ checkout: await compileCommit(previousRelease), image });
+    const objects = await cloud.listObjects();
+    // The first update keeps the previous image, as for a user who pins `image.reference`.
+    for (const update of ["package", "image"]) {
+      if (update === "image") cloud.declare();
+      const output = await cloud.succeed(up);
+      expect(await cloud.listObjects(), `${update}: ${output}`).to.include.members(objects);
+      await cloud.expectData();
+    }
+    // The provider sometimes records a Service as it was before its update.
+    await cloud.succeed(["refresh", "--yes", "--skip-preview"]);
+    await cloud.succeed(["preview", "--expect-no-changes"]);
   });
 }
 
@@ -169,7 +176,7 @@ function describeOtherCluster(cloud: DeployedCloud, route: Route): void {
   });
 }
 
-function describeDeletedClaim(cloud: DeployedCloud): void {
+function describeDeletedClaim(cloud: DeployedCloud, route: Route): void {
   describe("with a deleted data PVC", () => {
     beforeEach(() => cloud.kubectl("delete", "pvc", cloud.dataClaim, "--wait=false"));
 
@@ -179,13 +186,15 @@ function describeDeletedClaim(cloud: DeployedCloud): void {
       await recover(cloud, advice);
     });
 
-    it("starts no empty cloud on the new volume, and recovers as advised", async () => {
-      await cloud.kubectl("delete", "pod", `${cloud.name}-0`);
-      const refuses = (line: string) => line.includes("the data volume is empty");
-      const messages = "{.status..terminated.message}";
-      await watchUntil("oned refuses to start", refuses, 900, messages, "-n", cloud.name, "pods");
-      await recover(cloud, await cloud.expectRejection(up, /was replaced/));
-    });
+    if (route === "typescript") {
+      it("starts no empty cloud on the new volume, and recovers as advised", async () => {
+        await cloud.kubectl("delete", "pod", `${cloud.name}-0`);
+        const refuses = (line: string) => line.includes("the data volume is empty");
+        const messages = "{.status..terminated.message}";
+        await watchUntil("oned refuses to start", refuses, 900, messages, "-n", cloud.name, "pods");
+        await recover(cloud, await cloud.expectRejection(up, /was replaced/));
+      });
+    }
   });
 }
 
@@ -193,48 +202,54 @@ function describeDeletedNamespace(cloud: DeployedCloud, route: Route): void {
   const findNamespace = () => kubectl(["get", "namespace", cloud.name, "--ignore-not-found"]);
 
   describe("with a deleted namespace", () => {
-    it("rejects starting an empty cloud, and recovers as advised", async () => {
-      const [volumes, passwords] = [await cloud.listVolumes(), await cloud.readBackupPasswords()];
-      await cloud.kubectl("delete", "namespace", cloud.name);
-      const advice = await cloud.expectRejection(upWithRefresh, /empty cloud/);
-      expect(await findNamespace()).to.equal("");
-      await recover(cloud, advice);
-      expect(await cloud.listVolumes()).to.deep.equal(volumes);
-      expect(await cloud.readBackupPasswords()).to.equal(passwords);
-    });
+    if (route !== "wrapper") {
+      it("rejects starting an empty cloud, and recovers as advised", async () => {
+        const [volumes, passwords] = [await cloud.listVolumes(), await cloud.readBackupPasswords()];
+        await deleteNamespace(cloud.name);
+        const advice = await cloud.expectRejection(upWithRefresh, /empty cloud/);
+        expect(await findNamespace()).to.equal("");
+        await recover(cloud, advice);
+        expect(await cloud.listVolumes()).to.deep.equal(volumes);
+        expect(await cloud.readBackupPasswords()).to.equal(passwords);
+      });
+    }
 
-    it("keeps data and backups when `destroy` deletes the program's Namespace", async () => {
-      cloud.declare({ protect: false });
-      await cloud.succeed(upWithoutPreview);
-      await cloud.backUp();
-      const [volumes, passwords] = [await cloud.listVolumes(), await cloud.readBackupPasswords()];
-      await cloud.succeed(destroy);
-      expect(await findNamespace()).to.equal("");
+    if (route === "typescript") {
+      it("keeps data and backups when `destroy` deletes the program's Namespace", async () => {
+        cloud.declare({ protect: false });
+        await cloud.succeed(upWithoutPreview);
+        await cloud.backUp();
+        const [volumes, passwords] = [await cloud.listVolumes(), await cloud.readBackupPasswords()];
+        await cloud.succeed(destroy);
+        expect(await findNamespace()).to.equal("");
 
-      cloud.declare();
-      await cloud.followAdvice(await cloud.succeed(["preview"]));
-      await cloud.succeed(upWithoutPreview);
-      await cloud.expectData();
-      expect(await cloud.listVolumes()).to.deep.equal(volumes);
-      // The new stack has another password, and opens the repository with the one from the data volume.
-      expect(await cloud.readBackupPasswords()).not.to.equal(passwords);
-      expect(await cloud.backUp()).to.contain("adding the new password to the repository");
-    });
+        cloud.declare();
+        await cloud.followAdvice(await cloud.succeed(["preview"]));
+        await cloud.succeed(upWithoutPreview);
+        await cloud.expectData();
+        expect(await cloud.listVolumes()).to.deep.equal(volumes);
+        // The new stack has another password, and opens the repository with the one from the data volume.
+        expect(await cloud.readBackupPasswords()).not.to.equal(passwords);
+        expect(await cloud.backUp()).to.contain("adding the new password to the repository");
+      });
+    }
 
-    it("starts a new cloud on request, and lets `retain: false` delete only its volume", async () => {
-      const released = await cloud.listVolumes();
-      await cloud.kubectl("delete", "namespace", cloud.name);
-      const accept =
-        route === "wrapper" ? ["--new-cloud"] : ["--replace", `**::${cloud.name}-volume-record`];
-      await cloud.succeed([...upWithRefresh, ...accept]);
-      expect(await cloud.exec("ls", "/var/lib/one")).not.to.contain("canary");
-      const volumes = [...(await cloud.listVolumes()), ...released];
-      const readPolicies = () => cloud.read(reclaimPolicy, "pv", ...volumes);
-      expect(await readPolicies()).to.equal("Retain Retain Retain Retain");
-      cloud.declare({ args: { storage: { size: "2Gi", retain: false } } });
-      await cloud.succeed(upWithoutPreview);
-      expect(await readPolicies()).to.equal("Delete Retain Retain Retain");
-    });
+    if (route !== "python") {
+      it("starts a new cloud on request, and lets `retain: false` delete only its volume", async () => {
+        const released = await cloud.listVolumes();
+        await deleteNamespace(cloud.name);
+        const accept =
+          route === "wrapper" ? ["--new-cloud"] : ["--replace", `**::${cloud.name}-volume-record`];
+        await cloud.succeed([...upWithRefresh, ...accept]);
+        expect(await cloud.exec("ls", "/var/lib/one")).not.to.contain("canary");
+        const volumes = [...(await cloud.listVolumes()), ...released];
+        const readPolicies = () => cloud.read(reclaimPolicy, "pv", ...volumes);
+        expect(await readPolicies()).to.equal("Retain Retain Retain Retain");
+        cloud.declare({ args: { storage: { size: "2Gi", retain: false } } });
+        await cloud.succeed(upWithoutPreview);
+        expect(await readPolicies()).to.equal("Delete Retain Retain Retain");
+      });
+    }
   });
 }
 

@@ -146,6 +146,8 @@ describe("Changing the front-end's addresses while a VM runs", function () {
       hostname: address,
       monitorAddress: address,
       tproxy: { enabled: true },
+      // The update waits this long for the host.
+      enrolment: { timeoutSeconds: 20 },
     });
     expect(output).to.contain("receive the missed changes");
     await cloud.server.restore();

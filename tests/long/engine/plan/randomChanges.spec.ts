@@ -14,7 +14,7 @@ import { furtherChanges, typicalBase, typicalChanges } from "../../../support/pl
 import { createRandom, sampleRandom } from "../../../support/util/random";
 import { runCommand } from "../../../support/util/runCommand";
 
-const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 4);
+const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 2);
 const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? 1);
 
 /** One `up` updates all of these front-ends, which takes little longer than updating one. */

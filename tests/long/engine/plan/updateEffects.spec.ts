@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { getResourceClass } from "../../../../cli/lib/evaluate/resources/registration";
 import { computePlan } from "../../../../cli/lib/plan/plan";
 import {
   readLoadBalancerIp,
@@ -6,6 +7,7 @@ import {
   readIdentities,
   listAnnouncedEffects,
 } from "../../../support/engine/planEffects";
+import { recordResourceChanges } from "../../../support/engine/resourceChanges";
 import {
   expandableStorageClass,
   deployableChanges,
@@ -27,6 +29,25 @@ const volumeExpansion = "a larger PVC";
 // A PVC can't shrink again, so the volume changes also run after the other changes.
 const deferred = [serviceTypeChange, storageClassChange, volumeExpansion];
 const changes = deployableChanges.filter(({ title }) => !deferred.includes(title));
+
+// Covers each kind of resource change once, in batches because previews are slow.
+const batches = [
+  [
+    "a new startup timeout",
+    "a new hostname",
+    volumeExpansion,
+    "a new oneadmin password",
+    "an image pull policy",
+  ],
+  [
+    serviceTypeChange,
+    "a label",
+    "container resources",
+    "a removed hypervisor",
+    "TLS",
+    "an oned.conf setting",
+  ],
+];
 
 describe("actual effects of an update", function () {
   this.timeout(600_000);
@@ -68,6 +89,28 @@ describe("actual effects of an update", function () {
   }
 
   const withArgs = (args: object): (() => void) => stack.configure.bind(stack, args);
+
+  for (const titles of batches) {
+    it(`are previewed for the planned resources with ${titles.join(", ")}`, async () => {
+      const batch = deployableChanges.filter(({ title }) => titles.includes(title));
+      expect(batch).to.have.length(titles.length);
+      const args = Object.assign({}, ...batch.map((change) => change.args)) as object;
+      const deployed = await stack.takeSnapshot();
+      stack.configure(args);
+      const { steps } = computePlan(deployed, await stack.takeSnapshot());
+      const previewed = await recordResourceChanges((options) =>
+        stack.project.stack.preview(options),
+      ).finally(() => {
+        stack.reset(args);
+      });
+      const planned = steps.map(
+        ({ operation, type, name }) => `${operation} ${getResourceClass(type)} ${name}`,
+      );
+      // Default providers are created and deleted implicitly, and discarding a read resource changes nothing.
+      const changed = previewed.filter((line) => !/ default_\d|^discard /.test(line));
+      expect(planned.sort()).to.deep.equal(changed);
+    });
+  }
 
   for (const { title, args } of changes) {
     it(`match the plan for ${title}`, () => expectPlanToMatch(withArgs(args)));

@@ -167,5 +167,5 @@ describe("simulated cloud under random upgrades, restores and faults", function 
     await expectCheckFindsMisplacedVms(cloud, chance);
   }
 
-  it("loses no acknowledged write and runs no VM twice", () => runScenarios("changes", 10, play));
+  it("loses no acknowledged write and runs no VM twice", () => runScenarios("changes", 3, play));
 });

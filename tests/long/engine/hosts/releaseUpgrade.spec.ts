@@ -3,13 +3,15 @@ import { expect } from "chai";
 import { callAsOneadmin } from "../../../image/support/xmlRpc";
 import { encodeMonitorMessage } from "../../../outside-host/monitorMessages";
 import { waitForLeaderPod } from "../../../support/cluster/replicaSettings";
+import { ReplicationTraffic } from "../../../support/cluster/replicationTraffic";
 import { readLoadBalancerIp } from "../../../support/engine/planEffects";
 import { UpgradedCloud } from "../../../support/engine/upgradedCloud";
 import { MonitoringProxy } from "../../../support/hosts/monitoringProxy";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import { eventually } from "../../../support/image/docker";
-import { execInPod, forceDeletePod } from "../../../support/kubernetes/kubectl";
+import { execInPod, forceDeletePod, kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
+import { skipWithout } from "../../../support/mocha/skip";
 import { FakeBmc } from "../../cluster/faults/fakeBmc";
 import { hostDriver, type KvmHost } from "../../cluster/faults/kvmHost";
 import {
@@ -19,11 +21,15 @@ import {
 } from "../../cluster/faults/realCloud";
 import { Guests } from "./guests";
 
-const name = "monitoring-upgrade";
+const name = "release-upgrade";
+/** Longer than any leader change on a busy machine, and shorter than the restart of a pod that quorum depends on. */
+const maxPauseSeconds = 15;
 
 // The tests share one deployment and run in order.
-describe("Authenticated monitoring in a cloud of the previous release", function () {
+describe("An upgrade of three replicas and their hosts from the previous release", function () {
   this.timeout(1_800_000);
+  skipWithout("tcpdump");
+  const traffic = new ReplicationTraffic(name);
   const remains = new Cleanup();
   const findLeader = async () => ({
     namespace: name,
@@ -54,11 +60,9 @@ describe("Authenticated monitoring in a cloud of the previous release", function
       redfish: await bmc.listen(getWorkstationAddress()),
       system: first.host.name,
     };
-    cloud.setJson(
-      "hypervisors",
-      JSON.stringify([{ ...first.toHypervisorArgs(), powerControl }, third.toHypervisorArgs()]),
-    );
-    cloud.setJson("recovery", "{}");
+    const hypervisors = [{ ...first.toHypervisorArgs(), powerControl }, third.toHypervisorArgs()];
+    cloud.project.setInput("hypervisors", hypervisors);
+    cloud.project.setInput("recovery", {});
     await cloud.project.stack.up();
     await run(`onehost create ${second.host.address} -i ${hostDriver} -v ${hostDriver}`);
     await eventually(
@@ -84,7 +88,7 @@ describe("Authenticated monitoring in a cloud of the previous release", function
     expect(declared?.isOn, "the host wasn't fenced").to.equal(true);
   }
 
-  /** Runs an update while a client writes, and asserts that the VMs stay RUNNING throughout. */
+  /** Runs an update while a client writes, and asserts that quorum holds and the VMs stay RUNNING throughout. */
   async function updateWhileWatching(): Promise<string> {
     const states = new Set<string>();
     const access = { ...(await cloud.getAccess()), seconds: 5 };
@@ -99,7 +103,8 @@ describe("Authenticated monitoring in a cloud of the previous release", function
     };
     const watching = watch();
     try {
-      const { output } = await cloud.updateWhileWriting();
+      const { output, pauseSeconds } = await cloud.updateWhileWriting();
+      expect(pauseSeconds).to.be.below(maxPauseSeconds);
       await expectReportingHosts();
       return output;
     } finally {
@@ -122,6 +127,11 @@ describe("Authenticated monitoring in a cloud of the previous release", function
     await eventually("the forged value is stored", async () => (await readForgedValue()) !== "");
   });
 
+  it("starts with oneadmin's password on the network", async () => {
+    expect(await traffic.listPlaintextPods()).to.deep.equal(traffic.pods);
+    expect(await traffic.capture(cloud.password)).to.contain(cloud.password);
+  });
+
   it("migrates declared and undeclared hosts in one update, while another host is down", async () => {
     await absent?.loseNetwork();
     await cloud.useCurrentRelease();
@@ -142,6 +152,13 @@ describe("Authenticated monitoring in a cloud of the previous release", function
     expect(check).to.contain(`"host-attributes-${declared?.host.name}"`);
   });
 
+  it("sends no call in plaintext, including forwarded calls and `onezone show`", async () => {
+    await traffic.waitUntilEncrypted();
+    const packets = await traffic.capture(cloud.password);
+    expect(packets).to.contain(".2636: ");
+    expect(packets).not.to.match(new RegExp(`${cloud.password}|methodCall|\\.2635: `));
+  });
+
   it("migrates the other host when it returns", async () => {
     await absent?.restore();
     const isSealing = async () =>
@@ -157,8 +174,8 @@ describe("Authenticated monitoring in a cloud of the previous release", function
     );
   });
 
-  it("accepts the same keys on a new leader", async () => {
-    const leader = await findLeader();
+  it("accepts the same keys on a new leader, and doesn't reopen the plaintext port for the new pod", async () => {
+    const [leader, since] = [await findLeader(), new Date()];
     await forceDeletePod(leader);
     await eventually(
       "a leader answers",
@@ -173,10 +190,18 @@ describe("Authenticated monitoring in a cloud of the previous release", function
     await expectReportingHosts();
     const { dropped } = await new MonitoringProxy(await findLeader()).readStatus();
     expect(dropped["invalid_seal"]).to.equal(0);
+    const ready = ["--for=condition=Ready", "--timeout=300s", `pod/${leader.pod}`];
+    await kubectl(["wait", "-n", name, ...ready], { seconds: 330 });
+    expect(await traffic.readLogs(since)).not.to.contain("unencrypted");
   });
 
-  it("rolls back to the previous image, with a warning", async () => {
+  it("rolls back to the previous image, with warnings, and forward again", async () => {
     await cloud.usePreviousImage();
-    expect(await updateWhileWatching()).to.contain("doesn't authenticate monitoring data");
+    expect(await updateWhileWatching())
+      .to.contain("doesn't authenticate monitoring data")
+      .and.contain("doesn't encrypt replication");
+    await cloud.useCurrentRelease();
+    await updateWhileWatching();
+    await traffic.waitUntilEncrypted();
   });
 });
