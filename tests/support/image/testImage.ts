@@ -1,5 +1,6 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
+import { isAtLeast } from "../../../components/util";
 import { getTestRegistry } from "../mocha/prerequisites";
 import { projectRoot } from "../projectFiles";
 import { runForOutput } from "../util/runCommand";
@@ -69,7 +70,8 @@ async function buildTestImage(source?: PackageRepository, commit?: string): Prom
   const args = {
     ...(base === undefined ? {} : { BASE_IMAGE: base }),
     ...getPackageBuildArgs(repository),
-    OPENNEBULA_ROLES: "oneform oneks",
+    // OneKS needs 7.4. Only upgrade tests use an older version.
+    OPENNEBULA_ROLES: isAtLeast(version, "7.4") ? "oneform oneks" : "",
   };
   try {
     await buildImage({ context: await copyBuildContext(commit), tag, args });
