@@ -54,7 +54,7 @@ export class Operator {
     for (const _ of ["where it ran", "where it should"]) {
       for (const { id, kind } of await this.cloud.runCheck()) {
         const machine = Number(/\d+$/.exec(id)?.[0]);
-        if (kind === "not-running") await this.cloud.call("vm.action", "poweroff-hard", machine);
+        if (kind === "not-running") await this.powerOff(machine);
         else await this.cloud.placeVm(machine);
       }
       await this.settle();
@@ -67,6 +67,12 @@ export class Operator {
       if (state === poweredOff) await this.cloud.call("vm.action", "resume", id);
     }
     await this.settle();
+  }
+
+  private async powerOff(id: number): Promise<void> {
+    // `check` has locked the VM if it also found it on another host.
+    await this.cloud.call("vm.unlock", id);
+    await this.cloud.call("vm.action", "poweroff-hard", id);
   }
 
   private async recoverIfStuck({ id, state, host }: Vm, actualHost: string): Promise<void> {

@@ -18,7 +18,7 @@ const capabilities = [
   "DAC_READ_SEARCH",
 ];
 const projectFiles =
-  "package.json tsconfig.json schema.json Pulumi.yaml index.ts bin components stack docker release";
+  "package.json tsconfig.json schema.json Pulumi.yaml index.ts bin components stack docker";
 
 /** The front-end's image on the test host. The name is that of a local build. */
 export const frontEndImage = "opennebula:7.4.0-000000000000";

@@ -25,7 +25,7 @@ import type { KvmHost } from "./kvmHost";
 import { addServer, createDatastoreDirectory, requireRealHosts } from "./realCloud";
 
 const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? 1);
-const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 2);
+const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 5);
 const limitSeconds = 10;
 
 /** The leader keeps running with a write in flight, and its followers copy that write when they restart. */

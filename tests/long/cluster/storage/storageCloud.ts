@@ -163,11 +163,16 @@ export class StorageCloud {
 
 /** Runs the part of host preparation that installs the NFS and Ceph clients, with the test server's network. */
 async function installStorageClients({ host }: KvmHost): Promise<void> {
-  const functions = ["host-packages", "hypervisor-packages", "storage-clients"].map((file) =>
-    readFileSync(join(projectRoot, "docker/caretaker/enrolment", file), "utf8"),
-  );
-  const variables = "version=unused repository=unused repository_key=unused system=debian/12";
-  const steps = "set -eu; finish_installations; read_sources; install_storage_clients";
+  const functions = [
+    "host-packages",
+    "package-login",
+    "package-source",
+    "hypervisor-packages",
+    "storage-clients",
+  ].map((file) => readFileSync(join(projectRoot, "docker/caretaker/enrolment", file), "utf8"));
+  const variables = "version=unused repository=unused repository_key=unused";
+  const steps =
+    "set -eu; identify_system; finish_installations; read_sources; install_storage_clients";
   const input = [variables, ...functions, `{ ${steps}; } </dev/null`].join("\n");
   const mounts = `mount --bind /dev "$1/dev" && mount -t proc proc "$1/proc" &&
     for file in resolv.conf hosts; do mount --bind -o ro "/etc/$file" "$1/etc/$file"; done &&

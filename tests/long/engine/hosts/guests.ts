@@ -21,13 +21,9 @@ export class Guests {
     await this.run(`base64 -d <<<${guest} >/var/tmp/guest && truncate -s 2M /var/tmp/guest
       qemu-img convert -O qcow2 /var/tmp/guest /var/tmp/guest.qcow2
       printf '%s\\n' NAME=private VN_MAD=bridge BRIDGE=${bridge} 'AR=[TYPE=IP4,IP=10.77.0.10,SIZE=50]' | onevnet create`);
-    // oned accepts images only after it has measured the datastore.
-    const create = "oneimage create -d default --name guest --path /var/tmp/guest.qcow2";
-    await eventually(
-      "the image is created",
-      async () => (await this.run(`${create} || true`)).includes("ID:"),
-      120,
-      250,
+    // oned may not have measured the datastore yet.
+    await this.run(
+      "oneimage create -d default --name guest --path /var/tmp/guest.qcow2 --no_check_capacity",
     );
     const isReady = async () => (await this.run("oneimage list --no-header -l STAT")) === "rdy";
     await eventually("the image is ready", isReady, 120, 250);
