@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { sampleRandom } from "../../support/util/random";
+import { forkRandom, sampleRandom } from "../../support/util/random";
 import { type Cloud, type Vm, running } from "./cloud";
 
 /** For each finding of `check`, the hosts on which a VM must really run to cause it. */
@@ -17,7 +17,8 @@ export async function expectCheckFindsMisplacedVms(
   chance: () => number,
 ): Promise<void> {
   await cloud.expectConsistent();
-  for (let attempt = 1; !(await tryCheck(cloud, chance)); attempt += 1) {
+  const random = forkRandom(chance);
+  for (let attempt = 1; !(await tryCheck(cloud, random)); attempt += 1) {
     // OpenNebula's monitoring noticed the change first.
     expect(attempt, "attempts to run `check` before monitoring notices").to.be.lessThan(6);
     await cloud.expectConsistent();

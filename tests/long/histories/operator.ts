@@ -55,14 +55,15 @@ export class Operator {
       for (const { id, kind } of await this.cloud.runCheck()) {
         const machine = Number(/\d+$/.exec(id)?.[0]);
         if (kind === "not-running") await this.powerOff(machine);
-        else await this.cloud.placeVm(machine);
+        else if (kind !== "left-off") await this.cloud.placeVm(machine);
       }
       await this.settle();
     }
+    await this.resume();
   }
 
   /** Resumes all VMs that are powered off. */
-  async resume(): Promise<void> {
+  private async resume(): Promise<void> {
     for (const { id, state } of await this.cloud.listVms()) {
       if (state === poweredOff) await this.cloud.call("vm.action", "resume", id);
     }

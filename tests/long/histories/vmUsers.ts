@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "../../support/image/docker";
-import { pickRandom } from "../../support/util/random";
+import { forkRandom, pickRandom } from "../../support/util/random";
 import { type Cloud, type Vm, running } from "./cloud";
 
 /** The state that OpenNebula has acknowledged for a VM. */
@@ -11,6 +11,7 @@ const terminateHard = "terminate-hard";
 /** Simulates users who continuously start, migrate and terminate VMs, and records what OpenNebula has acknowledged. */
 export class VmUsers {
   private readonly promised = new Map<number, Promised>();
+  private readonly chance: () => number;
   private working: Promise<void> | undefined;
   private isEnding = false;
   private number = 0;
@@ -21,8 +22,10 @@ export class VmUsers {
     private readonly cloud: Cloud,
     private readonly hosts: readonly string[],
     private readonly prefix: string,
-    private readonly chance: () => number,
-  ) {}
+    chance: () => number,
+  ) {
+    this.chance = forkRandom(chance);
+  }
 
   start(): void {
     this.working = this.work();

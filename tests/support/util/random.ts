@@ -9,6 +9,11 @@ export function createRandom(seed: number): () => number {
   };
 }
 
+/** Returns a separate generator, for a consumer whose number of draws depends on timing. */
+export function forkRandom(random: () => number): () => number {
+  return createRandom(Math.floor(random() * 2 ** 32));
+}
+
 /** Picks a random item. */
 export function pickRandom<T>(items: readonly T[], random: () => number): T {
   const found = items[Math.floor(random() * items.length)];

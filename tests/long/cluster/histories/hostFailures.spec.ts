@@ -79,9 +79,7 @@ describe("VM failover with failing simulated hosts", function () {
     // An earlier run may have been interrupted.
     for (const name of names) await hosts.send(`returns ${name}`);
     await cloud.populate(names, total);
-    const operator = new Operator(cloud);
-    await operator.reconcile();
-    await operator.resume();
+    await new Operator(cloud).reconcile();
     await waitForVms([]);
     watch = new PodProgram(place, ["entrypoint", "recovery", "watch"]);
     remains.add(watch.end);

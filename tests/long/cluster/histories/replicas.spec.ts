@@ -75,5 +75,5 @@ describe("A simulated cloud with three replicas", function () {
   }
 
   it("loses no acknowledged change and runs no VM twice", () =>
-    runScenarios("replicas", 1, runScenario));
+    runScenarios("replicas", 3, runScenario));
 });

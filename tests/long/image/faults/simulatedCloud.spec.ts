@@ -6,7 +6,7 @@ import { getConfiguredRepository } from "../../../support/image/packageRepositor
 import { getImageForVersion } from "../../../support/image/testImage";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { skipBecause } from "../../../support/mocha/skip";
-import { pickRandom } from "../../../support/util/random";
+import { createRandom, pickRandom } from "../../../support/util/random";
 import { Cloud } from "../../histories/cloud";
 import { expectCheckFindsMisplacedVms } from "../../histories/misplacedVms";
 import { Operator } from "../../histories/operator";
@@ -69,13 +69,7 @@ describe("simulated cloud under random upgrades, restores and faults", function 
 
   after(() => remains.run());
 
-  const steps: readonly Step[] = [
-    ...frontEndFaults
-      .filter(({ name }) => !/volume is lost|upgrade|database/.test(name))
-      .map(({ name, inject }) => ({
-        name,
-        run: (chance: () => number) => inject(frontEnd, chance()),
-      })),
+  const operations: readonly Step[] = [
     { name: "a backup is created and verified", run: backUp },
     {
       name: "OpenNebula is upgraded",
@@ -84,6 +78,15 @@ describe("simulated cloud under random upgrades, restores and faults", function 
     },
     { name: "a backup is restored", isApplicable: () => backups.length > 0, run: restore },
     { name: "an `up` with an invalid setting fails", run: failToStart },
+  ];
+  const steps: readonly Step[] = [
+    ...frontEndFaults
+      .filter(({ name }) => !/volume is lost|upgrade|database/.test(name))
+      .map(({ name, inject }) => ({
+        name,
+        run: (chance: () => number) => inject(frontEnd, chance()),
+      })),
+    ...operations,
   ];
 
   async function backUp(): Promise<void> {
@@ -167,5 +170,10 @@ describe("simulated cloud under random upgrades, restores and faults", function 
     await expectCheckFindsMisplacedVms(cloud, chance);
   }
 
-  it("loses no acknowledged write and runs no VM twice", () => runScenarios("changes", 3, play));
+  for (const [seed, step] of operations.entries()) {
+    it(`loses no acknowledged write and runs no VM twice if ${step.name}`, () =>
+      runStep(step, createRandom(seed)));
+  }
+
+  it("does so in random sequences", () => runScenarios("changes", 1, play));
 });
