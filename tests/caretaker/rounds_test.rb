@@ -185,6 +185,19 @@ class RoundsTest < Minitest::Test
     assert_equal 1, changes.count('backupjob.backup')
   end
 
+  def test_a_backup_is_repeated_after_a_leader_change_instead_of_waiting_for_its_timeout
+    run_machine(1, 'web')
+    members = Image.path('/run/one/members')
+    FileUtils.mkdir_p(File.dirname(members))
+    FileUtils.touch(members)
+    lose_first_backup_in_election
+    output = run_round
+    assert_includes output, 'VM 1: the front-end restarted or changed its leader during this backup'
+    assert_equal [true, 1], [@answer, @oned.objects['image'].size], output
+  ensure
+    FileUtils.rm_f(members)
+  end
+
   # Else no machine would be backed up until that year comes.
   def test_a_round_begins_though_the_last_one_says_that_it_was_in_the_future
     run_machine(1, 'web')
@@ -199,6 +212,26 @@ class RoundsTest < Minitest::Test
       ['list', SETTINGS] => 'VM backups are not configured' }.each do |(word, settings), text|
       assert_includes type(word, settings: settings), text
       assert_equal false, @answer
+    end
+  end
+
+  private
+
+  # The first backup stays active until it is canceled, and the Raft term rises 30 seconds after its start.
+  def lose_first_backup_in_election
+    term = 1
+    @oned.define_singleton_method(:zone_raftstatus) { "<RAFT><TERM>#{term}</TERM></RAFT>" }
+    @oned.define_singleton_method(:save) do |number, id, job|
+      next super(number, id, job) if term > 1
+
+      job.fields['BACKING_UP_VMS']['ID'] << job.fields['OUTDATED_VMS']['ID'].delete(number)
+      find('vm', number.to_i).become(69)
+      after(30) { term += 1 }
+    end
+    @oned.define_singleton_method(:vm_backupcancel) do |id|
+      lists = find('backupjob', 100).fields
+      lists['ERROR_VMS']['ID'] << lists['BACKING_UP_VMS']['ID'].pop
+      super(id)
     end
   end
 end

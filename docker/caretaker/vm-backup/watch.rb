@@ -10,6 +10,8 @@ module VmBackup
     # Seconds without an answer of oned, which may be busy.
     PATIENCE = 900
     FAILURE = 0
+    # Exists only with several replicas.
+    MEMBERS = '/run/one/members'.freeze
 
     # Reasons why backups were ended, by the number of the machine.
     attr_reader :ended
@@ -24,7 +26,7 @@ module VmBackup
     # machine whose time is up ends at once.
     def await(lost = [])
       @lost, @silent, @over, @idle = lost, 0, Hash.new(0), Hash.new(0)
-      @interruptions = @cloud.interruptions
+      @interruptions, @term = @cloud.interruptions, nil
       @seconds.select! { |_, seconds| seconds > @limit }
       sleep POLL until over?
     end
@@ -36,6 +38,7 @@ module VmBackup
       # The drivers have ended with oned.
       @lost |= @seconds.keys if @cloud.interruptions > @interruptions
       @interruptions = @cloud.interruptions
+      @lost |= active if new_term?
       active.each { |id| look(id) }
       @silent = 0
       active.empty? && @job.idle?
@@ -45,13 +48,21 @@ module VmBackup
       false
     end
 
+    # True after a leader election. A deposed leader keeps running, but discards its drivers' results.
+    def new_term?
+      return false unless File.exist?(MEMBERS)
+
+      previous, @term = @term, @cloud.document('zone.raftstatus').at_xpath('TERM').text
+      !previous.nil? && previous != @term
+    end
+
     def look(id)
       return forget(id) unless ActiveState::BACKUPS.include?(@cloud.show('vm', id).at_xpath('LCM_STATE').text.to_i)
 
       @idle.delete(id)
       @seconds[id] += POLL
       if @lost.include?(id)
-        stop(id, 'the front-end was restarted during this backup')
+        stop(id, 'the front-end restarted or changed its leader during this backup')
       elsif @seconds[id] > @limit
         stop(id, "its backup was canceled after #{@limit} s (vmBackup.timeoutSeconds)")
       end
