@@ -135,7 +135,7 @@ describe("Shared storage on real KVM hosts", function () {
         mode: 0o755,
       });
       await cloud.frontEnd.run(
-        `onebackupjob update vm-backup /dev/stdin --append <<<'MODE="INCREMENT"'`,
+        "echo MODE=INCREMENT >/tmp/job && onebackupjob update vm-backup /tmp/job --append",
       );
       expect(await cloud.backUp()).to.contain("1 backups failed: retrying them once");
       await cloud.migrate(id, second);
