@@ -52,21 +52,31 @@ export async function findCluster(execOptions: ExecOptions): Promise<LocalCluste
   );
 }
 
-/** Waits until the node of this host is ready and has the host's current address. */
+/** Waits until the cluster accepts pods, and the node of this host is ready and has the host's current address. */
 export async function waitForCluster(
   execOptions: ExecOptions,
   seconds = 180,
 ): Promise<LocalCluster> {
   const cluster = await pollUntil(seconds, 1000, async () => {
     const found = await findCluster(execOptions).catch(() => undefined);
-    return found && isReady(found.node) && isLocalAddress(getNodeAddress(found.node))
-      ? found
-      : undefined;
+    return found !== undefined && (await acceptsPods(found)) ? found : undefined;
   });
   if (cluster !== undefined) return cluster;
   throw new Error(
-    `k3s has no ready node with this host's address after ${seconds} s. \`journalctl -u k3s\` has the reason.`,
+    `k3s can't run pods at this host's address after ${seconds} s. \`journalctl -u k3s\` has the reason.`,
   );
+}
+
+async function acceptsPods({ api, node }: LocalCluster): Promise<boolean> {
+  if (!isReady(node) || !isLocalAddress(getNodeAddress(node))) return false;
+  // A new node can be ready before the controller has created this account, without which pods are rejected.
+  const account = {
+    apiVersion: "v1",
+    kind: "ServiceAccount",
+    name: "default",
+    namespace: "default",
+  };
+  return (await api.find(account).catch(() => undefined)) !== undefined;
 }
 
 function findClusterLogin(

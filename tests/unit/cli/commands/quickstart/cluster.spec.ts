@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect } from "chai";
-import { findCluster } from "../../../../../cli/commands/quickstart/cluster";
+import { findCluster, waitForCluster } from "../../../../../cli/commands/quickstart/cluster";
 import { planHypervisorUpdate } from "../../../../../cli/commands/quickstart/host/address";
 import { isListening } from "../../../../../cli/commands/quickstart/host/host";
 import { isForeignNode } from "../../../../../cli/commands/quickstart/host/k3s";
@@ -41,6 +41,16 @@ describe("quickstart's cluster and stack settings", () => {
     const [context, kubeconfig] = ["sample", operation.env["KUBECONFIG"]];
     // The settings must find the same cluster in a shell without KUBECONFIG.
     expect((await findCluster(getExecOptions()))?.settings).to.deep.equal({ context, kubeconfig });
+  });
+
+  it("waits for the default ServiceAccount, without which a new cluster rejects pods", async () => {
+    const { status, ...node } = buildNode(getLocalAddress() ?? "");
+    const conditions = [{ type: "Ready", status: "True" }];
+    cluster.objects.push({ ...node, status: { ...status, conditions } });
+    expect(await waitForCluster(getExecOptions(), 1).catch(String)).to.match(/can't run pods/);
+    const metadata = { name: "default", namespace: "default" };
+    cluster.objects.push({ apiVersion: "v1", kind: "ServiceAccount", metadata });
+    expect((await waitForCluster(getExecOptions(), 1)).nodes).to.have.length(1);
   });
 
   it("detects an unreadable kubeconfig and a running kubelet, so that k3s isn't installed", async () => {
