@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { passwordRotationScript } from "../support/databaseScripts";
-import { usePod } from "../support/suiteHooks";
+import { passwordRotationScript } from "../../../image/support/databaseScripts";
+import { usePod } from "../../../image/support/suiteHooks";
 
 describe("serveradmin password rotation", () => {
   const pod = usePod({ standin: true });
