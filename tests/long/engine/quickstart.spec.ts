@@ -79,6 +79,8 @@ describe("quickstart on a new server", function () {
       "while oneimage show alpine; do sleep 1; done",
       'onemarketapp export "Alpine Linux 3.24 (aarch64)" alpine --datastore default',
       'until oneimage show alpine --xml | grep -q "<STATE>1<"; do sleep 1; done',
+      // The marketplace driver adds a second OS attribute to ARM appliances, which oned rejects.
+      'echo "OS=[ARCH=aarch64]" >/tmp/os && onetemplate update alpine /tmp/os --append',
       "onetemplate instantiate alpine --name first --nic private",
     ];
     await host.output(`cli one bash -ec '${script.join("; ")}'`);
