@@ -142,6 +142,32 @@ class InPlaceTest < Minitest::Test
     assert_equal ['vm.recover 42 0', 'vm.action resume 42'], words.last(2)
   end
 
+  def test_a_leader_change_leaves_the_vm_off_because_the_former_leader_may_still_replace_its_disks
+    error = assert_raises(Problem) { restore_with_replicas { |cloud| @oned.after(30) { cloud.term += 1 } } }
+    assert_match(/leader changed during the restore of web, which stays powered off.*`onevm recover --failure 42`/, error.message)
+    assert_match(/\Avm.restore 42/, words.last)
+    assert_empty asked.grep(/rm -f/)
+  end
+
+  def test_a_restart_of_a_follower_does_not_cancel_the_restore_that_the_leader_runs
+    restore_with_replicas do |cloud|
+      cloud.define_singleton_method(:interruptions) { @interruptions += 1 }
+      @oned.after(30) { @oned.objects['vm'][42].become(0, 8) }
+    end
+    assert_equal ['vm.restore 42 200 -1 -1', 'vm.action resume 42'], words.last(2)
+  end
+
+  # Restores a running VM. The block gets the cloud once the VM is in the RESTORE state.
+  def restore_with_replicas
+    @oned.add_machine(42, 'web', host: 0, template: own(SAVED))
+    machine, cloud = @oned.objects['vm'][42], Cloud.new(@oned)
+    cloud.singleton_class.attr_accessor :term
+    cloud.singleton_class.alias_method :read_term, :term
+    cloud.term = 1
+    @oned.define_singleton_method(:vm_restore) { |*| machine.become(71).tap { yield cloud } }
+    capture_io { VmBackup::InPlace.new(cloud).run(42, VmBackup::Backup.new(200, nil, 42)) }
+  end
+
   def test_the_next_restore_names_a_machine_that_a_killed_one_has_left_off
     # What a killed process leaves: its folder, and nobody who has locked it.
     restore { Dir["#{VmBackup::Plan::SCRATCH}/restore-*"].each { |folder| FileUtils.cp_r(folder, "#{folder}0") } }

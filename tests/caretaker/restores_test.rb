@@ -31,6 +31,13 @@ class RestoresTest < Minitest::Test
     assert_match(/restarted while storing a disk/, assert_raises(Problem) { VmBackup::Restorer.new(cloud).await(300) }.message)
   end
 
+  def test_a_restore_ends_when_the_leader_changes_while_it_stores_a_disk
+    add('image', 300, fields: { NAME: 'web-disk-0', STATE: '4' }, template: {})
+    cloud, term = Cloud.new(Oned.new(port: 2633)), 0
+    cloud.define_singleton_method(:read_term) { term += 1 }
+    assert_match(/leader changed while storing a disk/, assert_raises(Problem) { VmBackup::Restorer.new(cloud).await(300) }.message)
+  end
+
   def test_it_works_again_and_again_beside_the_machine_and_with_other_addresses
     %w[web-restored web-restored-2 web-restored-3].each { |name| assert_match(/#{name} was restored as VM/, type('restore', '42')) }
     made = @oned.calls.select { |method, *| method == 'vm.allocate' }

@@ -16,6 +16,9 @@ module VmBackup
   class InPlace
     include Clock
 
+    # The leader changed during a restore, so a driver whose result nobody receives may still replace the disks.
+    class LeaderChange < Problem; end
+
     # OpenNebula's number for all disks, and for the newest increment.
     ALL = -1
     # Seconds that a guest has to shut down, and that OpenNebula has for the rest.
@@ -53,6 +56,9 @@ module VmBackup
         step(machine, images, backup) { attempt.switched_off(machine) && stop(machine) if runs }
         begin
           step(show(id), images, backup, off: true) { replace(machine, backup, disks, disk) }
+        rescue LeaderChange
+          runs = false
+          raise
         ensure
           @cloud.call('vm.action', 'resume', id) if runs
         end
@@ -115,10 +121,10 @@ module VmBackup
 
     def replace(machine, backup, disks, number)
       @listener.tell("reading the backup; #{machine.name} stays powered off until the restore finishes")
-      former = show(machine.id).error
+      former, term = show(machine.id).error, @cloud.read_term
       @cloud.call('vm.restore', machine.id, backup.image, backup.increment || ALL, number || ALL)
       size = disks.sum(&:size)
-      reason = Progress.new(@listener, size).count(size, arrived) { interruption(machine.id) }
+      reason = Progress.new(@listener, size).count(size, arrived) { term ? await_leader(machine, term) : interruption(machine.id) }
       error = show(machine.id).error
       # The commands of a driver explain nothing.
       reason ||= Cloud.reason(error).sub(/Command failed.*/m, "search the oned log for [VM #{machine.id}]") if error != former
@@ -137,6 +143,15 @@ module VmBackup
 
       @cloud.call('vm.recover', id, RecoverOperation::FAILURE)
       'OpenNebula was restarted during the restore. Run the same command again'
+    end
+
+    # Waits for the end with several replicas. After a leader change, the VM stays in the RESTORE state, in which nobody can start it.
+    def await_leader(machine, term)
+      sleep POLL until show(machine.id).off? || @cloud.read_term != term
+      return if show(machine.id).off?
+
+      raise LeaderChange, "the leader changed during the restore of #{machine.name}, which stays powered off because the former leader may still replace its disks. " \
+                          "Delete that leader's pod (usually #{Socket.gethostname}), run `onevm recover --failure #{machine.id}`, repeat the restore, and then start the VM"
     end
 
     # OpenNebula leaves what has come by then, which may have filled the disk of the host. Where the former disk is gone, that is the only one.

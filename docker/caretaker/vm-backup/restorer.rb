@@ -67,15 +67,16 @@ module VmBackup
       ((machine&.image_datastores || []) & stores).first || stores.min
     end
 
-    # Waits until OpenNebula has stored an image. It forgets that when it restarts.
+    # Waits until OpenNebula has stored an image. It forgets that when it restarts or changes its leader.
     def await(id)
-      began = @cloud.interruptions
+      began, term = @cloud.interruptions, @cloud.read_term
       loop do
         image = @cloud.show('image', id)
         state = image.at_xpath('STATE').text.to_i
         return if state == ImageState::READY
         raise Problem, "OpenNebula can't store disks: #{Cloud.reason(image.at_xpath('TEMPLATE/ERROR')&.text) || "image #{id} is in an error state"}" if state == ImageState::ERROR
         raise Problem, 'OpenNebula was restarted while storing a disk: run the same command again' if @cloud.interruptions > began
+        raise Problem, 'the leader changed while storing a disk: run the same command again' if @cloud.read_term != term
 
         sleep POLL
       end

@@ -10,8 +10,6 @@ module VmBackup
     # Seconds without an answer of oned, which may be busy.
     PATIENCE = 900
     FAILURE = 0
-    # Exists only with several replicas.
-    MEMBERS = '/run/one/members'.freeze
 
     # Reasons why backups were ended, by the number of the machine.
     attr_reader :ended
@@ -48,11 +46,9 @@ module VmBackup
       false
     end
 
-    # True after a leader election. A deposed leader keeps running, but discards its drivers' results.
+    # True after a leader election.
     def new_term?
-      return false unless File.exist?(MEMBERS)
-
-      previous, @term = @term, @cloud.document('zone.raftstatus').at_xpath('TERM').text
+      previous, @term = @term, @cloud.read_term
       !previous.nil? && previous != @term
     end
 

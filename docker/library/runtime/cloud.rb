@@ -39,6 +39,9 @@ class Cloud
   # How oned words its error NO_EXISTS.
   MISSING = /\] Error getting /.freeze
 
+  # Exists only with several replicas.
+  MEMBERS_FILE = '/run/one/members'.freeze
+
   # Number of times that oned has ended meanwhile.
   attr_reader :interruptions
 
@@ -62,6 +65,12 @@ class Cloud
       sleep PAUSE
       retry
     end
+  end
+
+  # The Raft term, which rises with each leader election, or nil with a single replica. A deposed leader's drivers keep running, but
+  # their results are discarded.
+  def read_term
+    document('zone.raftstatus').at_xpath('TERM').text if File.exist?(MEMBERS_FILE)
   end
 
   # The cloud as a user sees it, who is given by his number. oned decides what he may do there.
