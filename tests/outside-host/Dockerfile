@@ -1,6 +1,7 @@
 # What a hypervisor outside the cluster looks like from the front-end: oneadmin, an SSH server, rsync, Ruby. With a repository of
 # OpenNebula's packages it has its node package too, for OpenNebula's own probes; the stand-in's need only Ruby.
-FROM debian:12-slim
+ARG BASE_IMAGE=debian:12-slim
+FROM ${BASE_IMAGE}
 
 # hadolint ignore=DL3008
 RUN apt-get update -qq \

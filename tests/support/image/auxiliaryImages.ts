@@ -19,11 +19,19 @@ function buildOnce(
   return image;
 }
 
-/** Builds the hypervisor image. It includes OpenNebula's node package if real packages are configured. */
+/**
+ * Builds the hypervisor image, from the Debian image in OPENNEBULA_TEST_HOST_IMAGE if that is set. It includes
+ * OpenNebula's node package if real packages are configured.
+ */
 export function buildHypervisorImage(): Promise<string> {
   const packages = getConfiguredRepository();
-  const tag = `opennebula-test-outside-host:${packages === undefined ? "bare" : "node-kvm"}`;
-  return buildOnce("outside-host", tag, packages && getPackageBuildArgs(packages));
+  const base = process.env["OPENNEBULA_TEST_HOST_IMAGE"];
+  const variant = packages === undefined ? "bare" : "node-kvm";
+  const suffix = base ? `-${base.replaceAll(/\W/g, "-")}` : "";
+  return buildOnce("outside-host", `opennebula-test-outside-host:${variant}${suffix}`, {
+    ...(packages && getPackageBuildArgs(packages)),
+    ...(base ? { BASE_IMAGE: base } : {}),
+  });
 }
 
 /** Builds a database image from Debian's MariaDB that mimics the official image's interface. */
