@@ -2,7 +2,7 @@
 # Makes a zone in the first pod, where the ConfigMap names no database yet.
 
 load backup/restored-files database/check identity/credentials raft/alone raft/member-database raft/members raft/rebuild-zone raft/solo \
-  raft/zone-servers runtime/replicas
+  raft/zone-servers runtime/ports runtime/replicas
 
 # record_epoch EPOCH [FORMER]: in the ConfigMap, through the role raft, which has the service account
 record_epoch() {
@@ -20,6 +20,19 @@ markers_of_others() {
   for each in $(others); do marker_of "$each" || return 1; done
 }
 
+# is_unmonitored DATASTORE: true if the local oned reports no capacity for the datastore with this ID
+is_unmonitored() {
+  [[ $(ruby --disable=gems "$LIBRARY/runtime/oned.rb" 10 "127.0.0.1:$ONED_PORT" one.datastore.info "$1" 2>&1) == *'<TOTAL_MB>0<'* ]]
+}
+
+# prepare_zone: sets the zone's servers in a solo oned, and lets it monitor the default image and file datastores. oned does that
+# 15 s after its start, when no replica leads yet, and then every 5 minutes. Until then, it rejects images for lack of space.
+prepare_zone() {
+  local deadline=$((SECONDS + 30))
+  set_servers env || return
+  while ((SECONDS < deadline)) && { is_unmonitored 1 || is_unmonitored 2; }; do sleep 1; done
+}
+
 # make_zone [FORMER EPOCH]: makes a zone of the database on this volume, or of a new one; only in the first pod
 # shellcheck disable=SC2120
 make_zone() {
@@ -32,7 +45,7 @@ make_zone() {
   OPENNEBULA_SOLO=yes /usr/local/bin/entrypoint database || exit
   if ! has_database || [[ $(stored_zone 2>/dev/null || true) == "" ]] || [[ -n $(stored_zone | server_steps) ]]; then
     say "creating a zone with $REPLICAS servers"
-    while_solo set_servers env
+    while_solo prepare_zone
   fi
   # A new database has the password of serveradmin that is asked for.
   [[ -z ${OPENNEBULA_SERVERADMIN_GENERATION:-} || -s $kept/serveradmin ]] ||

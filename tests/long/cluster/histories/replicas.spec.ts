@@ -74,6 +74,12 @@ describe("A simulated cloud with three replicas", function () {
     return { faults };
   }
 
+  it("knows the capacity of its image datastores from the start", async () => {
+    for (const id of [1, 2]) {
+      expect(await cloud.call("datastore.info", id)).to.match(/<TOTAL_MB>[1-9]/);
+    }
+  });
+
   it("loses no acknowledged change and runs no VM twice", () =>
     runScenarios("replicas", 3, runScenario));
 });
