@@ -8,6 +8,7 @@ import {
 import { coreServices, replicaTestArgs } from "../../../support/cluster/replicaSettings";
 import { Writers } from "../../../support/cluster/writers";
 import { getTestImage } from "../../../support/image/testImage";
+import { runJob } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { skipBecause } from "../../../support/mocha/skip";
 import { pickRandom } from "../../../support/util/random";
@@ -35,7 +36,13 @@ describe("A simulated cloud with three replicas", function () {
 
   before(async function () {
     if ((await getTestImage()).isStub) skipBecause(this, "the fake oned can't manage hosts");
-    frontEnd = await deploySimulatedFrontEnd({ ...replicaTestArgs, services, replicas: 3 });
+    const showback = { costs: { cpu: 1000 } };
+    frontEnd = await deploySimulatedFrontEnd({
+      ...replicaTestArgs,
+      services,
+      showback,
+      replicas: 3,
+    });
     remains.add(() => frontEnd.remove());
     cloud = getSimulatedCloud(frontEnd);
     zone = new RaftCluster(frontEnd);
@@ -82,4 +89,10 @@ describe("A simulated cloud with three replicas", function () {
 
   it("loses no acknowledged change and runs no VM twice", () =>
     runScenarios("replicas", 3, runScenario));
+
+  it("calculates the VMs' costs with the showback CronJob", async () => {
+    await runJob(frontEnd.namespace, "one-showback", `showback-${Date.now()}`);
+    const records = await cloud.call("vmpool.showback", -2, -1, -1, -1, -1);
+    expect(records).to.match(/<CPU_COST>[\d.]*[1-9]/);
+  });
 });

@@ -164,9 +164,7 @@ describe("Shared storage on real KVM hosts", function () {
   });
 
   describe("with OpenNebula's NFS automount", () => {
-    afterEach(resetCloud);
-
-    it("fails a VM over to a host that has never deployed one", async () => {
+    before(async () => {
       for (const { host } of cloud.servers) {
         installNfsClient(host);
       }
@@ -177,6 +175,11 @@ describe("Shared storage on real KVM hosts", function () {
         expect(await server.listNfsMounts()).to.include("nfs.example.net:/export/disks");
       }
       await cloud.importGuest("nfs-images");
+    });
+
+    afterEach(resetCloud);
+
+    it("fails a VM over to a host that has never deployed one", async () => {
       const id = await cloud.startVm("nfs", first);
       const hasBooted = (boots: number) => async (): Promise<boolean> =>
         (await cloud.vms.readRecord(id)).starts === boots;
@@ -187,6 +190,22 @@ describe("Shared storage on real KVM hosts", function () {
       await cloud.waitUntilRunning(id, second);
       await eventually("the VM has booted from its previous disk", hasBooted(2), 300, 3000);
       await cloud.waitUntilOffline(first);
+    });
+
+    it("reads a single file from the backup of a volatile ext4 disk", async () => {
+      const id = await cloud.startVm("nfs", second);
+      const format = `mkdir -p /tmp/files/etc && echo saved >"/tmp/files/etc/a b"
+        mke2fs -qF -t ext4 -d /tmp/files /var/lib/one/datastores/*/${id}/disk.1`;
+      await second.exec("bash", "-ec", format);
+      // The first backup creates the backup job.
+      await cloud.backUp();
+      await cloud.frontEnd.run(
+        "echo BACKUP_VOLATILE=YES >/tmp/job && onebackupjob update vm-backup /tmp/job --append",
+      );
+      await cloud.backUp();
+      const read = (path: string) => cloud.runEntrypoint("vm-backup", "file", String(id), path);
+      expect(await read("/etc/a b")).to.equal("saved\n");
+      expect(await read("/etc/passwd").catch(String)).to.contain("no disk of this backup has");
     });
   });
 });

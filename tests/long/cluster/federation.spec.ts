@@ -1,0 +1,98 @@
+import { expect } from "chai";
+import type { OpenNebulaArgs } from "../../../index";
+import { coreServices, lowCpuServices } from "../../support/cluster/replicaSettings";
+import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
+import { eventually } from "../../support/image/docker";
+import { getTestImage } from "../../support/image/testImage";
+import { kubectl } from "../../support/kubernetes/kubectl";
+import { Cleanup } from "../../support/mocha/cleanup";
+import { skipBecause } from "../../support/mocha/skip";
+
+const services = { ...lowCpuServices, ...coreServices };
+const masterArgs: Partial<OpenNebulaArgs> = { services, federation: { mode: "master" } };
+
+const createUser = (frontEnd: TestFrontEnd, name: string) =>
+  frontEnd.run(`oneuser create ${name} Password-of-${name}`);
+
+async function listUsers(frontEnd: TestFrontEnd): Promise<string[]> {
+  return (await frontEnd.run("oneuser list --no-header --csv -l NAME")).trim().split("\n");
+}
+
+function waitForUser(frontEnd: TestFrontEnd, name: string): Promise<void> {
+  const hasUser = async () => (await listUsers(frontEnd)).includes(name);
+  return eventually(`the user ${name} is replicated`, hasUser, 120, 2000);
+}
+
+async function stop({ namespace, pod }: TestFrontEnd): Promise<void> {
+  await kubectl(["scale", "-n", namespace, "statefulset/one", "--replicas=0"]);
+  const wait = ["wait", "--for=delete", "-n", namespace, `pod/${pod}`, "--timeout=120s"];
+  await kubectl(wait, { seconds: 130 });
+}
+
+async function restart(frontEnd: TestFrontEnd): Promise<void> {
+  await kubectl(["rollout", "restart", "-n", frontEnd.namespace, "statefulset/one"]);
+  await frontEnd.waitUntilReady();
+}
+
+// The tests share both zones and run in order.
+describe("A federation of two zones", function () {
+  this.timeout(900_000);
+  const remains = new Cleanup();
+  let master: TestFrontEnd;
+  let zone: TestFrontEnd;
+
+  before(async function () {
+    if ((await getTestImage()).isStub) skipBecause(this, "the fake oned doesn't replicate");
+    master = await TestFrontEnd.deploy(masterArgs);
+    remains.add(() => master.remove());
+    zone = await TestFrontEnd.deploy({ services });
+    remains.add(() => zone.remove());
+  });
+  after(() => remains.run());
+
+  it("gives a joining front-end the master's users, and keeps its templates", async () => {
+    await createUser(master, "alice");
+    await zone.run("onetemplate create --name web --cpu 1 --memory 64");
+    zone.password = master.password;
+    const endpoint = `http://one.${master.namespace}.svc:2633/RPC2`;
+    await zone.update({ services, federation: { mode: "slave", master: endpoint, zone: "paris" } });
+    expect(await listUsers(zone)).to.include("alice");
+    expect(await master.run("onezone list --no-header --csv -l ID,NAME")).to.contain("100,paris");
+    expect(await zone.run("onetemplate list")).to.contain("web");
+    expect(await master.run("onetemplate list")).not.to.contain("web");
+  });
+
+  it("replicates users that are created in either zone", async () => {
+    await createUser(master, "bob");
+    await waitForUser(zone, "bob");
+    await createUser(zone, "carol");
+    expect(await listUsers(master)).to.include("carol");
+    await waitForUser(zone, "carol");
+  });
+
+  it("starts the zone and accepts its users while the master is down", async () => {
+    await stop(master);
+    await restart(zone);
+    await zone.run(
+      "onetemplate create --name own --cpu 1 --memory 64 --user alice --password Password-of-alice",
+    );
+  });
+
+  it("resynchronizes the zone after the master has run without `federation`", async () => {
+    await master.update({ services });
+    await createUser(master, "dave");
+    await master.update(masterArgs);
+    await restart(zone);
+    expect(await listUsers(zone)).to.include("dave");
+    await createUser(master, "erin");
+    await waitForUser(zone, "erin");
+  });
+
+  it("promotes the zone, with its users, after the master is lost", async () => {
+    await stop(master);
+    await zone.update(masterArgs);
+    await createUser(zone, "frank");
+    expect(await listUsers(zone)).to.include.members(["alice", "erin", "frank"]);
+    expect(await zone.run("onetemplate list")).to.contain("own");
+  });
+});
