@@ -62,14 +62,19 @@ module SiteRestore
     def complete?(entry)
       entry.images.any? && entry.images.all? do |image|
         marker = image.marker
-        stored = marker['direct'] ? File.exist?(image.source) : true
-        stored && image.state == ImageState::READY && marker['snapshot'] == entry.backup.snapshots.last && marker['disks'].to_i == entry.images.size
+        !file_missing?(image) && image.state == ImageState::READY && marker['snapshot'] == entry.backup.snapshots.last && marker['disks'].to_i == entry.images.size
       end
     end
 
-    # The images have this restore's signed marker, and OpenNebula refuses to delete an image that a VM uses.
+    # Returns true if an earlier run was killed after it had registered the image, but before it moved the file.
+    def file_missing?(image)
+      image.marker['direct'] && !File.exist?(image.source)
+    end
+
+    # The images have this restore's signed marker, and OpenNebula refuses to delete an image that a VM uses. Its driver fails for a missing
+    # file, so that deletion is forced.
     def delete_images(entry)
-      entry.images.each { |image| @cloud.call('image.delete', image.id, image.state == ImageState::LOCKED) }
+      entry.images.each { |image| @cloud.call('image.delete', image.id, file_missing?(image) || image.state == ImageState::LOCKED) }
       ids = entry.images.map(&:id)
       deadline = Time.now + VmBackup::Attempt::PATIENCE
       until ids.keep_if { |id| @cloud.exists?('image', id) }.empty?
