@@ -11,6 +11,8 @@ import { skipBecause } from "../../support/mocha/skip";
 const services = { ...lowCpuServices, ...coreServices };
 const masterArgs: Partial<OpenNebulaArgs> = { services, federation: { mode: "master" } };
 
+const getUrl = ({ namespace }: TestFrontEnd) => `http://one.${namespace}.svc:2633/RPC2`;
+
 const createUser = (frontEnd: TestFrontEnd, name: string) =>
   frontEnd.run(`oneuser create ${name} Password-of-${name}`);
 
@@ -54,8 +56,9 @@ describe("A federation of two zones", function () {
     await createUser(master, "alice");
     await zone.run("onetemplate create --name web --cpu 1 --memory 64");
     zone.password = master.password;
-    const endpoint = `http://one.${master.namespace}.svc:2633/RPC2`;
-    await zone.update({ services, federation: { mode: "slave", master: endpoint, zone: "paris" } });
+    // Rendered manifests have only a placeholder for the load balancer's address.
+    const urls = { master: getUrl(master), endpoint: getUrl(zone) };
+    await zone.update({ services, federation: { mode: "slave", zone: "paris", ...urls } });
     expect(await listUsers(zone)).to.include("alice");
     expect(await master.run("onezone list --no-header --csv -l ID,NAME")).to.contain("100,paris");
     expect(await zone.run("onetemplate list")).to.contain("web");
