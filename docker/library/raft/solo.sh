@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Runs oned in solo mode for a moment, to set the zone's servers or to make the first tables. Only this container can reach it then.
+# Runs oned in solo mode for a moment, to set the zone's servers or to make the first tables. Only this pod can reach it then.
 
 load raft/status runtime/ports runtime/supervisor runtime/waiting
 

@@ -46,6 +46,16 @@ describe("front-end start after a failure", () => {
     await (await pod.start("oned")).waitUntilHealthy("oned");
   });
 
+  it("discards the configuration of a solo oned that was killed", async () => {
+    await pod.complete("prepare");
+    const configured = await pod.read("etc/oned.conf");
+    await pod.asRoot(
+      `cd /pod/etc && cp -p oned.conf oned.conf.member && echo 'LISTEN_ADDRESS="127.0.0.1"' >>oned.conf`,
+    );
+    await pod.complete("database");
+    expect(await pod.read("etc/oned.conf")).to.equal(configured);
+  });
+
   it("ignores the lock file of a killed oned", async () => {
     await (await pod.boot()).kill();
     expect(await pod.asRoot("ls /pod/run/lock/one")).to.contain("one");

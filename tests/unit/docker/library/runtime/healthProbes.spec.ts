@@ -61,9 +61,10 @@ describe("The health probes", () => {
   });
 
   it("call no oned method, which oned would log, and fail without an HTTP response", async () => {
-    const expectOnedProbe = async (port: number, expected: number): Promise<void> => {
+    const expectOnedProbe = async (port: number, expected: number, setUp = ""): Promise<void> => {
       const { code, stderr } = await scripts.script(
         `sed -i "s/^readonly ONED_PORT=.*/readonly ONED_PORT=${port}/" /usr/local/lib/opennebula-kubernetes/runtime/ports.sh
+        ${setUp}
         bash /usr/local/bin/healthy oned`,
       );
       expect(code === 0, stderr).to.equal(expected === 0);
@@ -78,5 +79,9 @@ describe("The health probes", () => {
       (port) => expectOnedProbe(port, 1),
     );
     await expectOnedProbe(1, 1);
+    await captureRequest(
+      () => "HTTP/1.1 405 Method Not Allowed\r\nConnection: close\r\n\r\n",
+      (port) => expectOnedProbe(port, 1, "mkdir -p /etc/one && : >/etc/one/oned.conf.member"),
+    );
   });
 });
