@@ -7,6 +7,7 @@ const recovery = { failure: 0, success: 1, retry: 2, recreate: 4 } as const;
 /** LCM states, grouped by how an operator has to recover them. */
 const lcmInit = 0;
 const failed = [36, 37, 38, 39, 40, 41, 42, 44, 46, 47, 48, 49, 50, 61];
+const failedBoot = [36, 37, 47, 48];
 const starting = [2, 4, 19, 20, 21, 22, 32, 35];
 const ending = [5, 6, 7, 12, 18, 23, 29];
 
@@ -83,7 +84,9 @@ export class Operator {
     this.since.set(key, since);
     if (failed.includes(step)) {
       this.failedVms.add(id);
-      return this.recover(id, recovery.retry);
+      // If the VM runs although oned has recorded a failed boot, every retry fails.
+      const hasBooted = failedBoot.includes(step) && actualHost === host;
+      return this.recover(id, hasBooted ? recovery.success : recovery.retry);
     }
     if (Date.now() - since < driverTimeoutSeconds * 1000) return;
     this.since.delete(key);
