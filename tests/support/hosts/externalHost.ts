@@ -172,7 +172,7 @@ export class ExternalHost {
 
 /** Unpacks the hypervisor image into a tmpfs, because writing and deleting so many files on disk is slow. */
 async function unpackImage(): Promise<string> {
-  const container = (await docker(["create", await buildHypervisorImage()])).trim();
+  const container = (await docker(["create", await buildHypervisorImage(), "true"])).trim();
   const root = fs.mkdtempSync(join(tmpdir(), "outside-host-"));
   try {
     // sshd requires a root directory that only root can write to.

@@ -194,9 +194,9 @@ describe("Shared storage on real KVM hosts", function () {
 
     it("reads a single file from the backup of a volatile ext4 disk", async () => {
       const id = await cloud.startVm("nfs", second);
-      const format = `mkdir -p /tmp/files/etc && echo saved >"/tmp/files/etc/a b"
-        mke2fs -qF -t ext4 -d /tmp/files /var/lib/one/datastores/*/${id}/disk.1`;
-      await second.exec("bash", "-ec", format);
+      await cloud.frontEnd.run(`mkdir -p /tmp/files/etc && echo saved >"/tmp/files/etc/a b"
+        /sbin/mke2fs -q -t ext4 -d /tmp/files /tmp/ext4 4M
+        ssh ${second.host.name} 'dd conv=notrunc of=$(ls /var/lib/one/datastores/*/${id}/disk.1)' </tmp/ext4`);
       // The first backup creates the backup job.
       await cloud.backUp();
       await cloud.frontEnd.run(
