@@ -254,6 +254,7 @@ describe("across all scenarios", () => {
     const events = ["create events all", "get statefulsets one"];
     expect(Object.fromEntries(permissions)).to.deep.equal({
       "one-backup": ["get,patch configmaps one-backup-result-1a2b3c", ...events],
+      "one-backup-copy": ["get,patch configmaps one-copy-result-1a2b3c", ...events],
       "one-backup-watchdog": [
         "list pods all",
         "get,patch,delete jobs all",
@@ -269,12 +270,14 @@ describe("across all scenarios", () => {
         "create events all",
         "list endpointslices all",
       ],
+      "one-recovery": events,
       "one-restore": ["get,patch secrets one-restored-1a2b3c"],
       "one-start": [
         "get statefulsets one",
         "list pods,events all",
         "create,patch configmaps one-started",
       ],
+      "one-vm-backup-copy": ["get,patch configmaps one-copy-result-1a2b3c", ...events],
     });
   });
 

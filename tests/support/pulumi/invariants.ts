@@ -45,6 +45,14 @@ const restoreArgs = {
   backup: { repository: { s3 } },
   remotes: [{ path: "hooks/login", content: "canary-hook", secret: true }],
 };
+const copy = { days: 7, s3: { ...s3, bucket: "copies", accessKeyId: "canary-copy-id" } };
+const protectedArgs = {
+  ...minimal,
+  hypervisors: [{ name: "kvm1", address: "192.0.2.21" }],
+  recovery: {},
+  backup: { repository: { s3 }, copy },
+  vmBackup: { repository: { s3: { ...s3, bucket: "vms" } }, copy },
+};
 
 /** The objects that each scenario reads from the cluster, by scenario name. */
 export const scenarioLookups = new Map<string, readonly RecordedLookup[]>();
@@ -64,6 +72,7 @@ async function deployScenarios(): Promise<Deployed> {
   for (const [scenario, args] of Object.entries({
     ...scenarios,
     restored: restoreArgs,
+    protected: protectedArgs,
   })) {
     const { resources, lookups } = await deploy(args);
     scenarioLookups.set(scenario, lookups);
