@@ -62,7 +62,8 @@ module SiteRestore
     def complete?(entry)
       entry.images.any? && entry.images.all? do |image|
         marker = image.marker
-        !file_missing?(image) && image.state == ImageState::READY && marker['snapshot'] == entry.backup.snapshots.last && marker['disks'].to_i == entry.images.size
+        stored = !file_missing?(image)
+        stored && image.state == ImageState::READY && marker['snapshot'] == entry.backup.snapshots.last && marker['disks'].to_i == entry.images.size
       end
     end
 
