@@ -39,14 +39,20 @@ export class VmUsers {
   /** Lists the acknowledged changes that are missing. A VM with a failed driver action only has to exist. */
   async findLost(refused: ReadonlySet<number>): Promise<string[]> {
     const machines = new Map((await this.cloud.listVms()).map((machine) => [machine.id, machine]));
-    return [...this.promised].flatMap(([id, promised]) => {
+    const lost = [];
+    for (const [id, promised] of this.promised) {
       const state = machines.get(id)?.state;
       const found = state === undefined ? "has ended" : state === running ? "runs" : "is off";
-      const exists = refused.has(id) && found !== "has ended";
-      return found === promised || exists
-        ? []
-        : [`${id} ${promised} according to OpenNebula's acknowledgement, but ${found}`];
-    });
+      if (found === promised) continue;
+      if (found !== "has ended" && (refused.has(id) || (await this.hasFailedToStop(id)))) continue;
+      lost.push(`${id} ${promised} according to OpenNebula's acknowledgement, but ${found}`);
+    }
+    return lost;
+  }
+
+  /** After an injected failure of a hard shutdown, oned sets the VM running again instead of to a failure state. */
+  private async hasFailedToStop(id: number): Promise<boolean> {
+    return (await this.cloud.call("vm.info", id)).includes("CANCEL: This failure was injected");
   }
 
   private async work(): Promise<void> {
