@@ -15,7 +15,6 @@ module SiteRestore
     # The exit code that makes the Job connect again (EX_TEMPFAIL).
     TRY_AGAIN = 75
     # The first file exists if the front-end has several replicas, and the second only in the leader's pod.
-    MEMBERS_FILE = '/run/one/members'.freeze
     LEADER_FILE = '/run/one/leader'.freeze
 
     def initialize(cloud = ThrottledCloud.new(Oned.new(port: PORT, timeout: API_TIMEOUT_SECONDS), patience: ONED_RESTART_SECONDS))
@@ -86,7 +85,7 @@ module SiteRestore
     end
 
     def watch_caller_and_leadership
-      follower = -> { File.exist?(MEMBERS_FILE) && !File.exist?(LEADER_FILE) }
+      follower = -> { File.exist?(Cloud::MEMBERS_FILE) && !File.exist?(LEADER_FILE) }
       interrupt("this pod isn't the leader") if follower.call
       Thread.new { interrupt('the Job has disconnected') if $stdin.read }
       Thread.new do

@@ -16,7 +16,7 @@ module VmBackup
   class InPlace
     include Clock
 
-    # The leader changed during a restore, so a driver whose result nobody receives may still replace the disks.
+    # Raised if the leader changes during a restore. The former leader's driver may still be replacing the disks.
     class LeaderChange < Problem; end
 
     # OpenNebula's number for all disks, and for the newest increment.
@@ -145,7 +145,7 @@ module VmBackup
       'OpenNebula was restarted during the restore. Run the same command again'
     end
 
-    # Waits for the end with several replicas. After a leader change, the VM stays in the RESTORE state, in which nobody can start it.
+    # Waits for the restore to finish, with several replicas. After a leader change, the VM stays in the RESTORE state, so it can't be started.
     def await_leader(machine, term)
       sleep POLL until show(machine.id).off? || @cloud.read_term != term
       return if show(machine.id).off?

@@ -50,7 +50,7 @@ export class VmUsers {
     return lost;
   }
 
-  /** After an injected failure of a hard shutdown, oned sets the VM running again instead of to a failure state. */
+  /** Returns true if a hard shutdown had an injected failure, after which oned returns the VM to RUNNING. */
   private async hasFailedToStop(id: number): Promise<boolean> {
     return (await this.cloud.call("vm.info", id)).includes("CANCEL: This failure was injected");
   }
