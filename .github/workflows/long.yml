@@ -75,6 +75,25 @@ jobs:
           name: junit-${{ matrix.shard }}-${{ matrix.kubernetes }}
           path: reports
 
+  debian-13:
+    name: KVM hosts with Debian 13
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    env:
+      OPENNEBULA_TEST_HOST_IMAGE: debian:13-slim
+    steps:
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/test
+        with:
+          arguments: --shard storage --grep NFS.automount
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        if: ${{ !cancelled() }}
+        with:
+          name: junit-debian-13
+          path: reports
+
   kubernetes:
     name: Cluster and engine, Kubernetes ${{ matrix.kubernetes }}, Node ${{ matrix.node }}
     runs-on: ubuntu-24.04
