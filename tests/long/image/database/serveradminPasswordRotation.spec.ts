@@ -3,7 +3,7 @@ import { passwordRotationScript } from "../../../image/support/databaseScripts";
 import { usePod } from "../../../image/support/suiteHooks";
 
 describe("serveradmin password rotation", () => {
-  const pod = usePod({ standin: true });
+  const pod = usePod();
 
   before(async () => {
     await (await pod.boot()).stop();
