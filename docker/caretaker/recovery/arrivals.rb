@@ -1,6 +1,7 @@
 require_relative '../check/hypervisors'
 require_relative '../placement/machine'
 require_relative '../runtime/clock'
+require_relative 'abandoned_migrations'
 require_relative 'host'
 
 module Recovery
@@ -30,6 +31,9 @@ module Recovery
     def take_over(host)
       @lost = INTERRUPTED
       active = Placement::Machine.all(@cloud, MachineState::ACTIVE)
+      # These return to the host, and fail over with the VMs that are still there.
+      unsent = active.select { |machine| machine.unknown? && machine.record('RSTIME') == '0' && from?(machine, host) }
+      unsent.each { |machine| AbandonedMigrations.new(@cloud).roll_back(machine.id) }
       left = active.select { |machine| (machine.starting? || machine.unrecovered?) && from?(machine, host) }
       left.to_h { |machine| [machine, Host.show(@cloud, machine.host)] }
     end

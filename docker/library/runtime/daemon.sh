@@ -6,7 +6,6 @@
 
 load runtime/replicas runtime/waiting runtime/logs
 
-readonly LEADS=/run/one/leader
 # Seconds after which a daemon has run well. It is then restarted after one second.
 readonly STEADY_SECONDS=${OPENNEBULA_STEADY_SECONDS:-300}
 readonly LONGEST_DELAY=60
@@ -51,17 +50,13 @@ daemon() {
 # check PORT: prints the problem
 check() {
   local ended=
-  may_run || return 0
+  is_leader || return 0
   [[ ! -s $TMPDIR/ended ]] || ended="the process $(<"$TMPDIR/ended")"
   if [[ -n $ended && ! -e $TMPDIR/running ]]; then
     echo "$ROLE is down: $ended"
     return 1
   fi
   answers "$1" || { echo "$ROLE isn't responding on port $1${ended:+; $ended}" && return 1; }
-}
-
-may_run() {
-  ! has_members || [[ -e $LEADS ]]
 }
 
 is_restarted_here() {
@@ -76,10 +71,10 @@ keep_running() {
   trap 'end_child; exit 0' TERM INT
   rm -f "$TMPDIR/running" "$TMPDIR/ended"
   while true; do
-    until may_run; do pause 0.3; done
+    until is_leader; do pause 0.3; done
     since=$SECONDS
     run_child
-    if [[ -n $paused ]] || ! may_run; then
+    if [[ -n $paused ]] || ! is_leader; then
       say "this pod is no longer the leader: the service is paused until the pod is reelected"
       continue
     fi
@@ -108,10 +103,10 @@ run_child() {
   child=$!
   exec {errors}>&-
   : >"$TMPDIR/running"
-  while has_members && may_run && kill -0 "$child" 2>/dev/null; do pause 0.5; done
+  while has_members && is_leader && kill -0 "$child" 2>/dev/null; do pause 0.5; done
   # The pod may be reelected while the daemon stops, which must not look like a crash.
   paused=
-  may_run || { paused=true && end_child; }
+  is_leader || { paused=true && end_child; }
   code=0
   wait "$child" || code=$?
   rm -f "$TMPDIR/running"

@@ -10,6 +10,11 @@ has_members() {
   ((REPLICAS > 1))
 }
 
+# is_leader: true if this pod is the leader, or the only one
+is_leader() {
+  ! has_members || [[ -e /run/one/leader ]]
+}
+
 # is_first_pod: true if this is the only pod, or the pod with the ordinal 0
 is_first_pod() {
   [[ ! ${OPENNEBULA_POD:-} =~ -[1-9][0-9]*$ ]]

@@ -138,6 +138,16 @@ export class BusyFrontEnd {
     return (await this.oned?.state("Running")) === "true";
   }
 
+  /** Returns the log of oned's container. */
+  async readLog(): Promise<string> {
+    return (await this.oned?.log()) ?? "";
+  }
+
+  /** Runs an entrypoint command in oned's container. */
+  exec(...command: string[]): Promise<CommandResult> {
+    return tryDocker(["exec", this.oned?.container ?? "", "entrypoint", ...command]);
+  }
+
   /** Starts an entrypoint command and kills it after `delayMs`, unless it has already exited. */
   async interrupt(command: string, delayMs: number): Promise<void> {
     const environment = command === "backup" ? busyBackupEnvironment : this.environment;

@@ -79,7 +79,7 @@ module Standin
       kind, action = name.split('.')
       check(name, action, values)
       refuse_as_ordered(name, values)
-      @calls << [name, *values] unless action.start_with?('info', 'monitoring')
+      @calls << [name, *values] unless action.start_with?('info', 'monitoring', 'sqlquery')
       return @settings['answers'][name] if @settings['answers'].key?(name)
       return send("#{kind}_#{action}", *values) if respond_to?("#{kind}_#{action}", true)
       return pool(kind.delete_suffix('pool'), *values) if action == 'info' && kind.end_with?('pool')

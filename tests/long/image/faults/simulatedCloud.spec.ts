@@ -7,18 +7,16 @@ import { getImageForVersion } from "../../../support/image/testImage";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { skipBecause } from "../../../support/mocha/skip";
 import { createRandom, pickRandom } from "../../../support/util/random";
-import { Cloud } from "../../histories/cloud";
+import type { Cloud } from "../../histories/cloud";
 import { expectCheckFindsMisplacedVms } from "../../histories/misplacedVms";
 import { Operator } from "../../histories/operator";
 import { type Outcome, runScenarios } from "../../histories/scenarioRunner";
 import { VmUsers } from "../../histories/vmUsers";
 import { frontEndFaults } from "./frontEndFaults";
+import { getSimulatedCloud, hostState, simulation } from "./simulation";
 
 const previousVersion = process.env["OPENNEBULA_TEST_FORMER_VERSION"];
 const names = Array.from({ length: 6 }, (_, index) => `kvm${index}`);
-const simulation = { OPENNEBULA_SIMULATION: "yes" };
-/** The state of the simulated hypervisors. A real hypervisor keeps its state when the front-end's volume is lost. */
-const hostState = "data/home/datastores/.simulation";
 
 interface Backup {
   readonly snapshot: string;
@@ -58,12 +56,7 @@ describe("simulated cloud under random upgrades, restores and faults", function 
       environment: simulation,
     });
     remains.add(() => frontEnd.remove());
-    const address = await frontEnd.pod.address();
-    const asOneadmin = "setpriv --reuid=9869 --regid=9869 --clear-groups bash -euo pipefail -s";
-    const run = async (script: string): Promise<string> =>
-      (await frontEnd.pod.asRoot(`cd /pod/${hostState} && ${asOneadmin}`, script)).trim();
-    const check = async (): Promise<string> => (await frontEnd.pod.run("check")).stdout;
-    cloud = new Cloud({ address, password: frontEnd.pod.password, run, check });
+    cloud = await getSimulatedCloud(frontEnd.pod);
     await cloud.populate(names, names.length);
   });
 
