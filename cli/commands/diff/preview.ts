@@ -1,4 +1,5 @@
 import type { EngineEvent, StepEventMetadata } from "@pulumi/pulumi/automation";
+import { guardTypePrefix } from "../../../components/updateGuards";
 import { findReplacingPaths, isWithinField } from "../../lib/plan/compare/replacement";
 import type { PlanStep, StepOperation } from "../../lib/plan/compare/step";
 import { convertEngineSteps } from "../../lib/plan/engineSteps";
@@ -39,7 +40,9 @@ export function buildEnginePreview(
   plan: StackPlan,
   events: readonly StepEventMetadata[],
 ): EnginePreview {
-  const { before, after, steps: previewSteps } = convertEngineSteps(project, plan.stack, events);
+  // The guards exist only in a deployment, so the offline plan never has them.
+  const shown = events.filter(({ type }) => !type.startsWith(guardTypePrefix));
+  const { before, after, steps: previewSteps } = convertEngineSteps(project, plan.stack, shown);
   const steps = addReplacementReasons(previewSteps, plan.steps);
   return {
     sections: buildPlanSections(before, after, steps),

@@ -16,6 +16,7 @@ import { formatFieldChanges } from "../../../../../cli/lib/plan/format";
 import { renderPlanMarkdown } from "../../../../../cli/lib/plan/markdown";
 import type { StackPlan } from "../../../../../cli/lib/plan/plan";
 import { type PulumiCli, PulumiUnavailableError } from "../../../../../cli/lib/pulumi/cli/runner";
+import { guardTypePrefix } from "../../../../../components/updateGuards";
 import { componentType } from "../../../../../components/util";
 import { listStepNames } from "../../../../support/plan/planBuilders";
 
@@ -60,6 +61,19 @@ function planFromEvents(...events: StepEventMetadata[]): StackPlan {
 }
 
 const listFieldChanges = (plan: StackPlan): string[] => plan.steps.flatMap(formatFieldChanges);
+
+describe("a preview that updates a guard", () => {
+  it("matches a plan without the guard", () => {
+    const guard = (retainedVolumes: string[]): State => ({
+      ...state("DeletionGuard", { retainedVolumes }),
+      type: `${guardTypePrefix}DeletionGuard`,
+    });
+    const update = step("update", service(1), service(2));
+    const events = [unchangedComponent, update, step("update", guard([]), guard(["volume"]))];
+    const { disagreements } = buildEnginePreview("cloud", planFromEvents(update), events);
+    expect(disagreements).to.deep.equal([]);
+  });
+});
 
 describe("convertEngineSteps", () => {
   it("omits same, refresh and read steps", () => {
