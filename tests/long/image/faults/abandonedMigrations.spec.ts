@@ -91,8 +91,9 @@ describe("a migration that oned records but never starts", function () {
 
     it("is kept if an administrator has moved the VM to the recorded host", async () => {
       const [moved, other] = [await startVm(), await startVm()];
-      for (const id of [moved, other])
+      for (const id of [moved, other]) {
         await interrupt(id, interruptions["the new host's capacity"]);
+      }
       await cloud.placeVm(moved, target);
       await restart();
       await expectRunningOn(cloud, other, source);

@@ -70,8 +70,8 @@ describe("a preview that updates a guard", () => {
     });
     const update = step("update", service(1), service(2));
     const events = [unchangedComponent, update, step("update", guard([]), guard(["volume"]))];
-    const { disagreements } = buildEnginePreview("cloud", planFromEvents(update), events);
-    expect(disagreements).to.deep.equal([]);
+    const preview = buildEnginePreview("cloud", planFromEvents(update), events);
+    expect(preview).to.deep.include({ disagreements: [] });
   });
 });
 
