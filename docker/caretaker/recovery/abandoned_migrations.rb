@@ -16,10 +16,11 @@ module Recovery
 
     # Seconds in which oned handles a failed migration.
     TIMEOUT = 30
-    # Joins the running and unknown VMs with their last two history records.
+    # Joins the running and unknown VMs with their last two history records, if the older one is open. Once oned has closed that, it
+    # releases the source host's capacity, which a rollback wouldn't restore.
     TABLES = 'vm_pool vm JOIN history target ON target.vid = vm.oid AND target.seq = (SELECT MAX(seq) FROM history WHERE vid = vm.oid) ' \
              'JOIN history source ON source.vid = vm.oid AND source.seq = target.seq - 1 ' \
-             "WHERE vm.state = #{MachineState::ACTIVE} AND vm.lcm_state IN (#{ActiveState::RUNNING}, #{ActiveState::UNKNOWN})".freeze
+             "WHERE vm.state = #{MachineState::ACTIVE} AND vm.lcm_state IN (#{ActiveState::RUNNING}, #{ActiveState::UNKNOWN}) AND source.etime = 0".freeze
 
     # @param cloud [Cloud]
     def initialize(cloud)
@@ -29,7 +30,7 @@ module Recovery
     # Lists the running VMs whose previous history record is open, which is otherwise true only during a migration.
     # @return [Array<Integer>]
     def find_running
-      query("SELECT vm.oid AS id FROM #{TABLES} AND vm.lcm_state = #{ActiveState::RUNNING} AND source.etime = 0").map { |row| Integer(row.text) }
+      query("SELECT vm.oid AS id FROM #{TABLES} AND vm.lcm_state = #{ActiveState::RUNNING}").map { |row| Integer(row.text) }
     end
 
     # Rolls the VM's last migration back, unless it has started. The outcome is logged.
@@ -57,7 +58,7 @@ module Recovery
       @cloud.document('system.sqlquery', statement).xpath('RESULT/ROW')
     end
 
-    # Returns the VM's XML and the fields of its last two history records, or nil if the VM is in another state.
+    # Returns the VM's XML and the fields of its last two history records, or nil if `TABLES` doesn't select the VM.
     def read_rows(id)
       row = query("SELECT vm.body AS vm, source.body AS source, target.body AS target FROM #{TABLES} AND vm.oid = #{id}").first or return
       body, *records = row.element_children.map { |column| Base64.decode64(column.text) }
@@ -71,7 +72,7 @@ module Recovery
     # An administrator may have moved the VM to the recorded host, as `check` advises.
     def abandoned?(id, source, target)
       return false unless target['RSTIME'] == '0'
-      return source['ETIME'] == '0' if source['HID'] == target['HID']
+      return true if source['HID'] == target['HID']
 
       runs = Check::Hypervisors.runs?(target['HOSTNAME'], id)
       raise Problem, "#{target['HOSTNAME']} can't be asked whether it runs the VM: #{runs}" if runs.is_a?(String)

@@ -121,7 +121,7 @@ describe("a migration that oned records but never starts", function () {
       for (const vm of await cloud.listVms()) if (vm.host === source) await cloud.placeVm(vm.id);
       const state = "REPLACE(body, '<LCM_STATE>3<', '<LCM_STATE>16<')";
       await runSql(`UPDATE vm_pool SET lcm_state = 16, body = ${state} WHERE oid = ${id}`);
-      await interrupt(id, interruptions["the new host's capacity"]);
+      await interrupt(id, interruptions["the VM's new host"]);
       expect(await findVm(id)).to.include({ state: "3/16", host: target });
       const { code, stdout, stderr } = await frontEnd.exec("recovery", "dead", source);
       expect(code, stdout + stderr).to.equal(0);
