@@ -2,7 +2,7 @@
 # Notices a database that is older than the volume. A server's administrator may have restored it, another server may have taken over that lacks the
 # last changes, or somebody has put back one of the copies in `backups`. The cloud has gone on since, as after a restore of ours.
 
-load database/connection database/live database/older
+load database/connection database/live database/older runtime/replicas
 
 # The last number of each kind of object that oned has given away.
 readonly GIVEN=$HOME/.opennebula-kubernetes/given
@@ -48,7 +48,7 @@ begin_again() {
 
 # renew_live NUMBERS: of several replicas, the leader does it
 renew_live() {
-  [[ -e /run/one/members && ! -e /run/one/leader ]] || renew_now "$1"
+  ! is_leader || renew_now "$1"
 }
 
 # renew_now NUMBERS: through oned, so that all replicas get the same

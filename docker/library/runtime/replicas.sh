@@ -10,9 +10,9 @@ has_members() {
   ((REPLICAS > 1))
 }
 
-# is_leader: true if this pod is the leader, or the only one
+# is_leader: true if this pod is the leader, or the only one. SSH sessions have the members file instead of the pod's environment.
 is_leader() {
-  ! has_members || [[ -e /run/one/leader ]]
+  [[ -e /run/one/leader ]] || ! { has_members || [[ -e /run/one/members ]]; }
 }
 
 # is_first_pod: true if this is the only pod, or the pod with the ordinal 0
