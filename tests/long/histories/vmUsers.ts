@@ -93,6 +93,8 @@ export class VmUsers {
 
   private act({ id, state }: Vm, action: string, promised: Promised): Promise<void> {
     return this.attempt(id, promised, async () => {
+      // An earlier action's error would excuse the loss of this one.
+      await this.cloud.call("vm.update", id, 'ERROR=""', 1);
       await this.cloud.call("vm.action", action, id);
       // OpenNebula responds before it stores the action, which is lost if the leader fails in between.
       await eventually(`${action} has begun`, () => this.hasLeft(id, state), 10, 200);
