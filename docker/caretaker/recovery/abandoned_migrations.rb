@@ -77,6 +77,7 @@ module Recovery
       runs = Check::Hypervisors.runs?(target['HOSTNAME'], id)
       raise Problem, "#{target['HOSTNAME']} can't be asked whether it runs the VM: #{runs}" if runs.is_a?(String)
 
+      puts "VM #{id}: keeping the interrupted migration to #{target['HOSTNAME']}, because the VM runs there" if runs
       !runs
     end
 

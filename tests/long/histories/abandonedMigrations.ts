@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { eventually } from "../../support/image/docker";
-import { type Cloud, type Vm, running } from "./cloud";
+import { type Cloud, running } from "./cloud";
 
 /** Triggers that keep a database as it is when oned exits at one step of starting a migration. */
 export type Interruption = Readonly<Record<string, string>>;
@@ -18,28 +18,24 @@ export const interruptions = {
   "the new host's capacity": { vm: keepState },
 } as const satisfies Record<string, Interruption>;
 
-/** Runs SQL in every database of the front-end. */
-export type RunSql = (statements: string) => Promise<unknown>;
-
 /** Has oned migrate a VM while the triggers drop its later writes. The hosts don't move the VM. */
 export async function abandonMigration(
   cloud: Cloud,
-  runSql: RunSql,
   interruption: Interruption,
-  { id }: Vm,
+  id: number,
   target: string,
 ): Promise<void> {
   const triggers = Object.entries(interruption);
   const host = (await cloud.listHosts()).find(({ name }) => name === target);
   await cloud.setDriverResponses("migrate", "silence");
-  await runSql(
-    triggers.map(([name, text]) => `CREATE TRIGGER ${name} BEFORE UPDATE ${text};`).join(""),
-  );
+  for (const [name, text] of triggers) {
+    await cloud.runSql(`CREATE TRIGGER ${name} BEFORE UPDATE ${text}`);
+  }
   // The call fails if the VM can't be stored.
   await cloud.call("vm.migrate", id, host?.id ?? -1, true, false, -1, 0).catch(() => undefined);
   // Nothing shows when oned's life-cycle manager has made its dropped writes.
   await new Promise((resolve) => setTimeout(resolve, 3000));
-  await runSql(triggers.map(([name]) => `DROP TRIGGER ${name};`).join(""));
+  for (const [name] of triggers) await cloud.runSql(`DROP TRIGGER ${name}`);
   await cloud.setDriverResponses("migrate", "0");
   const query = `SELECT body FROM history WHERE vid = ${id} ORDER BY seq DESC LIMIT 1`;
   const [, record = ""] =
@@ -51,9 +47,9 @@ export async function abandonMigration(
 export async function expectRunningOn(cloud: Cloud, id: number, host: string): Promise<void> {
   const query = `SELECT COUNT(*) AS records FROM history WHERE vid = ${id} AND etime = 0`;
   await eventually(`VM ${id} runs on ${host}`, async () => {
-    const vm = (await cloud.listVms()).find((candidate) => candidate.id === id);
+    const vm = await cloud.getVm(id);
     const open = await cloud.call("system.sqlquery", query).catch(() => "");
-    return vm?.state === running && vm.host === host && open.includes("<records><![CDATA[1]]>");
+    return vm.state === running && vm.host === host && open.includes("<records><![CDATA[1]]>");
   });
   expect(await cloud.listMismatches()).to.deep.equal([]);
   for (const { id: hostId, name } of await cloud.listHosts()) {

@@ -55,6 +55,11 @@ export class Cloud {
     return callAsOneadmin(this.access, method, ...params);
   }
 
+  /** Runs an SQL statement through oned, so that every replica gets it. */
+  async runSql(statement: string): Promise<void> {
+    await this.call("system.sql", statement, false);
+  }
+
   /** Calls oned with retries, because a busy database or an election rejects calls for a while. */
   private async callWithRetries(method: string, ...params: readonly RpcValue[]): Promise<string> {
     for (let attempt = 1; attempt < 60; attempt++) {
@@ -142,6 +147,13 @@ export class Cloud {
       state: `${textAt(text, "STATE")}/${textAt(text, "LCM_STATE")}`,
       host: textAt(text.slice(text.indexOf("<HISTORY_RECORDS>")), "HOSTNAME"),
     }));
+  }
+
+  /** Returns a VM. Throws if it is terminated. */
+  async getVm(id: number): Promise<Vm> {
+    const vm = (await this.listVms()).find((candidate) => candidate.id === id);
+    if (vm === undefined) throw new Error(`VM ${id} doesn't exist`);
+    return vm;
   }
 
   /** Returns the host on which each VM really runs, by VM ID. A VM that runs twice has two. */

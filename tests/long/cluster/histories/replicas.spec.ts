@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import {
+  forceDeletionFault,
   type LeaderFault,
   listLeaderFaults,
   RaftCluster,
@@ -12,6 +13,11 @@ import { runJob } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { skipBecause } from "../../../support/mocha/skip";
 import { pickRandom } from "../../../support/util/random";
+import {
+  abandonMigration,
+  expectRunningOn,
+  interruptions,
+} from "../../histories/abandonedMigrations";
 import type { Cloud } from "../../histories/cloud";
 import { expectCheckFindsMisplacedVms } from "../../histories/misplacedVms";
 import { Operator } from "../../histories/operator";
@@ -85,6 +91,18 @@ describe("A simulated cloud with three replicas", function () {
     for (const id of [1, 2]) {
       expect(await cloud.call("datastore.info", id)).to.match(/<TOTAL_MB>[1-9]/);
     }
+  });
+
+  it("rolls back a migration that the previous leader recorded but never started", async () => {
+    const writers = new Writers(frontEnd, { prefix: "rollback" });
+    const id = await cloud.start("abandoned", "kvm0");
+    await expectRunningOn(cloud, id, "kvm0");
+    await abandonMigration(cloud, interruptions["the new host's capacity"], id, "kvm1");
+    await writers.start();
+    await zone.failLeader(forceDeletionFault, writers);
+    await writers.stop();
+    await writers.clean();
+    await expectRunningOn(cloud, id, "kvm0");
   });
 
   it("loses no acknowledged change and runs no VM twice", () =>

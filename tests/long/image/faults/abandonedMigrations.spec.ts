@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { BusyFrontEnd, type FrontEndOptions } from "../../../image/support/busyFrontEnd";
-import { mariaDbEnvironment, runSqlAsRoot, startMariaDb } from "../../../image/support/mariaDb";
+import { mariaDbEnvironment, startMariaDb } from "../../../image/support/mariaDb";
 import { eventually, requireDocker } from "../../../support/image/docker";
 import { getTestImage } from "../../../support/image/testImage";
 import { Cleanup } from "../../../support/mocha/cleanup";
@@ -11,7 +11,7 @@ import {
   type Interruption,
   interruptions,
 } from "../../histories/abandonedMigrations";
-import { type Cloud, running, type Vm } from "../../histories/cloud";
+import { type Cloud, running } from "../../histories/cloud";
 import { getSimulatedCloud, simulation } from "./simulation";
 
 // A failover needs a target host that responds, and a source host that does not.
@@ -36,31 +36,23 @@ describe("a migration that oned records but never starts", function () {
     after(() => remains.run());
   }
 
-  function runSql(statements: string): Promise<string> {
-    return frontEnd.server === undefined
-      ? frontEnd.pod.asRoot("sqlite3 -bail -cmd '.timeout 9000' /pod/data/home/one.db", statements)
-      : runSqlAsRoot(frontEnd.server, `USE opennebula; ${statements}`);
-  }
-
-  async function findVm(id: number): Promise<Vm> {
-    const vm = (await cloud.listVms()).find((candidate) => candidate.id === id);
-    if (vm === undefined) throw new Error(`VM ${id} doesn't exist`);
-    return vm;
-  }
-
   async function startVm(): Promise<number> {
     const id = await cloud.start(`vm${(count += 1)}`, source);
     await expectRunningOn(cloud, id, source);
     return id;
   }
 
-  async function interrupt(id: number, interruption: Interruption): Promise<void> {
-    await abandonMigration(cloud, runSql, interruption, await findVm(id), target);
+  function interrupt(id: number, interruption: Interruption): Promise<void> {
+    return abandonMigration(cloud, interruption, id, target);
   }
 
   async function restart(): Promise<void> {
     await frontEnd.down("killed");
     await frontEnd.up();
+  }
+
+  function waitForLog(text: string): Promise<void> {
+    return eventually(`oned logs "${text}"`, async () => (await frontEnd.readLog()).includes(text));
   }
 
   async function expectRollback(interruption: Interruption): Promise<void> {
@@ -90,14 +82,12 @@ describe("a migration that oned records but never starts", function () {
     }
 
     it("is kept if an administrator has moved the VM to the recorded host", async () => {
-      const [moved, other] = [await startVm(), await startVm()];
-      for (const id of [moved, other]) {
-        await interrupt(id, interruptions["the new host's capacity"]);
-      }
-      await cloud.placeVm(moved, target);
+      const id = await startVm();
+      await interrupt(id, interruptions["the new host's capacity"]);
+      await cloud.placeVm(id, target);
       await restart();
-      await expectRunningOn(cloud, other, source);
-      expect(await findVm(moved)).to.include({ state: running, host: target });
+      await waitForLog(`VM ${id}: keeping`);
+      expect(await cloud.getVm(id)).to.include({ state: running, host: target });
     });
 
     it("is rolled back once the VM is unlocked", async () => {
@@ -105,10 +95,8 @@ describe("a migration that oned records but never starts", function () {
       await interrupt(id, interruptions["the VM's new host"]);
       await cloud.call("vm.lock", id, 2, false);
       await restart();
-      await eventually("oned's log names the lock", async () =>
-        (await frontEnd.readLog()).includes(`onevm unlock ${id}`),
-      );
-      expect(await findVm(id)).to.include({ state: running, host: target });
+      await waitForLog(`onevm unlock ${id}`);
+      expect(await cloud.getVm(id)).to.include({ state: running, host: target });
       await cloud.call("vm.unlock", id);
       await expectRunningOn(cloud, id, source);
     });
@@ -120,9 +108,9 @@ describe("a migration that oned records but never starts", function () {
       await cloud.call("host.status", hostId, 1);
       for (const vm of await cloud.listVms()) if (vm.host === source) await cloud.placeVm(vm.id);
       const state = "REPLACE(body, '<LCM_STATE>3<', '<LCM_STATE>16<')";
-      await runSql(`UPDATE vm_pool SET lcm_state = 16, body = ${state} WHERE oid = ${id}`);
+      await cloud.runSql(`UPDATE vm_pool SET lcm_state = 16, body = ${state} WHERE oid = ${id}`);
       await interrupt(id, interruptions["the VM's new host"]);
-      expect(await findVm(id)).to.include({ state: "3/16", host: target });
+      expect(await cloud.getVm(id)).to.include({ state: "3/16", host: target });
       const { code, stdout, stderr } = await frontEnd.exec("recovery", "dead", source);
       expect(code, stdout + stderr).to.equal(0);
       await expectRunningOn(cloud, id, target);
