@@ -25,8 +25,8 @@ describe("image build verification", () => {
     [
       "a file of a gem",
       "packages",
-      // A build from source may take the json gem from Debian.
-      "cd /usr/share/one/gems/gems && rm json-*/lib/json/ext/generator/state.rb || rm *augeas-*/lib/augeas.rb",
+      // A build from source may take its gems from Debian.
+      "rm /usr/share/one/gems/gems/json-*/lib/json/ext/generator/state.rb || find /usr -name augeas.rb -delete",
       /json\/ext\/generator\/state|augeas/,
     ],
     ["a command", "packages", "rm /usr/bin/qemu-img", /the command qemu-img is missing/],
