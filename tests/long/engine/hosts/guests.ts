@@ -7,6 +7,8 @@ import type { KvmHost } from "../../cluster/faults/kvmHost";
 export type RunInPod = (script: string) => Promise<string>;
 
 const bridge = "guests";
+/** The LCM states BOOT_FAILURE and PROLOG_FAILURE. */
+const failedStates = ["36", "39"];
 
 /** VMs on a bridge of their host, by default with a OneGate token. */
 export class Guests {
@@ -36,12 +38,14 @@ export class Guests {
       /\d+/.exec(await this.run(`onevm create --name guest ${options} --hold`))?.[0],
     );
     await this.run(`onevm deploy ${id} ${hostName}`);
-    await eventually(
-      `VM ${id} runs`,
-      async () => (await this.read(id, "LCM_STATE")) === "3",
-      300,
-      250,
-    );
+    const isRunning = async (): Promise<boolean> => {
+      const state = await this.read(id, "LCM_STATE");
+      if (failedStates.includes(state)) {
+        throw new Error(`VM ${id} failed to start: ${await this.read(id, "USER_TEMPLATE/ERROR")}`);
+      }
+      return state === "3";
+    };
+    await eventually(`VM ${id} runs`, isRunning, 300, 250);
     return id;
   }
 
