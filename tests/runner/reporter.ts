@@ -34,6 +34,10 @@ class ResultsReporter extends Mocha.reporters.Spec {
       failed: failed + 1,
       failures: [...failures, `${title}\n${summarizeError(error)}`],
     }));
+    // Mocha lists the errors at the end, which a run that hits its time limit never reaches.
+    runner.on(constants.EVENT_TEST_FAIL, (_, error: Error) => {
+      process.stdout.write(`${summarizeError(error)}\n`);
+    });
     on(constants.EVENT_HOOK_END, () => ({}));
     runner.once(constants.EVENT_RUN_END, () => {
       if (file !== undefined) writeFileSync(file, JSON.stringify(bySpec));
