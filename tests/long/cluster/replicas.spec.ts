@@ -163,7 +163,8 @@ for (const [location, client] of Object.entries(clients)) {
         if (frontEnd.image.isStub) skipBecause(this, "the fake oned replicates nothing");
         const create = "oneuser create told$n told-the-truth >/dev/null && echo told$n || true";
         const leader = await waitForLeaderPod(frontEnd);
-        const creation = frontEnd.run(`for n in {1..40}; do ${create}; done`, leader);
+        // The oned container may restart when it loses the database, which would end the client.
+        const creation = frontEnd.run(`for n in {1..40}; do ${create}; done`, leader, "sshd");
         await eventually("some users are created", async () =>
           (await listUsers("one-0")).includes("told3"),
         );
