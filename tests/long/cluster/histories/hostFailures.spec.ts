@@ -165,7 +165,8 @@ describe("VM failover with failing simulated hosts", function () {
   it("never runs a VM twice and loses none", () =>
     runScenarios("deaths", 1, (chance) =>
       runScenario(chance).catch((error: unknown) => {
-        const log = watch.lines.filter((line) => !line.startsWith("EVENT ")).slice(-20);
+        // The lines for the recovery pod repeat every few seconds, and would hide the cause.
+        const log = watch.lines.filter((line) => !/^(EVENT|AWAKE|HOLDS) /.test(line)).slice(-40);
         throw new Error(`${String(error)}\n${log.join("\n")}`, { cause: error });
       }),
     ));
