@@ -24,6 +24,15 @@ class PowerTest < Minitest::Test
     assert_equal :ordered, switch_off(0.1, [true, true, false])
   end
 
+  # The watcher's host list can predate the first fencing test. An unverified device is blamed for every other host that fails meanwhile.
+  def test_a_concurrent_poll_without_the_uuid_keeps_the_device_verified
+    uuid = '00000000-0000-4000-8000-000000000007'
+    power = Recovery::Power.new(Struct.new(:off?, :uuid).new(true, uuid))
+    power.surely_off?(uuid)
+    refute power.surely_off?('')
+    assert power.certain
+  end
+
   private
 
   # What becomes of an order: nil if there was no need for one.

@@ -92,9 +92,10 @@ module Recovery
       !@since.nil?
     end
 
-    # True if the server with this UUID is off, whatever else anybody says. It asks once.
+    # True if the server with this UUID is off, whatever else anybody says. It asks once. A comparison without a UUID would reset `certain`
+    # for a failover that runs at the same time.
     def surely_off?(uuid)
-      off? && compare(uuid).nil? && @certain && steady?
+      off? && Identity.known?(uuid) && compare(uuid).nil? && @certain && steady?
     end
 
     # Reason why the power control can't be used for the host with this UUID; nil if it can.
