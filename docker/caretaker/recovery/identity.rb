@@ -14,7 +14,7 @@ module Recovery
 
       def known?(uuid)
         digits = digits(uuid)
-        digits.size == 32 && !NONE.match?(digits)
+        digits.size == 32 && orders(digits).none?(NONE)
       end
 
       # Some makers give several servers the same. It proves nothing then.

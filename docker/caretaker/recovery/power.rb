@@ -32,8 +32,6 @@ module Recovery
       kind && new(kind.new(settings), checked: settings.fetch('checkServer', true), place: Place.new(settings))
     end
 
-    # True if the controller has shown that it belongs to the host. Not every one knows that.
-    attr_reader :certain
     # The server that it switches, by its settings.
     attr_reader :place
     # When the server was last seen to get its power back, so that it began to boot; nil if that wasn't seen.
@@ -55,11 +53,17 @@ module Recovery
 
       off = off?
       compare(uuid)
-      raise Problem, UNTRIED if off && !@certain && @place && @place.digest != tried
-      return if off && stays_off?
+      raise Problem, UNTRIED if off && !verified?(uuid) && @place && @place.digest != tried
+      return if off && stays_off?(uuid)
 
       order = -> { await_off(problem { @control.switch_off }) }
       block_given? ? yield(order) : order.call
+    end
+
+    # True if the device has reported this server UUID. Not every device knows one. Concurrent callers can have different UUIDs for a host,
+    # so only the device's answer is stored.
+    def verified?(uuid)
+      Identity.known?(uuid) && Identity.same?(uuid, @reported_uuid)
     end
 
     # True if both name different outlets or systems of one device.
@@ -92,10 +96,9 @@ module Recovery
       !@since.nil?
     end
 
-    # True if the server with this UUID is off, whatever else anybody says. It asks once. A comparison without a UUID would reset `certain`
-    # for a failover that runs at the same time.
+    # True if the server with this UUID is off, whatever else anybody says. It asks once.
     def surely_off?(uuid)
-      off? && Identity.known?(uuid) && compare(uuid).nil? && @certain && steady?
+      off? && Identity.known?(uuid) && compare(uuid).nil? && verified?(uuid) && steady?(uuid)
     end
 
     # Reason why the power control can't be used for the host with this UUID; nil if it can.
@@ -123,16 +126,16 @@ module Recovery
       @control.denial.tap { |reason| @allowed = now unless reason }
     end
 
-    def stays_off?
-      until steady?
+    def stays_off?(uuid)
+      until steady?(uuid)
         sleep PAUSE
         return false unless off?
       end
       true
     end
 
-    def steady?
-      says_off? && @asked - @since >= (@certain && @awake&.call ? AWAKE : STEADY)
+    def steady?(uuid)
+      says_off? && @asked - @since >= (verified?(uuid) && @awake&.call ? AWAKE : STEADY)
     end
 
     # Some controllers give no answer, or a wrong one, while they switch.
@@ -159,8 +162,8 @@ module Recovery
 
     # Refuses a controller that shows another UUID than the host's.
     def compare(uuid)
-      @certain = @checked && Identity.known?(uuid) && Identity.known?(found = @control.uuid)
-      return refuse_shared unless @certain
+      found = (@reported_uuid = @control.uuid) if @checked && Identity.known?(uuid)
+      return refuse_shared unless Identity.known?(found)
       return if Identity.same?(uuid, found)
 
       raise Problem, "its fencing device #{FOREIGN}, with UUID #{found} instead of #{uuid}: correct the address in `powerControl`, or set " \

@@ -55,7 +55,7 @@ module Recovery
 
     # True if the proof is certainly that of this host.
     def certain?(host, proof = nil)
-      proof == OVER || @powers[host.name].certain
+      proof == OVER || @powers[host.name].verified?(host.uuid)
     end
 
     private

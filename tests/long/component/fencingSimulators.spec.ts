@@ -138,14 +138,23 @@ describe("fencing with third-party simulators", () => {
     it("powers off only the matching server, in either byte order of the GUID", async () => {
       const ipmi = startBmc(uuid);
       const other = 'power.switch_off("11111111-2222-3333-4444-555555555555")';
-      const calls = [other, "power.off?", `power.switch_off("${uuid}")`, "power.certain"];
+      const calls = [
+        other,
+        "power.off?",
+        `power.switch_off("${uuid}")`,
+        `power.verified?("${uuid}")`,
+      ];
       const [foreign, ...others] = await evaluate({ ipmi, ...credentials }, ...calls);
       expect(foreign).to.match(/^its fencing device is that of another server, with UUID 4445/);
       expect(others).to.deep.equal(["false", "nil", "true"]);
       const secondUuid = "00000000-0000-0000-0000-ac1f6b123456";
       const secondBmc = { ipmi: startBmc(secondUuid), ...credentials };
       expect(
-        await evaluate(secondBmc, `power.fault("${secondUuid}")`, "power.certain"),
+        await evaluate(
+          secondBmc,
+          `power.fault("${secondUuid}")`,
+          `power.verified?("${secondUuid}")`,
+        ),
       ).to.deep.equal(["nil", "true"]);
     });
   });
