@@ -58,12 +58,15 @@ export class BackupCloud {
   /** Runs `onevm` with these arguments, and waits until the VM is in a state. Throws if OpenNebula reports an error. */
   async change(id: number, args: string, state: keyof typeof states = "running"): Promise<void> {
     await this.run(`onevm ${args}`);
-    await this.runRuby(`loop do
+    const error = await this.runRuby(`loop do
       vm = cloud.show('vm', ${id})
-      abort File.read('/var/log/one/oned.log').lines.last(60).join if vm.at_xpath('USER_TEMPLATE/ERROR')
+      break puts vm.at_xpath('USER_TEMPLATE/ERROR').text if vm.at_xpath('USER_TEMPLATE/ERROR')
       break if %w[STATE LCM_STATE].map { |name| vm.at_xpath(name).text }.join('/') == '${states[state]}'
       sleep 2
     end`);
+    if (error === "") return;
+    const log = (await this.oned.log()).split("\n").slice(-60).join("\n");
+    throw new Error(`onevm ${args} failed: ${error}\n${log}`);
   }
 
   /**
