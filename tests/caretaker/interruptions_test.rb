@@ -6,7 +6,9 @@ require_relative '../fixtures/world/happenings'
 class InterruptionsTest < Minitest::Test
   STEP = Integer(ENV.fetch('STEP', 13))
   # Seconds for a recovery, and until the other hosts have room in a full cloud.
-  WHOLE, FULL = 60, 30
+  WHOLE, FULL = 75, 45
+  # Seconds in which a fast server boots.
+  BOOT = 30
   SILENT = 'Net::ReadTimeout'.freeze
   # Kilobytes of a host that has room for one more machine.
   LITTLE = 3 * 64 * 1024
@@ -23,10 +25,25 @@ class InterruptionsTest < Minitest::Test
     at_each_call { |_, done| done.call && raise(Oned::Silent, SILENT) }
   end
 
+  # The call takes as long as the host needs to boot. The host then restarts one of its VMs, and receives another one.
   def test_the_host_comes_back
     at_each_call do |_, done|
+      @world.pass(BOOT)
       @world.come_back(@host)
+      @lost.find { |guest| guest.host == @host.id && guest.places.empty? }&.then { |guest| @world.resume_guest(guest) }
       @world.notice
+      done.call
+    end
+  end
+
+  # The host boots and stays disabled, while its VMs wait for room on other hosts.
+  def test_a_user_resumes_a_waiting_vm_on_the_failed_host
+    at_each_call(full: true) do |_, done|
+      waiting = @lost.find { |guest| guest.host == @host.id && guest.sub == World::UNKNOWN }
+      if waiting && Simulated.now > @failed_at + BOOT
+        @host.on, @host.booted = true, Simulated.now
+        @world.resume_guest(waiting)
+      end
       done.call
     end
   end
@@ -75,6 +92,7 @@ class InterruptionsTest < Minitest::Test
     fill if full
     count = disturb(number) { |done| yield number, done }
     @world.power_off(@host, control: true)
+    @failed_at = Simulated.now
     capture_io { WHOLE.times { step(caretaker, count) } }
     raise "#{left.map(&:to_s).join(', ')}: they don't run" if left.any?
     raise "#{@ended.first} was started again" if @ended.flat_map(&:places).any?

@@ -59,7 +59,7 @@ module Recovery
       @connections, @merges = Connections.new(host.name), Merges.new(cloud)
       @arrivals = Arrivals.new(cloud, silent) { |id, unfit| another_host(id, unfit) }
       @tries, @taken, @starting, @moved, @held, @refused, @farewells = Hash.new(0), Hash.new(0), {}, {}, {}, {}, []
-      @unfit = Unfit.new
+      @unfit, @proven_at = Unfit.new, Float::INFINITY
     end
 
     # Asks the other hypervisors what runs there, so that they answer while the caller goes on.
@@ -70,6 +70,8 @@ module Recovery
     # Result for the machines, as a sentence; the block gets it too, each time that some have started. For so many seconds, the others
     # may wait until another host has room.
     def run(proof, patience: 0)
+      # Before any API call: one can take so long that the host boots and starts VMs, which must not fail over.
+      @dead_at, @proven_at = Time.now.to_i, now
       refuse_old_memory
       prepare
       @moved = @arrivals.take_over(@host.id) if @host.recovering?
@@ -103,7 +105,6 @@ module Recovery
     # OpenNebula takes notice of the farewell meanwhile.
     def leave_service(proof)
       say_farewell
-      @dead_at = Time.now.to_i
       @migrations = Migrations.new(@cloud, @host.id, @dead_at)
       Command.parallel([-> { disable(proof) }, -> { @connections.end_shared }, -> { @planned = plan }], &:call)
     end
@@ -145,6 +146,8 @@ module Recovery
       return if @farewells.any? && now < @farewells.last + PAUSE
 
       @farewells << now
+      # A VM that was running until this message may have started since the last query.
+      @sightings.expire if proof_expired?
       Farewell.tell(@host.id)
     end
 
@@ -189,8 +192,15 @@ module Recovery
 
     # What the other hypervisors say. One that doesn't answer is no reason to wait: OpenNebula has the machine on the dead host.
     def sightings
-      @sightings = Sightings.of_others(@cloud, @host, @silent) unless @sightings&.fresh?
-      @sightings
+      return @sightings if @sightings&.fresh?
+
+      @sightings = proof_expired? ? Sightings.of_all(@cloud, @host, -> { @silent.call - [@host.id] }) : Sightings.of_others(@cloud, @host, @silent)
+    end
+
+    # True once the failed host may have booted, so that it has to be queried too. `onevm resume` starts an unknown VM there without a
+    # history record.
+    def proof_expired?
+      now > @proven_at + Relocation::LATE
     end
 
     def start(machine, target)
@@ -220,7 +230,7 @@ module Recovery
       stuck = left.stuck.merge(left.moves.to_h { |machine, _| [machine, @held[machine.id] || @refused[machine.id] || "couldn't be started on another host"] })
       stuck.merge!(@moved.keys.select { |machine| missing.key?(machine.id) }.to_h { |machine| [machine, missing[machine.id]] })
       @moved.reject! { |machine, _| missing.key?(machine.id) }
-      @sightings.errors.each { |name, reason| puts "#{@host.name}: #{name} couldn't be queried for its VMs: #{reason}" }
+      @sightings.errors.except(@host.name).each { |name, reason| puts "#{@host.name}: #{name} couldn't be queried for its VMs: #{reason}" }
       stuck.each { |machine, reason| puts "#{@host.name}: #{machine} doesn't fail over: it #{reason}" }
       where = @moved.group_by { |_, target| target.name }.map { |target, pairs| "#{pairs.map { |machine, _| machine.name }.join(', ')} on #{target}" }
       here = stuck.keys.map(&:name).join(', ')

@@ -24,8 +24,13 @@ module Recovery
 
     # All but a dead host, and those that are silent now, are asked about its machines.
     def self.of_others(cloud, host, silent)
+      of_all(cloud, host, -> { silent.call | [host.id] })
+    end
+
+    # Queries every host but the `silent` ones for the VMs of `host`.
+    def self.of_all(cloud, host, silent)
       hosts = Host.all(cloud)
-      new(hosts, without: [host.id, *silent.call], machines: host.machines, silent: silent, disabled: hosts.select(&:disabled?).map(&:name))
+      new(hosts, without: silent.call, machines: host.machines, silent: silent, disabled: hosts.select(&:disabled?).map(&:name))
     end
 
     # Asks all hosts but those with these IDs, while the caller goes on. It asks declared ones too that OpenNebula lacks. MACHINES are numbers of those
@@ -46,6 +51,11 @@ module Recovery
     # Counted from the last answer. Otherwise one slow host would outdate all answers, and all would be asked again for each machine.
     def fresh?
       @completed.nil? || now - @completed < FRESH
+    end
+
+    # Makes `fresh?` false.
+    def expire
+      @completed = -Float::INFINITY
     end
 
     # Why hosts haven't answered in full, by name, as far as that is known by now.
