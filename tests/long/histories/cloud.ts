@@ -30,6 +30,7 @@ export interface Finding {
 export const running = "3/3";
 /** Host states. */
 const monitored = 2;
+export const disabled = 4;
 export const offline = 8;
 const shared = "NAME=shared\nTYPE=SYSTEM_DS\nTM_MAD=shared";
 

@@ -1,5 +1,6 @@
 import { closeSync, openSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import {
   coreServices,
@@ -13,7 +14,7 @@ import { forceDeletePod } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { sampleRandom } from "../../../support/util/random";
-import { Cloud, offline, running } from "../../histories/cloud";
+import { Cloud, disabled, offline, running } from "../../histories/cloud";
 import { type Outcome, runScenarios } from "../../histories/scenarioRunner";
 import { DiskMonitor } from "./diskMonitor";
 import {
@@ -182,6 +183,41 @@ describe("Real hypervisors that fail, with `recovery` enabled,", function () {
     const gateway = process.env["TESTBED_HOST_NET"]?.replace(/\d+\/\d+$/, "1");
     return [requireInitialized(frontEnd.address), gateway ?? getFirstNodeAddress()];
   }
+
+  async function reserveMemory(amount: string): Promise<void> {
+    for (const { id } of await cloud.listHosts()) {
+      await cloud.call("host.update", id, `RESERVED_MEM="${amount}"`, 1);
+    }
+  }
+
+  it("keep a VM that they run again after a reboot, while the failover waits for capacity", async () => {
+    // The VMs are placed round-robin, so these share a host.
+    const [kept, moved] = [await cloud.getVm(0), await cloud.getVm(hostCount)];
+    const server = requireInitialized(servers.get(kept.host));
+    const waitForHost = (state: number): Promise<void> => {
+      const hasState = async () =>
+        (await cloud.listHosts()).some((host) => host.name === kept.host && host.state === state);
+      return eventually(`${kept.host} is in the state ${state}`, hasState, 300);
+    };
+    const domain = await server.exec("virsh", "dumpxml", "--migratable", `one-${kept.id}`);
+    await reserveMemory("100%");
+    await server.powerOff();
+    await waitForHost(disabled);
+    // The failover relies on a server's boot taking 20 s, and these hosts boot faster.
+    await sleep(20_000);
+    await server.start();
+    // `onevm resume` would race with the failover, which closes the drivers' connections to this host.
+    await server.runAsRoot(`virsh create /dev/stdin <<'XML'\n${domain}\nXML`);
+    await reserveMemory("");
+
+    await waitForHost(offline);
+    expect((await cloud.getVm(kept.id)).host).to.equal(kept.host);
+    expect((await cloud.getVm(moved.id)).host).not.to.equal(kept.host);
+    await cloud.enable([kept.host]);
+    await settle([]);
+    expect(disks().shared, "VMs that ran twice").to.deep.equal([]);
+    expect(await cloud.runCheck(), "findings of `check`").to.deep.equal([]);
+  });
 
   it("never cause a split-brain on a disk", async () => {
     await runScenarios("faults", 3, runScenario);
