@@ -126,13 +126,13 @@ class RecoveriesTest < Minitest::Test
     end
   end
 
-  # The other one starts the machines of the dead host that it sees nowhere, some seconds before or after this one. At the very same moment,
+  # The other one starts the machines of the dead host that it sees nowhere, before this one queries the hosts or seconds later. In between,
   # neither would see what the other one does.
   def test_a_second_front_end_knows_the_same_hosts
     each_world do
       @world.power_off(@host)
       lost = @world.guests.select { |guest| guest.host == @host.id }
-      @world.after([@luck.rand, 6 + @luck.rand(60)].sample(random: @luck)) { lost.each { |guest| guest.places = [any_host.id] if guest.places.empty? } }
+      @world.after([0, 6 + @luck.rand(60)].sample(random: @luck)) { lost.each { |guest| guest.places = [any_host.id] if guest.places.empty? } }
       @caretaker.live(90)
       expect_all_but([])
     end
