@@ -39,11 +39,15 @@ class InterruptionsTest < Minitest::Test
   # The host boots and stays disabled, while its VMs wait for room on other hosts.
   def test_a_user_resumes_a_waiting_vm_on_the_failed_host
     at_each_call(full: true) do |_, done|
-      waiting = @lost.find { |guest| guest.host == @host.id && guest.sub == World::UNKNOWN }
-      if waiting && Simulated.now > @failed_at + BOOT
-        @host.on, @host.booted = true, Simulated.now
-        @world.resume_guest(waiting)
-      end
+      boot_with_waiting_vm
+      done.call
+    end
+  end
+
+  # Logins fail until the other hosts have had room for a while.
+  def test_the_failed_host_runs_a_vm_again_but_rejects_logins
+    at_each_call(full: true) do |_, done|
+      @host.locked_until = @failed_at + FULL + 15 if boot_with_waiting_vm
       done.call
     end
   end
@@ -74,6 +78,16 @@ class InterruptionsTest < Minitest::Test
   end
 
   private
+
+  # Returns true if the host has had time to boot, and one of its VMs hadn't failed over yet.
+  def boot_with_waiting_vm
+    waiting = @lost.find { |guest| guest.host == @host.id && guest.sub == World::UNKNOWN }
+    return false unless waiting && Simulated.now > @failed_at + BOOT
+
+    @host.on, @host.booted = true, Simulated.now
+    @world.resume_guest(waiting)
+    true
+  end
 
   # Yields the number of the call and what carries it out, in a new world for each.
   def at_each_call(full: false, &block)

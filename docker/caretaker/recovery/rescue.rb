@@ -59,7 +59,7 @@ module Recovery
       @connections, @merges = Connections.new(host.name), Merges.new(cloud)
       @arrivals = Arrivals.new(cloud, silent) { |id, unfit| another_host(id, unfit) }
       @tries, @taken, @starting, @moved, @held, @refused, @farewells = Hash.new(0), Hash.new(0), {}, {}, {}, {}, []
-      @unfit, @proven_at = Unfit.new, Float::INFINITY
+      @unfit, @proven_at, @query_errors = Unfit.new, Float::INFINITY, {}
     end
 
     # Asks the other hypervisors what runs there, so that they answer while the caller goes on.
@@ -68,7 +68,7 @@ module Recovery
     end
 
     # Result for the machines, as a sentence; the block gets it too, each time that some have started. For so many seconds, the others
-    # may wait until another host has room.
+    # may wait until another host has room, or until the failed host can be queried after a reboot.
     def run(proof, patience: 0)
       # Before any API call: one can take so long that the host boots and starts VMs, which must not fail over.
       @dead_at, @proven_at = Time.now.to_i, now
@@ -79,7 +79,7 @@ module Recovery
       began, told, text = now, -1, nil
       loop do
         left = move_all
-        waits = now < began + patience && left.homeless.any? && !back?
+        waits = now < began + patience && (left.homeless.any? || left.moves.each_key.any? { |machine| @query_errors[machine.id] }) && !back?
         missing = @arrivals.missing(@moved.keys.map(&:id), waits ? ROOM : Arrivals::PATIENCE)
         if @moved.size > told && (missing.empty? || !waits || now > began + Arrivals::PATIENCE)
           text, told = report(proof, left, missing), @moved.size
@@ -187,7 +187,19 @@ module Recovery
       # Nobody has to ask all hosts again and again until it has ended.
       return false if @merges.merging?(machine)
 
-      (@held[machine.id] = sightings.obstacle(machine) || @migrations.obstacle(machine) || @merges.obstacle(machine, target.name, sightings)).nil?
+      @held[machine.id] = find_sighting(machine) || @migrations.obstacle(machine) || @merges.obstacle(machine, target.name, sightings)
+      @held[machine.id].nil?
+    end
+
+    # Why the VM runs or may run already. The failed host's error counts too: if it accepts connections, it has booted.
+    def find_sighting(machine)
+      current = sightings
+      error = current.query_error(@host.name)
+      puts "#{@host.name}: #{machine} waits, because the host accepts connections but can't be queried: #{error}" if error && !@query_errors[machine.id]
+      @query_errors[machine.id] = error
+      return current.obstacle(machine) unless error
+
+      "may be running on #{@host.name} again, which can't be queried: power the host off and run `npx opennebula-kubernetes hypervisors dead #{@host.name}`"
     end
 
     # What the other hypervisors say. One that doesn't answer is no reason to wait: OpenNebula has the machine on the dead host.

@@ -41,7 +41,7 @@ module Recovery
       offline = hosts.select(&:offline?).map(&:name)
       @names, @found, @silent, @ids = names, {}, silent, hosts.to_h { |host| [host.name, host.id] }
       @machines, @asked, @disabled = machines, names - offline, disabled
-      @whole, @wholes, @storages, @errors = {}, Queue.new, {}, {}
+      @whole, @wholes, @storages, @errors, @unreachable = {}, Queue.new, {}, {}, []
       @asking = Thread.new do
         Command.parallel(names, at_once: AT_ONCE) { |name| @found[name] = ask(name, offline.include?(name)) }
         @completed ||= now
@@ -61,6 +61,11 @@ module Recovery
     # Why hosts haven't answered in full, by name, as far as that is known by now.
     def errors
       @errors.dup
+    end
+
+    # Why a disabled host that accepts connections hasn't listed its VMs. Nil if it has listed them, is unreachable, or wasn't queried.
+    def query_error(name)
+      @errors[name] unless answers.key?(name) || @unreachable.include?(name)
     end
 
     # Reason why the machine must not start; nil if nobody has seen it.
@@ -144,6 +149,7 @@ module Recovery
     end
 
     def give_up(name)
+      @unreachable << name
       @wholes << [name, nil]
       nil
     end

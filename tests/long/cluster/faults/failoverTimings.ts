@@ -8,6 +8,12 @@ export interface FailoverTiming {
   readonly wrote: number;
 }
 
+/** Reads the log of the recovery pod, with timestamps. */
+export function readRecoveryLog(namespace: string): Promise<string> {
+  const pod = "app.kubernetes.io/component=recovery";
+  return kubectl(["logs", "-n", namespace, "-l", pod, "--timestamps", "--tail=-1"]);
+}
+
 /** Reads the timing of a host's last failover from the log of the recovery pod, for each of its VMs. */
 export async function readFailoverTimings(
   namespace: string,
@@ -15,8 +21,7 @@ export async function readFailoverTimings(
   since: number,
   wrote: ReadonlyMap<number, number>,
 ): Promise<FailoverTiming[]> {
-  const pod = "app.kubernetes.io/component=recovery";
-  const log = await kubectl(["logs", "-n", namespace, "-l", pod, "--timestamps", "--tail=-1"]);
+  const log = await readRecoveryLog(namespace);
   const lines = log.split("\n").filter((line) => line.includes(`: ${host}: `));
   const after = (text: string): number => {
     const line = lines.filter((line) => line.includes(text)).at(-1);

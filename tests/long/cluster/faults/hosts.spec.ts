@@ -22,6 +22,7 @@ import {
   formatTiming,
   type FailoverTiming,
   readFailoverTimings,
+  readRecoveryLog,
 } from "./failoverTimings";
 import { FakeBmc, waitForFencingTests } from "./fakeBmc";
 import { injectHostFault, type InjectedFault } from "./hostFaults";
@@ -208,7 +209,12 @@ describe("Real hypervisors that fail, with `recovery` enabled,", function () {
     await server.start();
     // `onevm resume` would race with the failover, which closes the drivers' connections to this host.
     await server.runAsRoot(`virsh create /dev/stdin <<'XML'\n${domain}\nXML`);
+    await server.runAsRoot("echo 'exit 1' >~oneadmin/.bashrc");
     await reserveMemory("");
+    const isHeld = async () =>
+      (await readRecoveryLog(frontEnd.namespace)).includes("connections but can't be queried");
+    await eventually("the failover waits for a host that rejects its query", isHeld, 60);
+    await server.runAsRoot("rm ~oneadmin/.bashrc");
 
     await waitForHost(offline);
     expect((await cloud.getVm(kept.id)).host).to.equal(kept.host);
