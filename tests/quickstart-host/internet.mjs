@@ -1,9 +1,11 @@
 // Serves the three sites that `quickstart` uses: the k3s installer, OpenNebula's package repository and its marketplace.
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { get } from "node:http";
-import { createServer } from "node:https";
+import { get as getHttp } from "node:http";
+import { createServer, get as getHttps } from "node:https";
 
+const repository = process.env.PACKAGE_REPOSITORY;
+const get = repository.startsWith("https:") ? getHttps : getHttp;
 const disk = readFileSync("/srv/guest.qcow2");
 const md5 = createHash("md5").update(disk).digest("hex");
 const appliances = JSON.parse(readFileSync("/srv/catalog.json", "utf8")).map((app, index) => ({
@@ -21,7 +23,7 @@ const sites = {
   "marketplace.opennebula.io": ({ url }, response) =>
     response.end(url.includes("/download/") ? disk : JSON.stringify({ appliances })),
   "downloads.opennebula.io": ({ url }, response) =>
-    get(process.env.PACKAGE_REPOSITORY + url.replace(/^\/repo/, ""), (answer) =>
+    get(repository + url.replace(/^\/repo/, ""), (answer) =>
       answer.pipe(response.writeHead(answer.statusCode, answer.headers)),
     ).on("error", () => response.writeHead(502).end()),
 };

@@ -48,12 +48,14 @@ export class QuickstartHost {
       `${await saveImages(image, tempDir)}:/srv/images.tar`,
       ...shared.map((directory) => `${directory}:${directory}`),
     ];
+    // A stand-in for the site of the configured repository would forward requests to itself.
+    const simulatedSites = sites.filter((site) => site !== new URL(repository).hostname);
     await docker([
       ...["run", "--detach", "--name", this.name, "--hostname", "box", "--cgroupns", "private"],
       ...["--tmpfs", "/run:exec", "--tmpfs", "/run/lock", "--device", "/dev/net/tun"],
       ...["--security-opt", "seccomp=unconfined", "--security-opt", "apparmor=unconfined"],
       ...capabilities.flatMap((capability) => ["--cap-add", capability]),
-      ...sites.flatMap((site) => ["--add-host", `${site}:192.0.2.1`]),
+      ...simulatedSites.flatMap((site) => ["--add-host", `${site}:192.0.2.1`]),
       ...mounts.flatMap((mount) => ["--volume", `${mount}:ro`]),
       ...["--env", `PACKAGE_REPOSITORY=${repository}`, hostImage],
     ]);

@@ -1,5 +1,6 @@
 import { once } from "node:events";
-import { createServer, get, type RequestListener, type Server } from "node:http";
+import { createServer, get as getHttp, type RequestListener, type Server } from "node:http";
+import { get as getHttps } from "node:https";
 import type { AddressInfo } from "node:net";
 import { closeServer } from "./fakeHttpServer";
 
@@ -73,6 +74,7 @@ export class PrivateRepository {
   }
 
   private readonly forward: RequestListener = ({ url = "" }, response) => {
+    const get = this.upstream.startsWith("https:") ? getHttps : getHttp;
     get(this.upstream + url.replace(/^\/repo/, ""), (answer) => {
       answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
     }).on("error", () => response.destroy());
