@@ -55,7 +55,7 @@ export class Operator {
     for (const _ of ["where it ran", "where it should"]) {
       for (const { id, kind } of await this.cloud.runCheck()) {
         const machine = Number(/\d+$/.exec(id)?.[0]);
-        if (kind === "not-running") await this.powerOff(machine);
+        if (kind === "not-running") await this.unlockAndRun("poweroff-hard", machine);
         else if (kind !== "left-off") await this.cloud.placeVm(machine);
       }
       await this.settle();
@@ -66,15 +66,15 @@ export class Operator {
   /** Resumes all VMs that are powered off. */
   private async resume(): Promise<void> {
     for (const { id, state } of await this.cloud.listVms()) {
-      if (state === poweredOff) await this.cloud.call("vm.action", "resume", id);
+      if (state === poweredOff) await this.unlockAndRun("resume", id);
     }
     await this.settle();
   }
 
-  private async powerOff(id: number): Promise<void> {
-    // `check` has locked the VM if it also found it on another host.
+  /** The automatic check locks a VM that runs on another host, and the lock remains when the VM is powered off. */
+  private async unlockAndRun(action: string, id: number): Promise<void> {
     await this.cloud.call("vm.unlock", id);
-    await this.cloud.call("vm.action", "poweroff-hard", id);
+    await this.cloud.call("vm.action", action, id);
   }
 
   private async recoverIfStuck({ id, state, host }: Vm, actualHost: string): Promise<void> {
