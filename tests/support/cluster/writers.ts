@@ -99,7 +99,9 @@ export class Writers {
   advance(count: number): Promise<void> {
     const goal = this.acknowledged.length + count;
     const isReached = (): Promise<boolean> => Promise.resolve(this.acknowledged.length >= goal);
-    return eventually("writes are acknowledged", isReached, 120, 50);
+    return eventually("writes are acknowledged", isReached, 120, 50).catch((error: unknown) => {
+      throw new Error(`${String(error)}. Last failed write: ${this.lastError}`, { cause: error });
+    });
   }
 
   /** Stops writing and waits for the calls in flight. */
