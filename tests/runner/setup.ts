@@ -1,5 +1,6 @@
 // Isolates specs from the developer's environment, also in a plain `mocha` run, and from each other.
 import { createRequire } from "node:module";
+import { config } from "chai";
 import { isolatedVariable, isolateEnvironment } from "./environment";
 
 if (process.env[isolatedVariable] === undefined) {
@@ -9,6 +10,9 @@ if (process.env[isolatedVariable] === undefined) {
   Object.assign(process.env, env);
   process.umask(0o022);
 }
+
+// The summary of a run has an error's message without its diff, where "[ Array(4) ]" would hide the cause.
+config.truncateThreshold = 0;
 
 export const mochaHooks = {
   // In parallel mode, Mocha calls this once per spec file. A mocked preview would otherwise outlast its file.
