@@ -65,10 +65,11 @@ export class BusyFrontEnd {
     await pod.create(options.image ?? image.reference, megabytes);
     await pod.write("repository-secrets/password", "a-password-of-the-repository");
     const server = await database?.start(pod);
-    // The interval is short so that every fault interrupts a write.
+    // The interval is short so that every fault interrupts a write. The timeout is long because oned still executes
+    // abandoned calls: on a slow disk, they would pile up until every call times out.
     const writers = new Writers(
       { address: await pod.address(), password: pod.password },
-      { prefix: "user", interval: 50 },
+      { prefix: "user", interval: 50, timeout: 60 },
     );
     const environment = { ...options.environment, ...database?.environment };
     const frontEnd = new BusyFrontEnd(pod, image, server, writers, environment);
@@ -141,6 +142,15 @@ export class BusyFrontEnd {
   /** Returns the log of oned's container. */
   async readLog(): Promise<string> {
     return (await this.oned?.log()) ?? "";
+  }
+
+  /** Waits until oned has acknowledged `count` more writes. Otherwise throws, with oned's state and the end of its log. */
+  async waitForWrites(count: number): Promise<void> {
+    await this.writers.advance(count).catch(async (error: unknown) => {
+      const state = (await this.isUp()) ? "is running" : "has exited";
+      const log = (await this.readLog()).trim().split("\n").slice(-6).join("\n");
+      throw new Error(`${String(error)}\noned ${state}:\n${log}`, { cause: error });
+    });
   }
 
   /** Runs an entrypoint command in oned's container. */

@@ -55,6 +55,8 @@ interface WriterOptions {
   readonly prefix?: string;
   /** Milliseconds between the calls of `start`. Each writes four log records, which a returning replica has to catch up on. */
   readonly interval?: number;
+  /** Seconds after which a call of `start` is abandoned. Default: 2, because calls to a lost node never end. */
+  readonly timeout?: number;
   readonly timeline?: Timeline;
 }
 
@@ -82,7 +84,7 @@ export class Writers {
   /** Starts creating users, with a few calls in flight at most, and waits for the first acknowledgement. */
   async start(): Promise<void> {
     this.timer = setInterval(() => {
-      if (this.calls.size < maxCalls) this.track(this.write("user", 2));
+      if (this.calls.size < maxCalls) this.track(this.write("user", this.options.timeout ?? 2));
     }, this.options.interval ?? 500);
     await this.advance(1);
   }

@@ -31,7 +31,7 @@ for (const [database, options] of Object.entries(databases)) {
       for (const { name, inject } of sampleRandom(faults, faults.length, chance)) {
         process.stdout.write(`${name}\n`);
         await inject(frontEnd, chance());
-        await frontEnd.writers.advance(5);
+        await frontEnd.waitForWrites(5);
         expect(await frontEnd.writers.findLost(), name).to.deep.equal([]);
       }
       return { faults: faults.length };

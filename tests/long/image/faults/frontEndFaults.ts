@@ -86,7 +86,7 @@ export const frontEndFaults: readonly FrontEndFault[] = [
       const { writers } = frontEnd;
       const backedUpWrites = writers.acknowledged.length;
       await frontEnd.backUp();
-      await writers.advance(3);
+      await frontEnd.waitForWrites(3);
       await frontEnd.down("killed");
       await writers.stop();
       await frontEnd.loseVolume();

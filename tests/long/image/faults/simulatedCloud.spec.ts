@@ -154,7 +154,7 @@ describe("simulated cloud under random upgrades, restores and faults", function 
     const operator = new Operator(cloud);
     if (!name.includes("restored")) owners.start();
     await run(chance);
-    await frontEnd.writers.advance(5);
+    await frontEnd.waitForWrites(5);
     await owners.stop();
     await operator.settle();
     expect(await frontEnd.writers.findLost()).to.deep.equal([]);
