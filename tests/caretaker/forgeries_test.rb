@@ -25,10 +25,11 @@ class StoredValuesTest < Minitest::Test
     assert_equal [{ 'ARCH' => 'x86_64' }, []], [@oned.objects['host'][0].template, find_forgeries]
   end
 
-  def test_trusted_attributes_and_those_of_a_running_failover_are_not_reported
+  def test_trusted_attributes_and_those_of_vm_failover_are_not_reported
     @cloud.update('cluster', 0, 'TRUSTED_HOST_ATTRIBUTES' => 'raw, emulator')
     assert_match(/: RECOVERY_LEASE\.\z/, find_forgeries.first.sentence)
-    Lock.hold('recovery', '') { assert_empty find_forgeries }
+    Recovery::Marker.set(@cloud)
+    assert_empty find_forgeries
   end
 
   def test_an_invalid_deploy_id_is_a_danger_and_is_not_printed

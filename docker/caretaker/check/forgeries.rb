@@ -1,5 +1,5 @@
 require_relative '../monitoring/attributes'
-require_relative '../runtime/lock'
+require_relative '../recovery/marker'
 require_relative 'rule'
 
 module Check
@@ -21,8 +21,8 @@ module Check
     private
 
     def find_host_attributes
-      # While VM failover runs, it rewrites its attributes from what the hosts answer over SSH.
-      names = Monitoring::Attributes::DOMAIN + (Lock.held?('recovery') ? [] : Monitoring::Attributes::FENCING)
+      # Once VM failover has started, it rewrites its attributes from what the hosts answer over SSH.
+      names = Monitoring::Attributes::DOMAIN + (Recovery::Marker.set?(@cloud) ? [] : Monitoring::Attributes::FENCING)
       trusted = @cloud.list('cluster').to_h { |cluster| [read(cluster, 'ID'), read(cluster, "TEMPLATE/#{TRUSTED}").upcase.scan(/\w+/)] }
       @cloud.list('host').filter_map do |host|
         found = (names - trusted.fetch(read(host, 'CLUSTER_ID'), [])).reject { |name| read(host, "TEMPLATE/#{name}").empty? }

@@ -3,6 +3,7 @@ require_relative '../runtime/lock'
 require_relative 'devices'
 require_relative 'drill'
 require_relative 'forecasts'
+require_relative 'marker'
 require_relative 'person'
 require_relative 'plan'
 require_relative 'restarts'
@@ -49,6 +50,7 @@ module Recovery
       News.one_line_each($stdout)
       puts "monitoring the hosts: the VMs of a host fail over when it has been unresponsive for #{plan.after.to_i} s and is confirmed fenced"
       declare(plan.names)
+      beside { Marker.set(Cloud.new(@oned)) }
       apart, leases = Apart.new(plan.powers), Leases.new(@oned)
       beside(CALM) { plan.lease? ? leases.keep : (sleep(Leases::PAUSE) until leases.give_back.empty?) }
       # Name servers may be away when a host is dead.

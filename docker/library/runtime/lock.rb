@@ -30,13 +30,6 @@ module Lock
       yield
     end
 
-    # Returns true if a process holds the lock of this name.
-    def held?(name)
-      File.open("/run/one/#{name}.lock") { |lock| !lock.flock(File::LOCK_SH | File::LOCK_NB) }
-    rescue Errno::ENOENT
-      false
-    end
-
     private
 
     # The locked file.

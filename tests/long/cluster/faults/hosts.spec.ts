@@ -10,7 +10,7 @@ import {
 import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
 import { getWorkstationAddress, getFirstNodeAddress } from "../../../support/hosts/testbed";
 import { eventually } from "../../../support/image/docker";
-import { forceDeletePod } from "../../../support/kubernetes/kubectl";
+import { forceDeletePod, kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { sampleRandom } from "../../../support/util/random";
@@ -228,5 +228,13 @@ describe("Real hypervisors that fail, with `recovery` enabled,", function () {
   it("never cause a split-brain on a disk", async () => {
     await runScenarios("faults", 3, runScenario);
     process.stdout.write(summarizeTimings(timings));
+  });
+
+  it("aren't reported as compromised while the recovery pod is down", async () => {
+    const namespace = ["-n", frontEnd.namespace];
+    const deployment = (await kubectl(["get", "deployments", "-o", "name", ...namespace])).trim();
+    await kubectl(["delete", deployment, "--cascade=foreground", ...namespace]);
+    await frontEnd.run("flock /run/one/recovery.lock true", await waitForLeaderPod(frontEnd));
+    expect(await cloud.runCheck(), "findings of `check`").to.deep.equal([]);
   });
 });
