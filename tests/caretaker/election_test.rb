@@ -200,6 +200,15 @@ class WriteGuardTest < Minitest::Test
     assert_empty @zone.actions
   end
 
+  def test_keeps_leading_in_a_stopping_pod_without_asking_kubernetes
+    FileUtils.mkdir_p(File.dirname(Raft::WriteGuard::LEAVING_FILE))
+    FileUtils.touch(Raft::WriteGuard::LEAVING_FILE)
+    run_for(9, guard({ 0 => :down, 2 => :down }), leader(10, commit: 9))
+    assert_empty @zone.actions
+  ensure
+    FileUtils.rm_f(Raft::WriteGuard::LEAVING_FILE)
+  end
+
   def test_takes_commits_as_proof_of_a_quorum_under_load
     index = 9
     run_for(30, guard({ 0 => :slow, 2 => :slow })) { leader((index += 1) + 3, commit: index) }

@@ -1,3 +1,4 @@
+require 'minitest/mock'
 require_relative 'support'
 Image.load('raft/database_epoch', 'raft/leave')
 
@@ -42,9 +43,9 @@ class ZoneTest < Minitest::Test
     states.each { |status| @epoch.update(status) }
   end
 
-  def leaves?(status)
+  def leaves?(status, latest: status)
     FileUtils.rm_f("#{Raft::Leave::FOLDER}/left")
-    capture_io { @leave.step(status) }
+    Raft::Status.stub(:of, latest) { capture_io { @leave.step(status) } }
     File.exist?("#{Raft::Leave::FOLDER}/left")
   end
 
@@ -78,6 +79,35 @@ class ZoneTest < Minitest::Test
     @cluster.stopped = true
     refute leaves?(CANDIDATE)
     refute_path_exists Raft::Leave::COMPLETE
+  end
+
+  def test_a_leader_without_quorum_leaves_once_the_first_pod_has_its_write_in_flight
+    leader = Raft::Status.new(3, 4, 10, 9, 4)
+    @cluster.stopped = true
+    play(1, leader, others: { 0 => FOLLOWER })
+    refute leaves?(leader), 'the first pod lacks the record'
+    play(1, leader, others: { 0 => Raft::Status.new(2, 4, 10, 9, 3) })
+    refute leaves?(leader), "the first pod has a former leader's record at that index"
+    play(1, leader, others: { 0 => Raft::Status.new(2, 4, 10, 9, 4) })
+    assert leaves?(leader)
+    assert_equal '12ab 10', @cluster.record['complete']
+  end
+
+  def test_a_leader_waits_for_a_record_that_the_others_committed_just_before_they_stopped
+    @cluster.stopped = true
+    play(1, LEADER, others: { 0 => FOLLOWER })
+    refute leaves?(LEADER, latest: Raft::Status.new(3, 4, 10, 10, 4))
+    assert_nil @cluster.record['complete']
+  end
+
+  def test_a_follower_stays_while_the_first_pod_may_have_missed_an_election
+    @cluster.record.update('led' => '12ab')
+    [nil, Raft::Status.new(3, 3, 7, 7, 3)].each do |first|
+      play(2, FOLLOWER, others: { 0 => first, 1 => LEADER })
+      refute leaves?(FOLLOWER)
+    end
+    play(2, FOLLOWER, others: { 0 => FOLLOWER, 1 => LEADER })
+    assert leaves?(FOLLOWER)
   end
 
   def test_the_first_pod_tells_the_others_that_it_may_go_on_alone

@@ -49,7 +49,13 @@ module Raft
       return (seeded? && others_stopped? && note) || (status && has_all?(status)) if @members.own.zero?
       return false if status.nil?
 
-      status.leads? ? others_stopped? && first_has_all?(status) : @members.statuses.values.compact.any?(&:leads?) || never_led?
+      status.leads? ? others_stopped? && first_has_all? : first_in_term?(status) || never_led?
+    end
+
+    # A first pod that missed an election may still believe that it leads, and would go on alone once the followers have stopped.
+    def first_in_term?(status)
+      statuses = @members.statuses
+      statuses[0] && statuses[0].term >= status.term && statuses.values.compact.any?(&:leads?)
     end
 
     # Without a leader there was no write, so the database that the first pod has made is still the newest one.
@@ -67,10 +73,13 @@ module Raft
       others.count { |each| @cluster.stopped?(@members.pod(each)) } >= others.size
     end
 
-    # The leader's view of the first pod, which it notes in the ConfigMap.
-    def first_has_all?(status)
+    # The leader's view of the first pod, which it notes in the ConfigMap. It compares logs, not commits: two of five replicas can't
+    # commit a write in flight. Its own status must be newer than the others' stop, or it could miss their last commit.
+    def first_has_all?
+      status = Status.of('127.0.0.1')
       first = @members.statuses[0]
-      return false unless first&.follows? && first.term == status.term && first.commit >= status.index
+      return false unless status&.leads? && first&.follows? && first.term == status.term
+      return false unless first.last_term == status.last_term && first.index >= status.index
 
       @cluster.record.update('complete' => "#{@epoch.current} #{status.index}")
       true

@@ -73,6 +73,7 @@ module Raft
     if leave.asked?
       handover.perform(status)
       label.drop
+      empty_record.update(status)
       leave.step(status)
     elsif checks.all? { |check| check.update(status) }
       label.update(status)

@@ -18,6 +18,8 @@ module Raft
     STALL_TIMEOUT = 5
     # Seconds for the other followers to commit what a reset has skipped. The replica that asked for the reset waits for 3 s.
     RESET_TIMEOUT = 2.5
+    # Exists once Kubernetes has asked this pod to stop.
+    LEAVING_FILE = '/run/one/raft/leaving'.freeze
 
     # @return [Symbol, nil] :no_quorum or :commit_stalled while the leader can't commit writes
     attr_reader :problem
@@ -100,8 +102,11 @@ module Raft
       Thread.new { report(message) }
     end
 
-    # The first pod may go on alone only if it led in the last term (Leave). The Kubernetes API may be lost with the quorum.
+    # Leave needs this leader, and the remaining replicas may be too few to elect another. The Kubernetes API may be slow, or lost
+    # with the quorum, but a leader that is asked to stop stays only on a scale-down.
     def scaling_to_one?
+      return true if File.exist?(LEAVING_FILE)
+
       request = Thread.new do
         @cluster.replicas == 1
       rescue Cluster::Refused

@@ -1,18 +1,25 @@
 import { expect } from "chai";
 import { median, quantile } from "simple-statistics";
 import {
+  forceDeletionFault,
   type LeaderFault,
   listLeaderFaults,
   type FailoverTimes,
   RaftCluster,
 } from "../../support/cluster/leaderFailover";
-import { coreServices, lowCpuServices, quickStart } from "../../support/cluster/replicaSettings";
+import {
+  coreServices,
+  lowCpuServices,
+  quickStart,
+  waitForLeaderPod,
+} from "../../support/cluster/replicaSettings";
 import { ReplicationTraffic } from "../../support/cluster/replicationTraffic";
 import { Writers } from "../../support/cluster/writers";
 import { EngineProject } from "../../support/engine/engineProject";
 import { readLoadBalancerIp } from "../../support/engine/planEffects";
 import { getConfiguredRepository } from "../../support/image/packageRepository";
 import { getImageForVersion } from "../../support/image/testImage";
+import { readJsonPath } from "../../support/kubernetes/kubectl";
 import { skipBecause } from "../../support/mocha/skip";
 
 const name = "zone-test";
@@ -117,12 +124,27 @@ describe("lifecycle of a front-end with several replicas", function () {
     await traffic.waitUntilEncrypted();
   });
 
-  it("scales up to five replicas, and down to one", async () => {
+  it("scales up to five replicas", async () => {
     await project.configure({ replicas: "5" });
     await update("3 -> 5");
     await traffic.waitUntilEncrypted();
+  });
+
+  // The leader and the first pod are the last to stop, and two of five replicas can't commit.
+  it("scales down to one replica while another pod leads, with a write in flight", async () => {
+    await whileWriting("leader change", async (writers) => {
+      while ((await waitForLeaderPod({ namespace: name })) === `${name}-0`) {
+        await zone.failLeader(forceDeletionFault, writers);
+      }
+    });
+    // The Service stops routing to the leader before it loses its quorum, so these writers bypass it.
+    const leader = await waitForLeaderPod({ namespace: name });
+    const leaderAddress = await readJsonPath("{.status.podIP}", "pod", "-n", name, leader);
+    const direct = new Writers({ address: leaderAddress, password }, { prefix: "direct" });
     await project.configure({ replicas: "1" });
-    await update("5 -> 1");
+    await direct.start();
+    await update("5 -> 1").finally(() => direct.stop());
+    expect(await direct.findLost(address)).to.deep.equal([]);
   });
 
   it("keeps every write after `destroy` and `up`", async () => {
