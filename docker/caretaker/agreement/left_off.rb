@@ -14,7 +14,7 @@ module Agreement
     def self.numbers(cloud, compared, dead)
       found = compared.fetch('findings', []).group_by { |finding| finding['kind'] }
       missing, elsewhere = %w[not-running running-elsewhere].map { |kind| found.fetch(kind, []).map { |finding| finding.dig('machine', 'id') } }
-      backup = cloud.show('cluster', Reality::CLUSTER).at_xpath("TEMPLATE/#{Reality::MARK}")&.text.to_i
+      backup = Reality.attribute(cloud, Reality::MARK).to_i
       machines = Placement::Machine.all(cloud).select do |machine|
         # OpenNebula may have noticed it first.
         missing.include?(machine.id) || machine.fell?(backup) || (dead.include?(machine.host_name) && machine.active?)

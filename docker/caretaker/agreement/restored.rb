@@ -115,7 +115,7 @@ module Agreement
     end
 
     def attribute(name)
-      @cloud.show('cluster', Reality::CLUSTER).at_xpath("TEMPLATE/#{name}")&.text.to_s
+      Reality.attribute(@cloud, name)
     end
 
     # Reasons by name: hosts that haven't answered, and those that came after the backup. Of hosts with other drivers, nobody can compare anything.

@@ -15,7 +15,7 @@ module Recovery
 
     # @return [Hash{String => String}]
     def load
-      text = @cloud.show('cluster', Reality::CLUSTER).at_xpath("TEMPLATE/#{@attribute}")&.text.to_s
+      text = Reality.attribute(@cloud, @attribute)
       # OpenNebula allows neither separator in a name.
       @stored = text.scan(/([^:;]+):([^:;]+)/).to_h
     end

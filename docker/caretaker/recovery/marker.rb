@@ -9,7 +9,7 @@ module Recovery
     # @param cloud [Cloud]
     # @return [Boolean]
     def self.set?(cloud)
-      !cloud.show('cluster', Reality::CLUSTER).at_xpath("TEMPLATE/#{ATTRIBUTE}")&.text.to_s.empty?
+      !Reality.attribute(cloud, ATTRIBUTE).empty?
     end
 
     # @param cloud [Cloud]

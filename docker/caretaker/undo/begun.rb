@@ -24,7 +24,7 @@ module Undo
     private
 
     def noted
-      @noted ||= @cloud.show('cluster', Reality::CLUSTER).at_xpath("TEMPLATE/#{ATTRIBUTE}")&.text.to_s.split
+      @noted ||= Reality.attribute(@cloud, ATTRIBUTE).split
     end
 
     # Somebody else may bring something back at the same time.

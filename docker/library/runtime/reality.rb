@@ -40,8 +40,6 @@ module Reality
       time.positive? ? [*gaps(cloud), time..Time.now.to_i] : gaps(cloud)
     end
 
-    private
-
     def attribute(cloud, name)
       cloud.show('cluster', CLUSTER).at_xpath("TEMPLATE/#{name}")&.text.to_s
     end
