@@ -9,6 +9,8 @@ puts 'BEGIN;'
 $stdin.each_line(chomp: true) do |line|
   index, term, federated, stored = line.split(' ', 4)
   next if Integer(index) <= newest
+  # The leader purges federated records later than the others, so its log may have gaps.
+  break if Integer(index) != (newest += 1)
 
   applied = Integer(index) <= committed
   puts "#{Raft::Statement.of(stored)};" if applied

@@ -60,6 +60,10 @@ is_consistent() {
     replace_database "$1" "it has applied a log record that the leader doesn't have"
     return 1
     ;;
+  purged)
+    replace_database "$1" "it lacks log records that the leader has purged"
+    return 1
+    ;;
   *)
     if [[ $own == *$'\n'* ]] && may_elect; then
       say_once "waiting for a leader to compare the log with"
