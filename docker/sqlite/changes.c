@@ -3,10 +3,14 @@
  * has found, but this function returns the number of the last INSERT, UPDATE or DELETE. So oned takes a missing log record for
  * one that is there, with whatever term is in memory. If that is the current term, it acknowledges records that it doesn't
  * write: a write is lost, or never ends. Here a SELECT changes no rows, as on MariaDB.
+ *
+ * oned marks a record that isn't federated with the index 2^64 - 1. SQLite returns it as 1.8e+19, which oned reads as 1. The
+ * followers then store every record as federated, and never purge their logs. Here oned gets the exact number.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <stdlib.h>
+#include <string.h>
 
 struct sqlite3;
 typedef int row(void *, int, char **, char **);
@@ -17,11 +21,29 @@ int sqlite3_total_changes(struct sqlite3 *);
 /* oned calls both functions in one thread, under one lock. */
 static _Thread_local int changes;
 
+struct callback {
+    row *each;
+    void *receiver;
+};
+
+static int pass_row(void *argument, int count, char **values, char **names)
+{
+    static char not_federated[] = "18446744073709551615";
+    struct callback *callback = argument;
+
+    for (int column = 0; values && column < count; column++) {
+        if (values[column] && strcmp(names[column], "fed_index") == 0 && strchr(values[column], '.'))
+            values[column] = not_federated;
+    }
+    return callback->each(callback->receiver, count, values, names);
+}
+
 int sqlite3_exec(struct sqlite3 *database, const char *sql, row *each, void *receiver, char **error)
 {
     execute *sqlites_own = (execute *)dlsym(RTLD_NEXT, "sqlite3_exec");
     int before = sqlite3_total_changes(database);
-    int code = sqlites_own(database, sql, each, receiver, error);
+    struct callback callback = {each, receiver};
+    int code = sqlites_own(database, sql, each ? pass_row : NULL, &callback, error);
 
     changes = sqlite3_total_changes(database) - before;
     return code;

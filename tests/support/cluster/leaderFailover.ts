@@ -165,13 +165,18 @@ export class RaftCluster {
   }
 
   /** Returns a checksum of the user table of each replica. */
-  async readUserChecksums(replicas: number): Promise<string[]> {
+  readUserChecksums(replicas: number): Promise<string[]> {
+    const query = "SELECT oid, name, body FROM user_pool ORDER BY oid";
+    return this.queryReplicas(replicas, query, "sha256sum");
+  }
+
+  /** Runs a query in each replica's SQLite database, and pipes the rows through a command. */
+  queryReplicas(replicas: number, query: string, filter = "cat"): Promise<string[]> {
     const pods = Array.from(
       { length: replicas },
       (_, ordinal) => `${this.frontEnd.name}-${ordinal}`,
     );
-    const query = "SELECT oid, name, body FROM user_pool ORDER BY oid";
-    const script = `sqlite3 -cmd '.timeout 30000' /var/lib/one/one.db "${query}" | sha256sum`;
+    const script = `sqlite3 -cmd '.timeout 30000' /var/lib/one/one.db "${query}" | ${filter}`;
     return Promise.all(pods.map((pod) => execInPod(this.getContainerRef(pod), script)));
   }
 }

@@ -79,6 +79,36 @@ describe("Raft log catch-up of a restarted replica", () => {
     expect(calls).to.deep.equal([...Array<string>(6).fill("part"), ...finalCalls]);
   });
 
+  describe("if the leader has purged records between older and newer ones", () => {
+    const leaderRows: readonly Row[] = [
+      [8, 3, 1, "eighth"],
+      [11, 4, 1, "eleventh"],
+    ];
+
+    it("copies no record after the gap", async () => {
+      const { users } = await runCatchUp([], leaderRows, "fetch_records 0 7 && catch_up 0 11");
+      expect(users).to.equal("seventh eighth");
+    });
+
+    it("asks for a copy of the database", async () => {
+      const join = `load raft/compare-log
+        leader() { echo 0 3 4 11; }
+        write_marker() { echo "$*" >>/tmp/calls; }
+        is_consistent 12ab >/dev/null || true`;
+      const { users, calls } = await runCatchUp([], leaderRows, join);
+      expect(users).to.equal("seventh");
+      expect(calls).to.deep.equal(["part", "diverged 12ab"]);
+    });
+  });
+
+  it("repairs the federation index 1 of all records but the first, and no other index", async () => {
+    const rows = [8, 9, 10].map((index): Row => [index, 4, 1, `user-${index}`]);
+    const script = `ask_live "UPDATE logdb SET fed_index = CASE log_index WHEN 9 THEN 9 ELSE 1 END"
+      repair_federation_indexes && touch /tmp/calls`;
+    const { log } = await runCatchUp(rows, [], script);
+    expect(log).to.equal("7/3/1/1/0 8/4/1/1/1 9/4/1/1/0 10/4/1/1/1");
+  });
+
   describe("without a leader", () => {
     // The other follower has record 9, and knows that record 8 is committed.
     const join = `load raft/compare-log
