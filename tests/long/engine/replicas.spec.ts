@@ -38,6 +38,7 @@ describe("lifecycle of a front-end with several replicas", function () {
   let project: EngineProject;
   let newest: string;
   let address: string;
+  let interval = 500;
 
   before(async function () {
     const repository = getConfiguredRepository();
@@ -62,7 +63,8 @@ describe("lifecycle of a front-end with several replicas", function () {
     step: string,
     work: (writers: Writers) => Promise<void>,
   ): Promise<void> {
-    const writers = new Writers({ address, password }, { prefix: `step-${allWriters.length}` });
+    const prefix = `step-${allWriters.length}`;
+    const writers = new Writers({ address, password }, { prefix, interval });
     allWriters.push(writers);
     await writers.start();
     const start = Date.now();
@@ -84,6 +86,11 @@ describe("lifecycle of a front-end with several replicas", function () {
     await project.configure({ replicas: "3" });
     await update("1 -> 3");
     await traffic.waitUntilEncrypted();
+  });
+
+  it("stores no log record as federated, which would keep oned from purging it", async () => {
+    const query = "SELECT COUNT(*) > 50, SUM(fed_index < 1e19) FROM logdb WHERE log_index > 0";
+    expect(await zone.queryReplicas(3, query)).to.deep.equal(["1|0", "1|0", "1|0"]);
   });
 
   it("elects a new leader after each kind of leader failure", async () => {
@@ -125,6 +132,8 @@ describe("lifecycle of a front-end with several replicas", function () {
   });
 
   it("scales up to five replicas", async () => {
+    // Five replicas on two CPUs commit fewer than two writes per second. More would queue up until every call times out.
+    interval = 3000;
     await project.configure({ replicas: "5" });
     await update("3 -> 5");
     await traffic.waitUntilEncrypted();
@@ -140,7 +149,10 @@ describe("lifecycle of a front-end with several replicas", function () {
     // The Service stops routing to the leader before it loses its quorum, so these writers bypass it.
     const leader = await waitForLeaderPod({ namespace: name });
     const leaderAddress = await readJsonPath("{.status.podIP}", "pod", "-n", name, leader);
-    const direct = new Writers({ address: leaderAddress, password }, { prefix: "direct" });
+    const direct = new Writers(
+      { address: leaderAddress, password },
+      { prefix: "direct", interval },
+    );
     await project.configure({ replicas: "1" });
     await direct.start();
     await update("5 -> 1").finally(() => direct.stop());
