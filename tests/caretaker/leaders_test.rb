@@ -5,7 +5,8 @@ Image.load('runtime/cloud')
 class LeadersTest < Minitest::Test
   GONE = "one.vm.info: libcurl failed to execute the HTTP POST transaction, explaining:  Failed to connect to 127.0.0.1 port 2633 after 0 ms: Couldn't connect".freeze
 
-  NONE = ['no leader found', 'oned cluster in election mode'].map { |text| "one.vm.info: Cannot process request, #{text}" }.freeze
+  NONE = ['no leader found', 'oned cluster in election mode', 'oned cluster is replicating log']
+         .map { |text| "one.vm.info: Cannot process request, #{text}" }.freeze
 
   # oned, which refuses calls with these texts first.
   Replica = Struct.new(:refusals) do

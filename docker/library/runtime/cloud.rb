@@ -33,8 +33,8 @@ class Cloud
   # Seconds between two calls of an oned that is starting.
   PAUSE = 5
 
-  # Answers of a replica that can't pass a call on to the leader.
-  LEADERLESS = /no leader found|in election mode|libcurl failed.*Failed to connect/m.freeze
+  # Answers of a replica that can't pass a call on to the leader, or of a new leader that doesn't accept calls yet.
+  LEADERLESS = /no leader found|in election mode|is replicating log|libcurl failed.*Failed to connect/m.freeze
 
   # How oned words its error NO_EXISTS.
   MISSING = /\] Error getting /.freeze
