@@ -138,9 +138,10 @@ describe("database upgrade with several replicas", () => {
       `echo 12ab >${stateDirectory}/raft-anew && chown 9869 ${stateDirectory}/raft-anew`,
     );
     const oned = await pod.start("oned", first, "no");
-    await eventually("oned requests a new epoch", async () =>
-      / 12ab$/m.test(await pod.asRoot(`cat ${runDirectory}/record 2>/dev/null || true`)),
-    );
+    const hasRequested = async (): Promise<boolean> =>
+      / 12ab$/m.test(await pod.asRoot(`cat ${runDirectory}/record 2>/dev/null || true`));
+    // This includes the schema upgrade and a start of oned.
+    await eventually("oned requests a new epoch", hasRequested, 180);
     expect(await pod.asRoot(queryVersion)).to.equal("7.4.0\n");
     const [epoch = ""] = (await pod.asRoot(`cat ${runDirectory}/record`)).split(" ");
     expect(await pod.asRoot(`cat ${stateDirectory}/raft`)).to.equal(`seed ${epoch}\n`);
