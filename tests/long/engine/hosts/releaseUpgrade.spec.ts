@@ -114,13 +114,16 @@ describe("An upgrade of three replicas and their hosts from the previous release
     }
   }
 
+  const readDeclaredHost = (path: string) =>
+    run(`onehost show ${declared?.host.name} -x | xmllint --xpath 'string(/HOST/${path})' -`);
+  const readForgedValue = () => readDeclaredHost("TEMPLATE/EMULATOR_CPUS");
+
   async function forge(): Promise<void> {
-    const message = encodeMonitorMessage("SYSTEM_HOST", 0, `EMULATOR_CPUS=${Date.now()}`);
+    // Hosts are created in parallel, so their IDs don't follow the order of the list.
+    const id = Number(await readDeclaredHost("ID"));
+    const message = encodeMonitorMessage("SYSTEM_HOST", id, `EMULATOR_CPUS=${Date.now()}`);
     await undeclared?.host.send(await readLoadBalancerIp(name), 4124, message, "tcp");
   }
-
-  const readForgedValue = () =>
-    run("onehost show 0 -x | xmllint --xpath 'string(//EMULATOR_CPUS)' -");
 
   it("starts with a port that accepts forged reports", async () => {
     await forge();
