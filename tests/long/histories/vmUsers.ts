@@ -44,15 +44,15 @@ export class VmUsers {
       const state = machines.get(id)?.state;
       const found = state === undefined ? "has ended" : state === running ? "runs" : "is off";
       if (found === promised) continue;
-      if (found !== "has ended" && (refused.has(id) || (await this.hasFailedToStop(id)))) continue;
+      if (found !== "has ended" && (refused.has(id) || (await this.wasReverted(id)))) continue;
       lost.push(`${id} ${promised} according to OpenNebula's acknowledgement, but ${found}`);
     }
     return lost;
   }
 
-  /** Returns true if a hard shutdown had an injected failure, after which oned returns the VM to RUNNING. */
-  private async hasFailedToStop(id: number): Promise<boolean> {
-    return (await this.cloud.call("vm.info", id)).includes("CANCEL: This failure was injected");
+  /** Returns true if a hard shutdown or a resume had an injected failure, after which oned restores the VM's state. */
+  private async wasReverted(id: number): Promise<boolean> {
+    return /(CANCEL|DEPLOY): This failure was injected/.test(await this.cloud.call("vm.info", id));
   }
 
   private async work(): Promise<void> {
@@ -93,8 +93,6 @@ export class VmUsers {
 
   private act({ id, state }: Vm, action: string, promised: Promised): Promise<void> {
     return this.attempt(id, promised, async () => {
-      // An earlier action's error would excuse the loss of this one.
-      await this.cloud.call("vm.update", id, 'ERROR=""', 1);
       await this.cloud.call("vm.action", action, id);
       // OpenNebula responds before it stores the action, which is lost if the leader fails in between.
       await eventually(`${action} has begun`, () => this.hasLeft(id, state), 10, 200);
@@ -111,6 +109,11 @@ export class VmUsers {
     promised: Promised,
     call: () => Promise<unknown>,
   ): Promise<void> {
+    if (await this.wasReverted(id)) {
+      // The error excuses the earlier action, and must not excuse this one.
+      this.promised.delete(id);
+      await this.cloud.call("vm.update", id, 'ERROR=""', 1);
+    }
     const before = this.promised.get(id);
     this.promised.delete(id);
     try {
