@@ -4,6 +4,8 @@ import { dirname, join } from "node:path";
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), "opennebula-tests-")));
 process.on("exit", () => {
+  // Mocha terminates a parallel worker that takes more than a second to exit.
+  process.on("SIGTERM", () => undefined);
   rmSync(root, { recursive: true, force: true });
 });
 
