@@ -1,3 +1,5 @@
+import { postXml } from "../../support/util/httpClient";
+
 /** The XML-RPC values that OpenNebula's methods accept. */
 export type RpcValue = string | number | boolean | readonly never[];
 
@@ -28,13 +30,9 @@ export async function callOned(
   params: readonly RpcValue[],
   seconds = 10,
 ): Promise<RpcResponse> {
-  const response = await fetch(`http://${address}:2633/RPC2`, {
-    method: "POST",
-    headers: { "content-type": "text/xml", connection: "close" },
-    body: buildMethodCall(method, params),
-    signal: AbortSignal.timeout(seconds * 1000),
-  });
-  const text = await response.text();
+  const body = buildMethodCall(method, params);
+  const signal = AbortSignal.timeout(seconds * 1000);
+  const text = await postXml(`http://${address}:2633/RPC2`, body, signal);
   const [, flag, value = "", code] =
     /<boolean>([01])<\/boolean>.*?<(?:i4|int|string)>(.*?)<\/(?:i4|int|string)>(?:.*?<i4>(\d+)<)?/s.exec(
       text,
