@@ -8,6 +8,7 @@ import {
 } from "../../support/engine/engineProject";
 import { recordResourceChanges } from "../../support/engine/resourceChanges";
 import { eventually } from "../../support/image/docker";
+import { killSession } from "../../support/util/processSession";
 import { runCommand } from "../../support/util/runCommand";
 
 const namespace = "interruption-test";
@@ -17,7 +18,7 @@ interface UpdateResult {
   readonly output: string;
 }
 
-/** A `pulumi up` in a separate process group, so that it can be killed with all its children. */
+/** A `pulumi up` in a separate session, so that it can be killed with all its children. */
 class Update {
   private output = "";
   private readonly state: string;
@@ -63,7 +64,7 @@ class Update {
     };
     await eventually("the update creates a resource or exits", isCreatingOrDone, 600, 5);
     if (found !== undefined && this.child.pid !== undefined) {
-      process.kill(-this.child.pid, "SIGKILL");
+      await killSession(this.child.pid);
     }
     await this.exitCode;
     // The local backend doesn't write atomically. If the state file is truncated, use the backend's backup of it.

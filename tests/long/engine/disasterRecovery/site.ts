@@ -10,6 +10,7 @@ import { kubectl, removeNamespace, waitForJob } from "../../../support/kubernete
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { projectRoot } from "../../../support/projectFiles";
+import { killSession } from "../../../support/util/processSession";
 import type { CommandResult } from "../../../support/util/runCommand";
 import type { KvmHost } from "../../cluster/faults/kvmHost";
 import { addServer, createDatastoreDirectory } from "../../cluster/faults/realCloud";
@@ -23,7 +24,7 @@ const monitoringSettings = [
 
 /** A running CLI command. */
 export interface RunningCommand {
-  /** The CLI's process, which leads a process group. */
+  /** The CLI's process, which leads a session. */
   readonly process: ChildProcess;
   /** Returns stdout and stderr so far. */
   readonly readOutput: () => string;
@@ -40,9 +41,9 @@ export async function waitForOutput(command: RunningCommand, pattern: RegExp): P
   await eventually(`the command prints ${pattern}`, hasPrinted, 1800);
 }
 
-/** Kills a command's process group, as canceling a CI job does. */
+/** Kills a command with its children, as canceling a CI job does. */
 export async function kill(command: RunningCommand): Promise<void> {
-  process.kill(-requireInitialized(command.process.pid), "SIGKILL");
+  await killSession(requireInitialized(command.process.pid));
   await command.ended;
 }
 
