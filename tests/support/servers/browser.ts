@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type BrowserContext, chromium, type Page } from "playwright-core";
@@ -14,9 +15,12 @@ function findBrowser(): string | undefined {
     .find((path) => path !== undefined);
 }
 
-/** Returns a skip reason if no supported browser is installed. */
+/** Returns a skip reason if no supported browser is installed, or a tool that starts it is missing. */
 export function getBrowserSkipReason(): SkipReason {
   if (findBrowser() === undefined) return `${browsers.join(" or ")} is not on PATH`;
+  if (spawnSync("/usr/bin/python3", ["-c", "import seccomp"]).status !== 0) {
+    return "/usr/bin/python3 has no seccomp module (Debian: python3-seccomp), which the browser's launcher needs";
+  }
   return findExecutableOnPath("certutil", process.env) === undefined
     ? "certutil (Debian: libnss3-tools), which installs CA certificates in the browser, is not on PATH"
     : undefined;
@@ -54,12 +58,12 @@ export class Browser {
     mkdirSync(join(home, ".pki", "nssdb"), { recursive: true });
     if (caCertificate !== undefined) await trustCa(home, caCertificate);
     const context = await chromium.launchPersistentContext(join(home, "profile"), {
-      executablePath: findBrowser() ?? "",
+      executablePath: join(__dirname, "browserLauncher.py"),
       args: [
         ...["--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage"],
         ...(rules.length === 0 ? [] : [`--host-resolver-rules=${rules.join(",")}`]),
       ],
-      env: { ...process.env, HOME: home },
+      env: { ...process.env, HOME: home, BROWSER_EXECUTABLE: findBrowser() },
       viewport: { width: 1280, height: 800 },
     });
     context.setDefaultTimeout(90_000);
