@@ -69,7 +69,7 @@ hosts/maintenance.md:
 operations/consistency-check.md:
   Consistency check and orphaned disks: *cluster
   Run a health check and smoke test: *cluster
-backup/disaster-recovery.md:
+backup/lost-cluster.md:
   Recover from a lost cluster: *asks
   Recover from a deleted namespace, 2: *bucket
 backup/virtual-machines.md:

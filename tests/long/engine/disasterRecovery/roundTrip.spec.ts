@@ -14,29 +14,17 @@ import * as sites from "./twoSites";
 import { getMarker, listVms, readMarkers, type Vm, writeMarkers } from "./vms";
 
 const manual = {
-  sharePassword: readManualCommands("backup/disaster-recovery.md", "Prepare a second site"),
-  drill: readManualCommands("backup/disaster-recovery.md", "Run a disaster recovery drill"),
-  restoreFrontEnd: readManualCommands(
-    "backup/disaster-recovery.md",
-    "Fail over to the second site",
-  ),
-  restoreVms: readManualCommands("backup/disaster-recovery.md", "Fail over to the second site, 2"),
-  backUpAndCheck: readManualCommands(
-    "backup/disaster-recovery.md",
-    "Fail over to the second site, 3",
-  ),
-  removeFirstSite: readManualCommands("backup/disaster-recovery.md", "When the first site returns"),
-  returnPassword: readManualCommands("backup/disaster-recovery.md", "Fail back to the first site"),
-  failBack: readManualCommands("backup/disaster-recovery.md", "Fail back to the first site, 2"),
-  backUpFirstSite: readManualCommands(
-    "backup/disaster-recovery.md",
-    "Fail back to the first site, 3",
-  ),
-  removeSecondSite: readManualCommands(
-    "backup/disaster-recovery.md",
-    "Fail back to the first site, 4",
-  ),
-  cancel: readManualCommands("backup/disaster-recovery.md", "What a planned failover does"),
+  sharePassword: readManualCommands("backup/second-site.md", "Prepare a second site"),
+  drill: readManualCommands("backup/drill.md", "Run a disaster recovery drill"),
+  restoreFrontEnd: readManualCommands("backup/site-failover.md", "Fail over to the second site"),
+  restoreVms: readManualCommands("backup/site-failover.md", "Fail over to the second site, 2"),
+  backUpAndCheck: readManualCommands("backup/site-failover.md", "Fail over to the second site, 3"),
+  removeFirstSite: readManualCommands("backup/site-failover.md", "When the first site returns"),
+  returnPassword: readManualCommands("backup/failback.md", "Fail back to the first site"),
+  failBack: readManualCommands("backup/failback.md", "Fail back to the first site, 2"),
+  backUpFirstSite: readManualCommands("backup/failback.md", "Fail back to the first site, 3"),
+  removeSecondSite: readManualCommands("backup/failback.md", "Fail back to the first site, 4"),
+  cancel: readManualCommands("backup/failback.md", "What a planned failover does"),
   restoreAgain: readManualCommands("backup/site-restore.md", "Restore a VM again"),
   readCopies: readManualCommands("backup/site-restore.md", "Restore a VM again, 2"),
 };
