@@ -107,7 +107,7 @@ config:
     description: Whether the front-end accepts only monitoring data that is encrypted and authenticated with the host's own key.
     default: true
   encryptMonitoring:
-    description: Whether to generate an RSA key with which custom senders, and hosts of an earlier image, encrypt monitoring data.
+    description: Whether to generate an RSA key with which custom senders encrypt monitoring data.
     default: false
   containerLimits:
     description: "Resource limits for every container that doesn't set its own, including Jobs and the bundled database. Empty: none."

@@ -221,9 +221,8 @@ export interface OpenNebulaArgs {
    */
   authenticateMonitoring?: boolean;
   /**
-   * Whether to generate an RSA key with which custom senders, and hosts of an earlier image, encrypt monitoring data.
-   * Other hosts always encrypt it with their own key. Default: false. Sets `NETWORK/PUBKEY` and `NETWORK/PRIKEY` in
-   * /etc/one/monitord.conf. @group VMs and hosts
+   * Whether to generate an RSA key with which custom senders encrypt monitoring data. Hosts encrypt it with their own
+   * key. Default: false. Sets `NETWORK/PUBKEY` and `NETWORK/PRIKEY` in /etc/one/monitord.conf. @group VMs and hosts
    */
   encryptMonitoring?: boolean;
   /**
