@@ -9,8 +9,9 @@ readonly LOGIN_KEY=/etc/opennebula/login/private-key FORMER_KEYS=/etc/opennebula
 
 # start_agent: writes the agent's process and socket into variables
 start_agent() {
-  local key
-  eval "$(ssh-agent -s -a "$TMPDIR/agent")" >/dev/null
+  local key variables
+  variables=$(ssh-agent -s -a "$TMPDIR/agent") || stop "failed to start ssh-agent, for the reason above."
+  eval "$variables" >/dev/null
   for key in "$FORMER_KEYS"/*; do
     [[ ! -e $key ]] || { secret "$key" && echo; } | ssh-add -q - 2>/dev/null || say "$key can't be used"
   done

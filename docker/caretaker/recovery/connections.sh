@@ -27,7 +27,7 @@ host_of() {
 # end_connections HOST
 end_connections() {
   local process
-  for process in $(pgrep -x 'ssh|scp'); do
+  for process in $(pgrep -x 'ssh|scp' || true); do
     host_of "$process"
     [[ $REPLY != "$1" ]] || kill -KILL "$process" 2>/dev/null || true
   done

@@ -9,8 +9,10 @@ images=$PLACE/datastores size=storage.size
 
 # find_datastores: the backup of images that belongs to the restored one, if there is one
 find_datastores() {
+  local time
+  time=$(jq -r .time "$SET/manifest.json") || return
   mkdir -p "$images"
-  repository find-images "$images" "$size" "$(jq -r .time "$SET/manifest.json")"
+  repository find-images "$images" "$size" "$time"
 }
 
 # restore_datastores SNAPSHOT

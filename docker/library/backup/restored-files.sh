@@ -49,7 +49,7 @@ has_run() {
 has_own_server() {
   local owner
   uses_mysql && ! has_run && [[ ${OPENNEBULA_RESTORE_FORCE:-} != yes || -n ${AGAIN:-} ]] || return
-  owner=$(in_database <<<"SELECT cloud FROM opennebula_kubernetes_cloud" 2>/dev/null) && [[ $owner == "$(HOME=$SET/home cloud)" && $(users) =~ ^[1-9] ]]
+  owner=$(in_database <<<"SELECT cloud FROM opennebula_kubernetes_cloud" 2>/dev/null) && [[ -n $owner && $owner == "$(HOME=$SET/home cloud)" && $(users) =~ ^[1-9] ]]
 }
 
 # keep_former: keeps the database and the keys that the backup replaces, once for each restore
@@ -124,7 +124,8 @@ backup_time() {
 
 # outdated PREFIX TABLES: statements for a database whose cloud has gone on since the backup. Detaching replaces whole rows, so it comes first.
 outdated() {
-  detach_first_site "$@" && outdated_statements "$(backup_time)" "$@" && later_addresses "$@" ask_fetched
+  local time
+  time=$(backup_time) && detach_first_site "$@" && outdated_statements "$time" "$@" && later_addresses "$@" ask_fetched
 }
 
 # detach_first_site PREFIX TABLES: prints the statements for a restore at a second site. Prints nothing if the stack declares one of the backup's hosts.
@@ -212,9 +213,11 @@ restore_set() {
 # restore_files [OPTION...]: except those that say what is on this volume, and the address of another front-end that
 # `onezone set` has left. The options are rsync's.
 restore_files() {
-  local folder
+  local folder folders
+  folders=$(find "$SET/home" -mindepth 1 -maxdepth 1 -type d -printf '%f\n') ||
+    stop "failed to list the files of the backup, for the reason above."
   keep_former_key "$PLACE/.ssh"
-  for folder in $(cd "$SET/home" && find . -mindepth 1 -maxdepth 1 -type d -printf '%f\n'); do
+  for folder in $folders; do
     rsync -a --ignore-times --exclude /one_endpoint --exclude /restored --exclude /datastores --exclude '/restoring*' --exclude /upgrading --exclude /moved "$@" "$SET/home/$folder/" "$PLACE/$folder/" ||
       stop "failed to restore the files from the backup, for the reason above."
   done

@@ -33,11 +33,12 @@ copy_into() {
 }
 
 copy_files() {
-  local folder
+  local folder servers
   [[ -s $HOME/.one/one_key ]] ||
     stop "$HOME/.one/one_key, which decrypts parts of the database, is missing: there is nothing to back up before oned's first start."
   # OpenNebula's servers keep files in a folder with their name.
-  for folder in .one .ssh .opennebula-kubernetes vms $(cd "$LIBRARY/roles" && echo one*); do
+  servers=$(cd "$LIBRARY/roles" && echo one*)
+  for folder in .one .ssh .opennebula-kubernetes vms $servers; do
     [[ ! -d $HOME/$folder ]] || copy_into "home/$folder" "$HOME/$folder"
   done
   copy_into etc /etc/one
@@ -48,12 +49,15 @@ copy_files() {
 }
 
 write_manifest() {
-  local schema checksums
+  local schema checksums version id restored
   schema=$(ask_live "SELECT version FROM local_db_versioning ORDER BY oid DESC LIMIT 1") ||
     stop "failed to query the database schema version, for the reason above."
   checksums=$(cd "$SET" && find . -type f -print0 | sort -z | xargs -0 sha256sum |
     jq -Rn '[inputs | capture("^(?<value>[0-9a-f]+)  [.]/(?<key>.*)$")] | from_entries')
-  jq -n --arg version "$(<"$HOME/remotes/VERSION")" --arg schema "$schema" --arg cloud "$(cloud)" \
-    --arg time "$(date -u +%Y-%m-%dT%H:%M:%SZ)" --arg restored "$(restored_backup)" --argjson checksums "$checksums" \
+  restored=$(restored_backup) || stop "failed to query the time of the last restore, for the reason above."
+  version=$(<"$HOME/remotes/VERSION")
+  id=$(cloud)
+  jq -n --arg version "$version" --arg schema "$schema" --arg cloud "$id" \
+    --arg time "$(date -u +%Y-%m-%dT%H:%M:%SZ)" --arg restored "$restored" --argjson checksums "$checksums" \
     '{version: $version, schema: $schema, cloud: $cloud, time: $time, restored: $restored, checksums: $checksums}' >"$SET/manifest.json"
 }

@@ -60,11 +60,12 @@ is_executable() {
 
 # copy_own_remotes FOLDER
 copy_own_remotes() {
-  local folder=$1 file target mode version
+  local folder=$1 file files target mode version
   rm -f "$REMOTES_DIGEST"
   [[ -d $OWN_REMOTES ]] || return 0
   version=$(<"$PRISTINE/remotes/VERSION")
-  while IFS= read -r file; do
+  files=$(own_files) || stop "remotes: failed to list the files, for the reason above."
+  while IFS= read -r file && [[ -n $file ]]; do
     target=$folder/$file mode=0640
     [[ ! -d $target ]] ||
       stop "remotes: $file is a directory in OpenNebula $version. Specify a file in that directory, or another path."
@@ -77,7 +78,7 @@ copy_own_remotes() {
       stop "remotes: a parent of $file is a file in OpenNebula $version. Choose another path."
     ! is_executable "$OWN_REMOTES/$file" "$target" || mode=0750
     install -m "$mode" "$OWN_REMOTES/$file" "$target"
-  done < <(own_files)
+  done <<<"$files"
   # The digest covers names, modes and content.
   (cd "$folder" && own_files | xargs -r -d '\n' tar -cf - --sort=name --mtime=@0) | sha256sum >"$REMOTES_DIGEST"
 }

@@ -67,9 +67,9 @@ packaged_addresses() {
 # role_settings: settings that the roles need for their packages, if the image has them
 role_settings() {
   local file key value
-  while read -r file key value; do
+  sed -n 's/^# Setting: //p' "$LIBRARY"/roles/* | while read -r file key value; do
     [[ ! -e $PRISTINE/etc/${file#/etc/one/} ]] || setting "$file" "$key" text "$value"
-  done < <(sed -n 's/^# Setting: //p' "$LIBRARY"/roles/*)
+  done
 }
 
 pod_settings() {

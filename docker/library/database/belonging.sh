@@ -26,10 +26,12 @@ refuse_other_front_end() {
 
 # remember_database: notes the database on the volume, and its owner in the server's database
 remember_database() {
+  local id
   write_secret "$IN_USE" <<<"$(place)"
   uses_mysql || return 0
+  id=$(cloud)
   has_table "$OWNER" || ask <<<"CREATE TABLE IF NOT EXISTS \`$DB_NAME\`.$OWNER (cloud CHAR(16) PRIMARY KEY);
-    INSERT IGNORE INTO \`$DB_NAME\`.$OWNER VALUES ('$(cloud)')" ||
+    INSERT IGNORE INTO \`$DB_NAME\`.$OWNER VALUES ('$id')" ||
     say "failed to mark this front-end as the owner of the database, for the reason above"
 }
 

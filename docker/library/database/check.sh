@@ -89,7 +89,8 @@ refuse_second() {
 
 # value_of NAMES ANSWER
 value_of() {
-  awk -F '\t' -v names="^($1)$" '$1 ~ names { print $2; exit }' <<<"$2"
+  local pattern=$'\n'"($1)"$'\t([^\t\n]*)'
+  [[ ! $'\n'$2 =~ $pattern ]] || echo "${BASH_REMATCH[2]}"
 }
 
 # check_character_set DATABASE TABLE: oned doesn't start if the two differ, and loses letters in a smaller one than utf8mb4

@@ -30,8 +30,9 @@ known_instead() {
 
 # fitted_dump DUMP: prints it as this server takes it
 fitted_dump() {
-  local each other edits=()
-  for each in $(collations "$1"); do
+  local each other used edits=()
+  used=$(collations "$1") || return
+  for each in $used; do
     is_unknown "$each" || continue
     other=$(known_instead "$each")
     say "the server doesn't support the dump's collation $each: using $other instead"
@@ -84,14 +85,14 @@ is_opennebulas() {
 # then, and after a failure, the live ones are as they were. CHANGES is a function that prints statements for the new ones: it gets the
 # beginning of their names, and the rest of them.
 load_dump() {
-  local others former moves
+  local others former loaded moves
   has_end "$1" || { say "the dump $1 is missing or truncated" && return 1; }
   former=$(tables_where "$(is_own)") && is_opennebulas "$former" && drop_tables "$(beginning_with "$LOADED_AS")" || return
   others=$(tables_where "NOT ($(is_own))") || return
   mapfile -t others <<<"$others"
   fitted_dump "$1" | ruby --disable=gems "$LIBRARY/database/staging.rb" "$LOADED_AS" "${others[@]}" | in_database || return
   if [[ -n ${2:-} ]]; then
-    moves=$("$2" "$LOADED_AS" "$(loaded_tables)") && in_database <<<"$moves" || return
+    loaded=$(loaded_tables) && moves=$("$2" "$LOADED_AS" "$loaded") && in_database <<<"$moves" || return
   fi
   exchange_tables
 }

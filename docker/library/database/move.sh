@@ -90,17 +90,18 @@ upgrade_file_first() (
 )
 
 move_rows() {
-  local damage table
+  local damage names table
   say "migrating the database from $FILE to $(place)"
   damage=$(damage_of "$FILE")
   [[ -z $damage ]] || abandon_move "SQLite reports that $FILE is corrupt: $damage"
   (umask 077 && mkdir -p "$SCRATCH")
+  names=$(file_tables 2>"$TMPDIR/move.log") || abandon_move "failed to list the tables of $FILE: $(cause "$TMPDIR/move.log")"
   make_tables
   while read -r table; do
     make_missing_table "$table"
     copy_rows "$table"
     compare_rows "$table"
-  done < <(file_tables)
+  done <<<"$names"
   rm -rf "$SCRATCH"
   [[ $(schema) == current ]] || abandon_move "onedb version reports for the new database: $(cause "$TMPDIR/onedb.log")"
 }

@@ -94,5 +94,7 @@ compare_rows() {
 
 # summary: number and checksum of lines in any order, since servers sort text in their own way
 summary() {
-  LC_ALL=C sort -T "$SCRATCH" >"$SCRATCH/rows" && echo "$(wc -l <"$SCRATCH/rows") $(sha256sum <"$SCRATCH/rows")"
+  local count checksum
+  LC_ALL=C sort -T "$SCRATCH" >"$SCRATCH/rows" && count=$(wc -l <"$SCRATCH/rows") && checksum=$(sha256sum <"$SCRATCH/rows") &&
+    echo "$count $checksum"
 }

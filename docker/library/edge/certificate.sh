@@ -33,7 +33,9 @@ ask_haproxy() {
 
 # replace_certificate: HAProxy uses the files' content for new connections. An empty line would end the command.
 replace_certificate() {
-  ask_haproxy "set ssl cert $CERTIFICATE <<"$'\n'"$(cat "$CERTIFICATE" "$KEY" | grep -v '^[[:space:]]*$')"$'\n' >/dev/null &&
+  local pem
+  pem=$(cat "$CERTIFICATE" "$KEY" | grep -v '^[[:space:]]*$') &&
+    ask_haproxy "set ssl cert $CERTIFICATE <<"$'\n'"$pem"$'\n' >/dev/null &&
     ask_haproxy "commit ssl cert $CERTIFICATE" | grep -q Success
 }
 

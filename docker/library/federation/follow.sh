@@ -39,16 +39,17 @@ is_in_step() {
 
 # renew_tables ID [MAY BE OLDER]: the master may have been restored. Then only this zone still knows its later users.
 renew_tables() {
-  local users="SELECT name FROM user_pool" before='' lost
+  local users="SELECT name FROM user_pool" before='' after lost
   fetch_tables tables
   if [[ -n ${2:-} ]]; then
     before=$(ask_live "$users")
     keep_tables
   fi
   put_tables
-  write_secret "$HOME/$ZONE_FILE" <<<"$1 $(own_schema)"
+  record_zone "$1"
   say "copied the users from the master again"
-  lost=$(grep -vxFf <(ask_live "$users") <<<"$before" | paste -sd ' ') || true
+  after=$(ask_live "$users")
+  lost=$(grep -vxFf <(echo "$after") <<<"$before" | paste -sd ' ') || true
   [[ -z $lost ]] || say "the master is missing users that this zone had: $lost. Recreate them on the master, or restore a later backup of the master"
 }
 
@@ -57,7 +58,7 @@ go_alone() {
   local role=
   read -r _ _ role < <(cat "$HOME/$ZONE_FILE" 2>/dev/null) || true
   [[ $role != alone && $(ask_live "SELECT COUNT(*) > 1 FROM zone_pool" 2>/dev/null) == 1 ]] || return 0
-  write_secret "$HOME/$ZONE_FILE" <<<"0 $(own_schema) alone"
+  record_zone 0 alone
 }
 
 # lead: a master that was alone, or a zone that leaves its master. Its part of the log begins anew, so that others copy its tables when they

@@ -75,7 +75,7 @@ join_federation() {
   put_tables
   read -r _ id <"$TMPDIR/shared.sql"
   for name in "${SERVICE_AUTHS[@]}"; do write_secret "$HOME/.one/$name" <"$next"; done
-  write_secret "$HOME/$ZONE_FILE" <<<"$id $(own_schema)"
+  record_zone "$id"
   say "this front-end is now zone $id and has the master's users"
 }
 
@@ -86,8 +86,10 @@ ask_master() {
 
 # fetch_tables COMMAND...: gets the tables that the master shares
 fetch_tables() {
-  local code=0
-  ask_master "$1" "$(kind_of_database)" "$(own_schema)" "${@:2}" >"$TMPDIR/shared.sql" || code=$?
+  local code=0 kind schema
+  kind=$(kind_of_database)
+  schema=$(own_schema) || stop_for_now "failed to query the database schema version, for the reason above."
+  ask_master "$1" "$kind" "$schema" "${@:2}" >"$TMPDIR/shared.sql" || code=$?
   case $code in
   0) ;;
   75) stop_for_now "the federation master $OPENNEBULA_MASTER_ONED didn't send its users, for the reason above." ;;
@@ -106,4 +108,10 @@ kind_of_database() {
 
 own_schema() {
   ask_live "SELECT version FROM db_versioning ORDER BY oid DESC LIMIT 1"
+}
+
+# record_zone ID [ROLE]: stores them on the volume, with the version of the shared tables
+record_zone() {
+  local schema
+  schema=$(own_schema) && write_secret "$HOME/$ZONE_FILE" <<<"$1 $schema${2:+ $2}"
 }

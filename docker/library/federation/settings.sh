@@ -34,7 +34,7 @@ adopt_zone() {
 announce_account() {
   local next=$1/.opennebula-kubernetes/serveradmin.next name=serveradmin-${OPENNEBULA_ZONE:-}
   if is_slave && [[ $(own_zone "$1") == 0 ]]; then
-    [[ -s $next && $(<"$next") == "$name:"* ]] || write_secret "$next" <<<"$name:$(random_hex 32)"
+    [[ -s $next && $(<"$next") == "$name:"* ]] || write_random_login "$next" "$name"
   elif [[ -s $next && $(<"$next") == serveradmin-* ]]; then
     # The zone has joined, or isn't to join any more.
     rm -f "$next"

@@ -54,8 +54,10 @@ must_write() {
 # brings them the next by it.
 keep_former_key() {
   [[ -s $1/id_rsa && -s $1/id_rsa.pub ]] || return 0
+  local name
+  name=$(cut -d ' ' -f 2 "$1/id_rsa.pub" | sha256sum | cut -c 1-16)
   install -d -m 0700 "$1/former"
-  cp -p "$1/id_rsa" "$1/former/$(cut -d ' ' -f 2 "$1/id_rsa.pub" | sha256sum | cut -c 1-16)"
+  cp -p "$1/id_rsa" "$1/former/$name"
 }
 
 # random_hex BYTES
@@ -63,7 +65,14 @@ random_hex() {
   od -An "-N$1" -tx1 /dev/urandom | tr -d ' \n'
 }
 
+# write_random_login FILE USER: with a new password
+write_random_login() {
+  local password
+  password=$(random_hex 32) && write_secret "$1" <<<"$2:$password"
+}
+
 # cloud: an ID of this cloud. It is made from one_key, and doesn't reveal it.
 cloud() {
-  printf 'cloud %s' "$(<"$HOME/.one/one_key")" | sha256sum | cut -c 1-16
+  local key
+  key=$(cat "$HOME/.one/one_key") && printf 'cloud %s' "$key" | sha256sum | cut -c 1-16
 }

@@ -16,11 +16,12 @@ get_image_repository() {
 # repository, first writes the login and a matching sources.list to the directory.
 prepare_image_source() {
   local package_login address uri source
-  if [[ ! -e $PACKAGE_SECRET/login ]] || ! is_in_repository "$(get_image_repository)" "$(<"$PACKAGE_SECRET/repository")"; then
+  [[ ! -e $PACKAGE_SECRET/login ]] || address=$(get_image_repository) || return
+  if [[ ! -e $PACKAGE_SECRET/login ]] || ! is_in_repository "$address" "$(<"$PACKAGE_SECRET/repository")"; then
     echo "$IMAGE_SOURCE"
     return
   fi
-  address=$(get_image_repository) source=$(<"$IMAGE_SOURCE")
+  source=$(<"$IMAGE_SOURCE")
   # shellcheck disable=SC2034 # write_apt_login reads package_login.
   package_login=$(<"$PACKAGE_SECRET/login")
   uri=$(write_apt_login "$address" "$1/auth.conf" "$1/mirrors") || return

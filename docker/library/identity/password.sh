@@ -44,8 +44,9 @@ replace_password() {
 
 # set_declared_password STATE: of oneadmin; STATE says whether the database has its users, `full` or `empty`
 set_declared_password() {
-  local answer next=$HOME/.opennebula-kubernetes/oneadmin.next
-  write_secret "$TMPDIR/declared_auth" <<<"oneadmin:$(declared_password)"
+  local answer password next=$HOME/.opennebula-kubernetes/oneadmin.next
+  password=$(declared_password)
+  write_secret "$TMPDIR/declared_auth" <<<"oneadmin:$password"
   [[ $1 == empty ]] || declared_password | has_password 0 || {
     ! is_member || leave_to_all "the configured oneadmin password has changed"
     say "the configured oneadmin password has changed: updating the database"

@@ -12,7 +12,7 @@ announce_serveradmin() {
   local kept=$1/.opennebula-kubernetes wanted=${OPENNEBULA_SERVERADMIN_GENERATION:-}
   [[ -n $wanted && -s $1/.one/sunstone_auth ]] || return 0
   [[ ! -s $kept/serveradmin || $(<"$kept/serveradmin") != "$wanted" ]] || return 0
-  [[ -s $kept/serveradmin.next ]] || write_secret "$kept/serveradmin.next" <<<"serveradmin:$(random_hex 32)"
+  [[ -s $kept/serveradmin.next ]] || write_random_login "$kept/serveradmin.next" serveradmin
 }
 
 # renew_serveradmin: gives it the password that its daemons have, if somebody has put back a database from before its last change

@@ -30,9 +30,10 @@ catch_up() {
 # start_with_next_record ORDINAL: the leader sends this pod only what it writes from now on, so it must write something: an
 # empty change. This must happen before oned starts here, or the leader would count a record as received that isn't.
 start_with_next_record() {
-  local address
+  local address zone
   address=$(raft_address "$1")
-  call_oned 3 "$address" one.zone.resetserver "$(own_zone)" "$(ordinal)" >/dev/null || return 0
+  zone=$(own_zone)
+  call_oned 3 "$address" one.zone.resetserver "$zone" "$(ordinal)" >/dev/null || return 0
   # This call appends nothing to the template of the default cluster, which can't be deleted.
   call_oned 1 "$address" one.cluster.update 0 '' 1 >/dev/null 2>&1 || true
 }

@@ -56,7 +56,7 @@ refuse_foreign() {
   tables=$(tables_of_server) || exit
   [[ -n $tables ]] || return 0
   theirs=$(ask_live "SELECT cloud FROM opennebula_kubernetes_cloud") || theirs=unknown
-  [[ $theirs == "$(HOME=$JOINING cloud)" ]] && return
+  [[ -n $theirs && $theirs == "$(HOME=$JOINING cloud)" ]] && return
   # After the restore of another cloud's backup, it is this front-end's former one.
   [[ -s $HOME/.one/one_key && $theirs == "$(cloud)" ]] ||
     stop "database $(place), which is assigned to this pod, contains another front-end's data. Drop it if it isn't needed, or set database.name to another name."
@@ -64,14 +64,15 @@ refuse_foreign() {
 
 # owned PREFIX: statements that name the owner of tables with this before their names
 owned() {
-  local table=$1opennebula_kubernetes_cloud
-  echo "CREATE TABLE IF NOT EXISTS $table (cloud CHAR(16) PRIMARY KEY); DELETE FROM $table; INSERT INTO $table VALUES ('$(cloud)');"
+  local id table=$1opennebula_kubernetes_cloud
+  id=$(cloud) || return
+  echo "CREATE TABLE IF NOT EXISTS $table (cloud CHAR(16) PRIMARY KEY); DELETE FROM $table; INSERT INTO $table VALUES ('$id');"
 }
 
 # put_copy: replaces the database by the copy. After a kill in between, it still belongs to this front-end.
 put_copy() {
   if on_server; then
-    { in_database <<<"$(owned "")" && load_dump "$JOINING/one.db" owned; } ||
+    { owned "" | in_database && load_dump "$JOINING/one.db" owned; } ||
       stop_for_now "failed to load the copy into database $(place), for the reason above."
   else
     # SQLite would apply a journal of the former database to this one.

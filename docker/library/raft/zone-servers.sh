@@ -15,7 +15,8 @@ server_steps() {
 
 # stored_zone: the zone in the database of this volume
 stored_zone() {
-  ask_live "SELECT body FROM zone_pool WHERE oid = $(own_zone)"
+  local zone
+  zone=$(own_zone) && ask_live "SELECT body FROM zone_pool WHERE oid = $zone"
 }
 
 # zone_of RUN...: ID of the zone where RUN runs commands
@@ -27,19 +28,19 @@ zone_of() {
 
 # set_servers RUN...: adds and deletes servers at an oned that runs solo. RUN is the command that runs others beside it.
 set_servers() {
-  local zone step number
+  local zone steps step number
   zone=$(zone_of "$@")
+  steps=$("$@" onezone show "$zone" -x </dev/null | server_steps) || return
   while read -r step number; do
     case $step in
     add) "$@" onezone server-add "$zone" --name "$(member_name "$number")" --rpc "$(endpoint "$number")" </dev/null >/dev/null ;;
     del) "$@" onezone server-del "$zone" "$number" </dev/null >/dev/null ;;
     esac
-  done < <("$@" onezone show "$zone" -x </dev/null | server_steps)
+  done <<<"$steps"
 }
 
 # has_servers RUN...: true if an oned knows all of them
 has_servers() {
-  local zone
-  zone=$("$@" onezone show "$(zone_of "$@")" -x </dev/null) || return 1
-  [[ -z $(server_steps <<<"$zone") ]]
+  local zone steps
+  zone=$(zone_of "$@") && steps=$("$@" onezone show "$zone" -x </dev/null | server_steps) && [[ -z $steps ]]
 }

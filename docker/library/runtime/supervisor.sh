@@ -28,7 +28,7 @@ supervise_oned() {
     kill -0 "$copier" 2>/dev/null || break
     pause 0.05
   done
-  ((code == 0)) || [[ ! -s $failure ]] || report_driver_failure "$(head -n 1 "$failure")"
+  ((code == 0)) || [[ ! -s $failure ]] || report_driver_failure "$(head -n 1 "$failure" || true)"
   exit "$code"
 }
 

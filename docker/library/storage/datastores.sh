@@ -98,9 +98,11 @@ begin_move() {
 }
 
 check_room() {
-  local need have
+  local need free have
   need=$(du -sk "$1" | cut -f 1)
-  have=$(($(df --output=avail -k "$DATASTORES" | tail -n 1) + $(du -sk "$DATASTORES" 2>/dev/null | cut -f 1)))
+  free=$(df --output=avail -k "$DATASTORES" | tail -n 1)
+  # du can't read lost+found, and still prints the total.
+  have=$((free + $(du -sk "$DATASTORES" 2>/dev/null | cut -f 1 || true)))
   ((need <= have)) ||
     stop "the storage.datastores volume has $((have / 1024)) MiB free, but images and disks need $((need / 1024)) MiB. Increase storage.datastores.size."
   say "copying $((need / 1024)) MiB of images and disks to the storage.datastores volume; if interrupted, the copy resumes at the next start"

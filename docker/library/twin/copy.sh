@@ -5,6 +5,8 @@ load database/connection database/migrators database/older identity/credentials 
 
 # Kinds of objects that are compared after an upgrade.
 readonly COMPARED=(vm_pool network_pool user_pool host_pool datastore_pool image_pool template_pool group_pool)
+# "SELECT 1" as oned stores a record of its log: compressed with zlib, in base64.
+readonly EMPTY_RECORD=eJwLdvVxdQ5RMAQACh0CEg==
 
 # place_migrators FOLDER: for an image that has none
 place_migrators() {
@@ -55,6 +57,8 @@ keep_rows() {
 
 # take_over: before anything uses the database
 take_over() {
+  local unmarking
+  unmarking=$(marking_statements "" "" cluster_pool)
   give_password 0 "$HOME/.one/one_auth"
   give_password 1 "$HOME/.one/sunstone_auth"
   # Older databases lack these tables.
@@ -62,10 +66,10 @@ take_over() {
   ! has_table backupjob_pool || sql "UPDATE backupjob_pool SET outdated_vms = 0"
   ! has_table opennebula_kubernetes_cloud || sql "DROP TABLE opennebula_kubernetes_cloud"
   # Its hypervisors are simulated, and know no other machines.
-  ! has_table cluster_pool || sql "$(marking_statements "" "" cluster_pool)"
+  ! has_table cluster_pool || sql "$unmarking"
   # These have former versions of other rows. oned unpacks a record of its log when it starts.
   ! has_table hook_log || sql "DELETE FROM hook_log"
-  ! has_table logdb || sql "UPDATE logdb SET sqlcmd = '$(ruby -r zlib -e 'print [Zlib.deflate("SELECT 1")].pack("m0")')'"
+  ! has_table logdb || sql "UPDATE logdb SET sqlcmd = '$EMPTY_RECORD'"
   close_zones
 }
 

@@ -20,26 +20,43 @@ export interface BashSymbols {
 
 const entrypoint = "../entrypoint";
 
-/** Parses the entrypoint and every Bash script of the image with shfmt, and returns their symbols by file. */
-export async function readLibrarySymbols(): Promise<ReadonlyMap<string, BashSymbols>> {
+/** A Bash file and its syntax tree, as shfmt writes it. */
+export interface BashScript {
+  readonly text: string;
+  readonly tree: Json;
+}
+
+export async function parseBash(text: string): Promise<BashScript> {
+  const tree = await runForOutput("shfmt", ["-ln=bash", "--to-json"], { input: text });
+  return { text, tree: JSON.parse(tree) as Json };
+}
+
+/** Parses the entrypoint and every Bash script of the image with shfmt, and returns them by file. */
+export async function readBashTrees(): Promise<ReadonlyMap<string, BashScript>> {
   const first: [string, string] = [entrypoint, join(projectRoot, "docker/entrypoint")];
-  const all = new Map<string, BashSymbols>();
+  const all = new Map<string, BashScript>();
   for (const [file, path] of [first, ...listImageScripts()]) {
     const text = readFileSync(path, "utf8");
-    const isBash = /^(#!.*bash|# shellcheck shell=bash)/.test(text);
-    // `load` takes file names without the extension.
-    if (isBash) all.set(file.replace(/\.sh$/, ""), await parseSymbols(text));
+    if (/^(#!.*bash|# shellcheck shell=bash)/.test(text)) all.set(file, await parseBash(text));
   }
   return all;
 }
 
-async function parseSymbols(text: string): Promise<BashSymbols> {
+/** Returns the symbols of each script, by the name that `load` takes: the file without its extension. */
+export function listSymbols(
+  scripts: ReadonlyMap<string, BashScript>,
+): ReadonlyMap<string, BashSymbols> {
+  return new Map(
+    [...scripts].map(([file, script]) => [file.replace(/\.sh$/, ""), parseSymbols(script)]),
+  );
+}
+
+function parseSymbols({ text, tree }: BashScript): BashSymbols {
   const [headerComment = ""] = /^(#.*\n)*/.exec(text) ?? [];
   const sets = { functions: new Set<string>(), constants: new Set<string>() };
   const used = { calls: new Set<string>(), reads: new Set<string>() };
   const symbols = { ...sets, ...used, loads: new Set<string>(), headerComment };
-  const tree = await runForOutput("shfmt", ["-ln=bash", "--to-json"], { input: text });
-  collect(JSON.parse(tree) as Json, symbols, false);
+  collect(tree, symbols, false);
   return symbols;
 }
 
@@ -83,7 +100,7 @@ function collectCall(call: JsonObject, symbols: BashSymbols): void {
 }
 
 /** Returns the text of a literal word, or "" if the word contains expansions or quotes. */
-function getLiteral(word: JsonObject): string {
+export function getLiteral(word: JsonObject): string {
   const parts = getListAt(word, "Parts");
   return parts.length === 1 && getStringAt(parts[0], "Type") === "Lit"
     ? getStringAt(parts[0], "Value")
