@@ -65,10 +65,10 @@ module Enrolment
     def failure(name, answer)
       return keep_waiting(name, answer) if answer.absent? && !begun?(answer)
 
-      @presence.admit(name)
       return "can't be prepared: #{answer.reason}" unless answer.success?
       return "was prepared, but oneadmin can't log in: #{@presence.reason(name)}" if @presence.away?(name)
 
+      @presence.admit(name)
       Report.done('HypervisorPrepared', name, "prepared with OpenNebula #{@presence.version(name)}")
       nil
     end

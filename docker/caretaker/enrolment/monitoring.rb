@@ -11,19 +11,21 @@ module Enrolment
     include Clock
 
     POLL_SECONDS, PROGRESS_SECONDS = 0.25, 5
+    # After its agent was restarted, a host leaves the error state within this time, or its probes fail for a reason that stays.
+    RECOVERY_SECONDS = 30
     SILENT = 'its agent has started, but no report has arrived over the network. Check that the host reaches `monitorAddress`, ' \
              'and that `remotes` replaces no file of the agent'.freeze
 
     # With `confirm`, a host whose agent was started also needs a sealed report over the network. The first one comes over SSH.
     def initialize(names, seconds, confirm: false)
       @names, @seconds, @confirm = names, seconds, confirm
-      @tried = []
+      @tried, @restarted = [], {}
     end
 
     # Returns the reasons, by name, of hosts that aren't monitored in time.
     def await
-      deadline, progress = now + @seconds, now
-      until (missing = unmonitored).empty? || now > deadline
+      start = progress = now
+      until (missing = unmonitored).all? { |host| failed_again?(host) } || now > start + @seconds
         if now >= progress
           # If the Job is gone, this fails, and the enrolment ends too.
           puts "waiting for #{missing.map { |host| "#{host.name} (#{host.state})" }.join(', ')}"
@@ -33,6 +35,7 @@ module Enrolment
         # oned takes longer to list more hosts.
         sleep [POLL_SECONDS + (@names.size / 100.0), PROGRESS_SECONDS].min
       end
+      @waited = [now - start, @seconds].min.round
       missing.map(&:name).zip(Command.parallel(missing) { |host| reason(host) }).to_h
     end
 
@@ -54,6 +57,14 @@ module Enrolment
 
       puts "restarting monitoring on #{open.map(&:name).join(', ')}"
       Hosts.restart_monitoring(open)
+      open.each { |host| @restarted[host.id] = now }
+    end
+
+    def failed_again?(host)
+      return false unless @restarted.key?(host.id)
+
+      @restarted[host.id] = now if !host.failed? || @proxy['starting'].include?(host.id)
+      now > @restarted[host.id] + RECOVERY_SECONDS
     end
 
     # OpenNebula doesn't say why its drivers can't be copied.
@@ -69,7 +80,7 @@ module Enrolment
       told = host.error || MonitorLog.text.to_s.scan(/Start monitor failed for host #{host.id}: (.*)/).flatten.last&.strip
       reasons = [told, login.success? ? untold(host, told) : "ssh #{host.name}: #{login.reason}"].compact
       reasons << 'OpenNebula reports no reason' if reasons.empty?
-      "#{host.state} after #{@seconds} s: #{reasons.join('; ')}"
+      "#{host.state} after #{@waited} s: #{reasons.join('; ')}"
     end
   end
 end

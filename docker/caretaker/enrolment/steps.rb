@@ -64,8 +64,7 @@ module Enrolment
       declare(hosts)
       synchronize
       try_host_keys
-      # What has failed before is the cause.
-      @failures = Monitoring.new(@presence.declared.map(&:name), @plan.timeout, confirm: @plan.preflight?).await.merge(@failures)
+      await_monitoring
       Connectivity.warn_about_clocks
       synchronize_late_hosts
       update if @installation
@@ -82,6 +81,14 @@ module Enrolment
     end
 
     private
+
+    # No wait can save an update that has already failed, and a host that has failed would only use up the timeout.
+    def await_monitoring
+      return if @failures.any? && !@plan.warn_only?
+
+      names = @presence.declared.map(&:name) - @failures.keys
+      @failures.merge!(Monitoring.new(names, @plan.timeout, confirm: @plan.preflight?).await)
+    end
 
     # Without `recovery`, no pod does it.
     def release_leases
@@ -182,6 +189,8 @@ module Enrolment
     def declare(hosts)
       known, new = @plan.hypervisors.partition { |hypervisor| hosts.named(hypervisor.name) }
       Command.parallel(known) { |hypervisor| adapt(hosts.named(hypervisor.name), hypervisor) }
+      # A host whose preparation failed is registered by the `up` that prepares it.
+      new.reject! { |hypervisor| @failures.key?(hypervisor.name) && !@presence.declared.include?(hypervisor) }
       Command.parallel(new) { |hypervisor| create(hypervisor) }.each do |id|
         @delivery.received(id)
         # What was noted for this number is of another host, from before a restore.

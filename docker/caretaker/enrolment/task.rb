@@ -64,9 +64,9 @@ module Enrolment
         puts "RESULT #{JSON.generate(steps.result)}"
       end
       remember(steps.away)
-      steps.waiting.each { |name, reason| Report.waiting(name, reason) }
+      steps.waiting.except(*steps.failures.keys).each { |name, reason| Report.waiting(name, reason) }
       steps.confinement_gaps.each { |name, gap| Report.warn(name, gap) }
-      [report(steps.missed, @plan.strict?), report(steps.failures, !@plan.warn_only?)].all?
+      [report(steps.missed.except(*steps.failures.keys), @plan.strict?), report(steps.failures, !@plan.warn_only?)].all?
     end
 
     # Keeps hosts that couldn't be reached for the role catch-up, and the plan without the login, which only the Job has.

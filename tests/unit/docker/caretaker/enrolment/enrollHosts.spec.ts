@@ -14,6 +14,8 @@ interface TestHost {
   readonly breaks?: string;
   /** Error with which OpenNebula rejects the host's creation. */
   readonly refused?: string;
+  /** Whether the host's probes report nothing. */
+  readonly mute?: boolean;
   /** Whether a user created the host manually. */
   readonly byHand?: boolean;
 }
@@ -44,6 +46,7 @@ describe("Host enrollment", () => {
       echo ssh-rsa AAAA >~/.ssh/id_rsa.pub
       echo ssh-ed25519 AAAA >/etc/opennebula/hostkey/ssh_host_key.pub
       : | tee /var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf >/etc/one/monitord.conf
+      echo /var/tmp/one >/run/one/scripts-remote-dir
       echo 7.4.1 >/var/lib/one/remotes/VERSION
       played ${imageLibraryDir}/caretaker.rb enrol || code=$?
       cat ~/.opennebula-kubernetes/missed 2>/dev/null || true
@@ -94,6 +97,13 @@ describe("Host enrollment", () => {
     const { code, lines } = await enrol({ new: { ssh: down, state: 3 } });
     expect(code).to.equal(1);
     expect(lines.at(-1)).to.match(/^failed: new: err after 60 s: .*No route to host/);
+  });
+
+  it("fails before the timeout if a host's probes fail again after a restart", async () => {
+    const hosts = { kvm: { id: 0, state: 3, mute: true } };
+    const { code, lines } = await enrol(hosts, { timeoutSeconds: 600 });
+    expect(code).to.equal(1);
+    expect(lines.at(-1)).to.match(/^failed: kvm: err after [34]\d s: /);
   });
 
   const loginRejected =
@@ -175,6 +185,29 @@ describe("Host enrollment", () => {
       expect(lockedOut.lines.at(-1)).to.match(
         /^waiting: new: root can't log in with the key of enrol/,
       );
+    });
+
+    for (const [onFailure, exitCode] of [
+      [undefined, 1],
+      ["warn", 0],
+    ] as const) {
+      it(`neither registers nor awaits a host whose preparation failed, with onFailure ${onFailure ?? "unset"}`, async () => {
+        const hosts = { bad: { ssh: refused, breaks: "dpkg failed" }, good: { ssh: refused } };
+        const { code, text, states } = await enrol(hosts, { login, onFailure });
+        expect(code, text).to.equal(exitCode);
+        expect(text).not.to.match(/waiting.* bad/);
+        // `waiting` makes the next `up` try again, also after a warning.
+        const error = "can't be prepared: E: dpkg failed";
+        expect(states[0]).to.include({ name: "bad", id: null, error, waiting: true });
+        expect(states[1]).to.include({ name: "good", id: 0, error: null });
+      });
+    }
+
+    it("doesn't wait for an unreachable host after another host's preparation has failed", async () => {
+      const hosts = { bad: { ssh: refused, breaks: "dpkg failed" }, off: { ssh: down, state: 3 } };
+      const { code, text } = await enrol(hosts, { login });
+      expect(code, text).to.equal(1);
+      expect(text).not.to.contain("waiting for");
     });
 
     const createThreeHosts = (second: TestHost = {}) => ({
