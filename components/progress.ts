@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
+import { referToResource } from "./pulumiInternals";
 import { tryOrUndefined } from "./util";
 
 /** Environment variable with the path of the file to which `up` writes Job progress. If unset, no progress is shown. */
@@ -34,7 +35,7 @@ export function showProgress(component: pulumi.Resource): void {
         const [urn = "", parent, text = ""] = line.split("\t");
         if (parent !== componentUrn) continue;
         // The Job resource's `urn` doesn't resolve until the Job has finished, so refer to the Job by its URN string.
-        void pulumi.log.info(text, new pulumi.DependencyResource(urn), undefined, true);
+        void pulumi.log.info(text, referToResource(urn), undefined, true);
       }
       shownCount = lines.length;
     };

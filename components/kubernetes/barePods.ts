@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isEngineAttached, awaitKnownString, stringAt } from "../validation";
+import { awaitKnownString, isEngineAttached } from "../pulumiInternals";
+import { stringAt } from "../validation";
 import { type Cluster, type ClusterAccess, getObjectPath } from "./cluster";
 
 /** Variable that forces Jobs instead of bare pods, for a policy that the component can't detect. */

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { ApiResponse, RestClient } from "../kubeClient";
-import { arrayAt, awaitKnownString, stringAt, valueAt } from "../validation";
+import { awaitKnownString } from "../pulumiInternals";
+import { arrayAt, stringAt, valueAt } from "../validation";
 
 /** Sends a request to the Kubernetes API server. Throws only if there is no response. */
 export type SendRequest = (

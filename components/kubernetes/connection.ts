@@ -1,8 +1,14 @@
 import { readFileSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import {
+  isEngineAttached,
+  isOfflineEvaluation,
+  isStartedByEngine,
+  readResourceState,
+} from "../pulumiInternals";
 import { getErrorMessage, tryOrUndefined } from "../util";
-import { isEngineAttached, valueAt } from "../validation";
+import { valueAt } from "../validation";
 import { Cluster } from "./cluster";
 
 /** Whether this run of the program is a real deployment, and its connection to the cluster. */
@@ -32,20 +38,6 @@ export async function connectToCluster(component: pulumi.Resource): Promise<Conn
   }
 }
 
-// Detects offline evaluation by querying a custom feature, which the real Pulumi engine reports as unsupported.
-async function isOfflineEvaluation(): Promise<boolean> {
-  const monitor = pulumi.runtime.getMonitor();
-  if (monitor === undefined) return true;
-  // Imported lazily, because the CLI loads this module and must start without the SDK.
-  const { default: messages } = await import("@pulumi/pulumi/proto/resource_pb.js");
-  const request = new messages.SupportsFeatureRequest().setId("offlineEvaluation");
-  return new Promise((resolve) => {
-    monitor.supportsFeature(request, (error, response) => {
-      resolve(!error && response.getHassupport());
-    });
-  });
-}
-
 /** Returns the provider's settings, or undefined if a preview doesn't know them yet. */
 async function readProviderSettings(component: pulumi.Resource): Promise<GetSetting | undefined> {
   const provider = component.getProvider("kubernetes:core/v1:Namespace");
@@ -54,12 +46,9 @@ async function readProviderSettings(component: pulumi.Resource): Promise<GetSett
     return (name) => config.get(name);
   }
   // Query the engine for the settings, because a component in a plugin gets only a reference to the provider.
-  const found: unknown = await pulumi.runtime.invoke("pulumi:pulumi:getResource", {
-    urn: provider.urn,
-  });
-  const state = valueAt(found, ["state"]);
+  const state = await readResourceState(provider.urn);
   // Don't connect if a provider setting is unknown, because Pulumi then also previews without the cluster.
-  if (state === undefined || pulumi.containsUnknowns(state)) return undefined;
+  if (state === undefined) return undefined;
   return (name) => valueAt(state, [name]);
 }
 
@@ -69,6 +58,8 @@ async function openCluster(getSetting: GetSetting): Promise<Cluster> {
   const settings = kubeClient.collectProviderSettings(getSetting);
   const { kubeconfig = "" } = settings;
   const isSelfContained = isAbsolute(kubeconfig) || /^~\/|[\n{]/.test(kubeconfig);
+  // A program that the engine starts inherits KUBECONFIG, as the provider does. The engine of an inline program may
+  // have another one, and the guards must never act on the wrong cluster.
   if (!isSelfContained && !isStartedByEngine()) {
     throw new Error(
       "an inline program can't tell which kubeconfig the provider uses. Set `kubernetes:kubeconfig`, or a provider's `kubeconfig`, to the content or an absolute path",
@@ -93,13 +84,4 @@ function readInitialEnvironment(): NodeJS.ProcessEnv | undefined {
   const variables = tryOrUndefined(() => readFileSync("/proc/self/environ", "utf8").split("\0"));
   const entries = variables?.map((variable) => variable.split(/=(.*)/s, 2));
   return entries && (Object.fromEntries(entries.filter(([name]) => name)) as NodeJS.ProcessEnv);
-}
-
-/**
- * Returns true for a program or plugin that inherits KUBECONFIG from the engine, as the provider does. The engine of an
- * inline Automation API program may have another one, and the guards must never act on the wrong cluster.
- */
-function isStartedByEngine(): boolean {
-  const hasEngineAddress = process.argv.some((argument) => /^127\.0\.0\.1:\d+$/.test(argument));
-  return hasEngineAddress || process.env["PULUMI_NODEJS_ENGINE"] !== undefined;
 }

@@ -1,14 +1,8 @@
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
+import { fieldManagerOutput, isEngineAttached } from "../pulumiInternals";
 import { getErrorMessage } from "../util";
-import {
-  arrayAt,
-  isEngineAttached,
-  reserveHookName,
-  stringAt,
-  unwrapProperties,
-  valueAt,
-} from "../validation";
+import { arrayAt, reserveHookName, stringAt, unwrapProperties, valueAt } from "../validation";
 import { type Cluster, type ClusterAccess, describeFailure, getApiPath } from "./cluster";
 
 /** Field manager of objects that the Kubernetes provider creates with POST, which it does since 4.29. */
@@ -58,7 +52,7 @@ export function transferFieldsAfterCreate(
 /** Renames the `managedFields` entry of an object's creation to the apply manager in the provider's outputs. */
 export async function transferFields(cluster: Cluster, outputs: unknown): Promise<void> {
   const path = findPath(outputs);
-  const manager = stringAt(outputs, ["__fieldManager"]);
+  const manager = stringAt(outputs, [fieldManagerOutput]);
   // Nothing to transfer without server-side apply, because the provider then keeps the same field manager.
   if (path === undefined || manager === undefined || manager === creator) return;
   for (let attempt = 1; ; attempt += 1) {

@@ -1,8 +1,9 @@
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { type Cluster, type DeclaredClaim, getObjectPath, type Scope } from "../kubernetes";
+import { awaitKnownString } from "../pulumiInternals";
 import { packageName, shell } from "../util";
-import { awaitKnownString, stringAt, valueAt } from "../validation";
+import { stringAt, valueAt } from "../validation";
 
 /** Annotation on a PersistentVolume with the reclaim policy that it had before the component set `Retain`. */
 const previousPolicy = `${packageName}/previous-reclaim-policy`;

@@ -8,9 +8,10 @@ import {
   type Step,
   withHooks,
 } from "../kubernetes";
+import { isEngineAttached } from "../pulumiInternals";
 import { retainVolumes } from "../storage";
 import { packageName } from "../util";
-import { beforeCreate, beforeUpdate, isEngineAttached, mergeHooks } from "../validation";
+import { beforeCreate, beforeUpdate, mergeHooks } from "../validation";
 import { createUpdateHooks } from "./inputChanges/checks";
 import { withRestoreGuards, type LastUpdate } from "./inputChanges/restore";
 import {

@@ -7,17 +7,10 @@ import {
   getObjectPath,
   type Scope,
 } from "../kubernetes";
+import { awaitKnownString, createUnknownString, referToResource } from "../pulumiInternals";
 import { getStartedMarkerName } from "../storage";
 import { GuardError } from "../util";
-import {
-  beforeCreate,
-  beforeUpdate,
-  awaitKnownString,
-  mergeHooks,
-  stringAt,
-  createUnknownString,
-  valueAt,
-} from "../validation";
+import { beforeCreate, beforeUpdate, mergeHooks, stringAt, valueAt } from "../validation";
 import {
   type Observation,
   type ObservedClaim,
@@ -76,7 +69,7 @@ export function createVolumeRecord(
     if (!hasPassed) {
       throw new pulumi.RunError(`The check of ${name} failed, so the pods stay as they are.`);
     }
-    return [new pulumi.DependencyResource(urn)];
+    return [referToResource(urn)];
   });
 }
 

@@ -2,7 +2,7 @@
 export * from "./errors";
 export * from "./paths";
 export * from "./json";
-export { containsUnknowns, isOutput } from "./outputs";
+export { isOutput } from "./outputs";
 export { shell } from "./shell";
 export { compareVersions, isAtLeast, isNewerThanTested, newestTestedVersion } from "./versions";
 export { normalizeName, findNearestName } from "./suggestions";

@@ -59,14 +59,6 @@ export function checkDeferredInput(
   });
 }
 
-/**
- * Returns a string Output that is unknown in a preview. The SDK's type declarations don't expose its `unknown` value.
- */
-export function createUnknownString(): pulumi.Output<string> {
-  const unknown: unknown = Reflect.get(pulumi, "unknown");
-  return pulumi.output({ unknown }).apply((holder) => String(holder.unknown));
-}
-
 /** Paths of the inputs that are always secret. They are encrypted in the Pulumi state and never appear in messages. */
 export const secretInputPaths: readonly string[] = [
   "credentials.oneadminPassword",

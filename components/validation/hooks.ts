@@ -1,7 +1,7 @@
 import { AsyncResource } from "node:async_hooks";
-import type { Client } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
-import { containsUnknowns, isOutput } from "../util";
+import { containsUnknowns, getDeploymentId, isEngineAttached } from "../pulumiInternals";
+import { isOutput } from "../util";
 
 /** The arguments of a resource hook. Secrets are unwrapped here, so they must not appear in messages. */
 export type HookInputs = Pick<pulumi.ResourceHookArgs, "oldInputs" | "newInputs" | "oldOutputs"> &
@@ -47,9 +47,7 @@ const hookCounts = new Map<string, number>();
  * may have the same name, and a parent's URN isn't known in time to qualify it.
  */
 export function reserveHookName(name: string): string {
-  // In a plugin, each component has another client for the same resource monitor. Mocks have no channel.
-  const monitor: (object & Partial<Client>) | undefined = pulumi.runtime.getMonitor();
-  const key = `${monitor?.getChannel?.().getTarget() ?? ""} ${name}`;
+  const key = `${getDeploymentId()} ${name}`;
   const count = (hookCounts.get(key) ?? 0) + 1;
   hookCounts.set(key, count);
   return count === 1 ? name : `${name}-${count}`;
@@ -86,14 +84,6 @@ export function onFailure(
   return onlyWithEngine(() => ({
     onError: [new pulumi.ErrorHook(reserveHookName(name), AsyncResource.bind(hook))],
   }));
-}
-
-/**
- * Returns false under mocks. `pulumi.runtime.hasEngine()` can't tell: it is also false in a plugin and in an inline
- * Automation API program, where the SDK keeps the engine client in async-local storage.
- */
-export function isEngineAttached(): boolean {
-  return pulumi.runtime.getEngine() !== undefined;
 }
 
 // Returns the hooks only in a real deployment, because the mocks of older SDKs fail on them in users' unit tests.
@@ -159,16 +149,4 @@ export function stringAt(value: unknown, path: readonly string[]): string | unde
 export function arrayAt(value: unknown, path: readonly string[]): unknown[] {
   const found = valueAt(value, path);
   return Array.isArray(found) ? found : [];
-}
-
-/** Awaits a string input. Unlike `apply`, this also settles in a preview, with undefined if the value is unknown. */
-export async function awaitKnownString(
-  input: pulumi.Input<string | undefined>,
-): Promise<string | undefined> {
-  const { input: serialized }: Record<string, unknown> = await pulumi.runtime.serializeProperties(
-    "knownValue",
-    { input },
-  );
-  const value: unknown = pulumi.runtime.unwrapRpcSecret(serialized);
-  return typeof value === "string" && value !== pulumi.runtime.unknownValue ? value : undefined;
 }

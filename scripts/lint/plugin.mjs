@@ -37,7 +37,19 @@ const quoteCommands = createSelectorRule({
   [unquotedValue]: "Tag a printed command with shell`…`, which quotes its values.",
 });
 
+const useAdapter = "Use Pulumi's private interfaces only in components/pulumiInternals.";
+const pulumiInternals = createSelectorRule(
+  Object.fromEntries(
+    [
+      "MemberExpression[object.object.name=pulumi][object.property.name=runtime][property.name!=isDryRun]",
+      "MemberExpression[object.name=pulumi][property.name=DependencyResource]",
+      "CallExpression[callee.object.name=Reflect][arguments.0.name=pulumi]",
+      String.raw`Literal[value=/^(@pulumi\x2Fpulumi\x2F|pulumi:pulumi:getResource|PULUMI_NODEJS_|__[a-z])/]`,
+    ].map((selector) => [selector, useAdapter]),
+  ),
+);
+
 export default {
   meta: { name: "project" },
-  rules: { layers, naming, "quote-commands": quoteCommands },
+  rules: { layers, naming, "pulumi-internals": pulumiInternals, "quote-commands": quoteCommands },
 };

@@ -3,8 +3,9 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { getPortNumber } from "../../daemons";
 import { getLookupOptions, type Scope } from "../../kubernetes";
+import { createUnknownString } from "../../pulumiInternals";
 import { CodedError } from "../../util";
-import { createUnknownString, type HookInputs, isSameAt, valueAt } from "../../validation";
+import { type HookInputs, isSameAt, valueAt } from "../../validation";
 import { type ExposeSettings, hasExternalIps, ServiceType } from "./expose";
 
 type Status = pulumi.Unwrap<k8s.types.input.core.v1.ServiceStatus>;
