@@ -60,7 +60,7 @@ export {
   TrafficPolicy,
   type TransparentProxy,
 } from "./components/network";
-export type { ProviderConfig } from "./components/outputs";
+export type { ProviderConfig, ResourceNames } from "./components/outputs";
 export type { RemotesFile } from "./components/remotes";
 export type { Raft } from "./components/replicas";
 export type { S3Bucket, SftpFolder } from "./components/repository";

@@ -3,7 +3,7 @@ import type { OpenNebulaArgs } from "./args";
 import type { LastBackup } from "./backup";
 import type { Endpoints } from "./daemons";
 import type { HypervisorState } from "./hypervisors";
-import { buildOutputs, type ProviderConfig } from "./outputs";
+import { buildOutputs, type ProviderConfig, type ResourceNames } from "./outputs";
 import {
   createBase,
   createCore,
@@ -62,6 +62,10 @@ export class OpenNebula extends pulumi.ComponentResource {
   declare public readonly imageReference: pulumi.Output<string>;
   /** Kubernetes namespace of the deployment. */
   declare public readonly namespace: pulumi.Output<string>;
+  /** Names of the front-end's Services, StatefulSet and ServiceAccount. */
+  declare public readonly resourceNames: pulumi.Output<ResourceNames>;
+  /** Labels that select all front-end pods and no others, for a Service or NetworkPolicy that you add. */
+  declare public readonly podSelector: pulumi.Output<Record<string, string>>;
 
   /**
    * Creates an OpenNebula front-end.

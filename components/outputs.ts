@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { buildEnrollCommand, buildHostSetupScript, buildPrepareCommand } from "./hypervisors";
+import { getSelectorLabels } from "./kubernetes";
 import type { BaseContext, DeployedFrontEnd } from "./phases";
 
 export function buildOutputs(
@@ -38,9 +39,48 @@ export function buildOutputs(
     providerConfig,
     caCertificate: tls.caCertificate,
     imageReference: runtime.image,
+    resourceNames: listResourceNames(frontEnd),
+    podSelector: pulumi.output(getSelectorLabels(scope)),
     // Make the output depend on the Job that waits for the pods, through its URN, which is known even in a preview.
     namespace: pulumi.all([scope.namespace, start.urn]).apply(([namespace]) => namespace),
   };
+}
+
+// Reads the names from the resources, so that whatever uses them is created afterwards.
+function listResourceNames({
+  network,
+  statefulSet,
+}: DeployedFrontEnd): pulumi.Output<ResourceNames> {
+  const services = [network.headlessService, ...network.services].map(
+    ({ metadata }) => metadata.name,
+  );
+  return pulumi
+    .all([
+      pulumi.all(services),
+      statefulSet.metadata.name,
+      statefulSet.spec.template.spec.serviceAccountName,
+    ])
+    .apply(([[headlessService = "", service = "", udpService], statefulSetName, account]) => ({
+      service,
+      ...(udpService === undefined ? {} : { udpService }),
+      headlessService,
+      statefulSet: statefulSetName,
+      serviceAccount: account || "default",
+    }));
+}
+
+/** Names of the front-end's Kubernetes objects, in the component's namespace. */
+export interface ResourceNames {
+  /** The Service for clients and hypervisors. With several replicas, it selects the leader. */
+  service: string;
+  /** The Service for UDP monitoring. Omitted unless `expose.layout` is "split". */
+  udpService?: string;
+  /** The headless Service, which provides the DNS name of each pod. */
+  headlessService: string;
+  /** The StatefulSet of the front-end pods. */
+  statefulSet: string;
+  /** The ServiceAccount of the front-end pods. It is "default" unless a feature, such as `replicas`, needs its own. */
+  serviceAccount: string;
 }
 
 /** Configuration for the OpenNebula provider. The property names match the provider's arguments. */

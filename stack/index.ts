@@ -30,6 +30,8 @@ export const {
   caCertificate,
   imageReference,
   namespace,
+  resourceNames,
+  podSelector,
 } = frontEnd;
 
 // Not confidential, but marked secret so that `up` doesn't print these long values every time.

@@ -12,8 +12,10 @@ outputs:
   monitorAddress: string
   namespace: string
   oneadminPassword: string
+  podSelector: object
   prepareCommand: string
   providerConfig: "#/types/opennebula-kubernetes:index:ProviderConfig"
+  resourceNames: "#/types/opennebula-kubernetes:index:ResourceNames"
   sshHostKey: string
   sshPublicKey: string
 resources:

@@ -5,7 +5,7 @@ import { OpenNebula } from "../../../index";
 import { listResourcesOfType, deploy, getOnlyResource, runWithMocks } from "../../support/mocks";
 import { itDeploys, formatResourceTitle } from "../../support/pulumi/deploymentCases";
 import { generatedValues } from "../../support/pulumi/mockProviders";
-import { createUnknownOutput } from "../../support/pulumi/sdkInternals";
+import { createUnknownOutput, resolveOutput } from "../../support/pulumi/sdkInternals";
 import { minimal, scenarios } from "../../support/scenarios";
 import { getStringAt } from "../../support/util/jsonPath";
 import { withMinimalArgs } from "../../support/validation/looseArgs";
@@ -141,6 +141,32 @@ describe("outputs of the component", () => {
     },
   });
 
+  for (const [title, args, expected] of [
+    ["by default", minimal, { serviceAccount: "default" }],
+    [
+      "with replicas and a Service for each protocol",
+      {
+        ...minimal,
+        replicas: 3,
+        storage: { datastores: { accessMode: "ReadWriteMany" } },
+        expose: { type: "LoadBalancer", layout: "split" },
+      },
+      { udpService: "one-udp", serviceAccount: "one-raft" },
+    ],
+  ] as const) {
+    it(`name the Kubernetes objects and select the pods ${title}`, async () => {
+      const deployment = await deploy(args);
+      const { resourceNames, podSelector } = deployment.result;
+      const names = { service: "one", headlessService: "one-headless", statefulSet: "one" };
+      expect(await resolveOutput(resourceNames)).to.deep.equal({ ...names, ...expected });
+      const { inputs } = getOnlyResource(deployment, "kubernetes:apps/v1:StatefulSet");
+      expect(inputs).to.have.deep.nested.property(
+        "spec.selector.matchLabels",
+        await resolveOutput(podSelector),
+      );
+    });
+  }
+
   it("are secret only if they contain a secret", async () => {
     for (const args of [minimal, scenarios["everything"] ?? minimal]) {
       const { result } = await deploy({ ...args, backup: {} });
@@ -154,6 +180,8 @@ describe("outputs of the component", () => {
         result.endpoints,
         result.imageReference,
         result.namespace,
+        result.resourceNames,
+        result.podSelector,
         result.enrolCommand,
         result.hypervisorStates,
       ];
