@@ -8,6 +8,7 @@ import {
   createSecret,
   getLookupOptions,
   type Scope,
+  createFilesConfigMap,
 } from "../kubernetes";
 import { type ExposeSettings, isExternal } from "../network";
 import { auto, isDeferred, mapInput } from "../validation";
@@ -75,7 +76,7 @@ export function enrollHypervisors(
   const { login, needsPackageLogin } = settings.enrolment;
   const packageLogin = login && needsPackageLogin ? runtime.packageLoginSecret : undefined;
   const data = { "hypervisors.json": buildEnrollmentPlan(settings, frontEnd, packageLogin) };
-  const plan = new k8s.core.v1.ConfigMap(`${name}-hypervisors`, { metadata, data }, opts);
+  const plan = createFilesConfigMap(scope, `${name}-hypervisors`, metadata, data);
   const result = new k8s.core.v1.ConfigMap(`${name}-hypervisors-result`, { metadata }, opts);
   const volume = login && createLoginVolume(scope, enrollmentComponent, login);
   const previousKeys = frontEnd.credentials.previousSshKeys;

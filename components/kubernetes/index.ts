@@ -1,8 +1,10 @@
 // Shared building blocks for Kubernetes objects: names, labels, the namespace, and access to the live cluster.
+export { waitFor, waitForExistence } from "./awaiting";
 export * from "./serviceAccount";
 export * from "./barePods";
 export * from "./cluster";
 export * from "./claims";
+export { createFilesConfigMap } from "./configMap";
 export { describeAdoption } from "./adoption";
 export { type Connection, connectToCluster } from "./connection";
 export {

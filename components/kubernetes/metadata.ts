@@ -187,3 +187,12 @@ export function checkAnnotations(
     problems.addWithoutValue(property, violation, "OutOfRange");
   }
 }
+
+/** Returns the metadata with further annotations. */
+export function annotate(
+  metadata: ObjectMeta,
+  extra: Readonly<Record<string, pulumi.Input<string>>>,
+): ObjectMeta {
+  const annotations = pulumi.output(metadata.annotations).apply((base) => ({ ...base, ...extra }));
+  return { ...metadata, annotations };
+}

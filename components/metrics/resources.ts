@@ -9,6 +9,7 @@ import {
   getObjectAnnotations,
   type Scope,
   toEnv,
+  createFilesConfigMap,
 } from "../kubernetes";
 import { type AccessSettings, allowPeers } from "../network";
 import type { PodPart } from "../pod";
@@ -106,7 +107,7 @@ function createJsonConfigMap(
   const resource = `${scope.name}-${suffix}`;
   const metadata = buildMetadata(scope, resource, labels);
   const data = { [file]: content.apply((value) => JSON.stringify(value, undefined, 2)) };
-  new k8s.core.v1.ConfigMap(resource, { metadata, data }, scope.opts);
+  createFilesConfigMap(scope, resource, metadata, data);
 }
 
 function buildMetadata(scope: Scope, name: string, labels: MetricsSettings["operatorLabels"]) {

@@ -11,16 +11,11 @@ import {
   omitIfEmpty,
   type Scope,
   getSelectorLabels,
+  waitForExistence,
 } from "../kubernetes";
 import { mergeHooks } from "../validation";
 import { mergeDisjoint, type PodPart, type RolloutGuard } from "./parts";
 import { type PodCore, type PodSettings, buildFrontEndPodSpec } from "./podSpec";
-
-/**
- * Makes Pulumi wait only until the StatefulSet exists. The start Job waits for the pods instead, because Pulumi would
- * wait 10 minutes for a pod that can't start. Unlike `skipAwait`, this still awaits deletion.
- */
-const waitForController = { "pulumi.com/waitFor": "jsonpath={.metadata.uid}" };
 
 const claimOptions: pulumi.CustomResourceOptions = {
   // `volumeClaimTemplates` is immutable. The PVCs are expanded directly, and the template applies only to new ones.
@@ -60,7 +55,8 @@ export function createStatefulSet(
     template,
     volumeClaimTemplates: resolveClaimTemplates(scope, omitIfEmpty(core.volumes.claimTemplates)),
   };
-  const annotations = { ...getObjectAnnotations(scope), ...waitForController };
+  // The start Job waits for the pods instead, because Pulumi would wait 10 minutes for a pod that can't start.
+  const annotations = { ...getObjectAnnotations(scope), ...waitForExistence };
   const metadata = { ...buildObjectMetadata(name, scope), annotations };
   const rolloutGuard = parts.find((part) => part.rolloutGuard !== undefined)?.rolloutGuard;
   // Run the rollout hook last, because it may pause the rollout, and an earlier hook may still reject the update.

@@ -1,3 +1,4 @@
+import { waitFor } from "../kubernetes";
 import { compareVersions } from "../util";
 import { arrayAt, formatViolation, valueAt } from "../validation";
 import { listUnsupportedInputs, parseImageApiVersion } from "./imageVersion";
@@ -58,9 +59,10 @@ export function isPermanentStartError(message: string): boolean {
  * Makes Pulumi wait until the pod has finished or reports a permanent error. By default, Pulumi waits for success, and
  * a pod whose image can't be pulled never finishes.
  */
-export const waitForOutcome = {
-  "pulumi.com/waitFor": `jsonpath={$[?@.phase == "Succeeded" || @.phase == "Failed" || @.containerStatuses[?@.state.waiting.message && !search(@.state.waiting.message, "${transientErrors}")]]}`,
-};
+export const waitForOutcome = waitFor(
+  "the preflight check's result",
+  `$[?@.phase == "Succeeded" || @.phase == "Failed" || @.containerStatuses[?@.state.waiting.message && !search(@.state.waiting.message, "${transientErrors}")]]`,
+);
 
 /** Returns an error message if the preflight container for one of `images` failed to run. */
 export function findContainerFailure(

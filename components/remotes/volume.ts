@@ -1,6 +1,11 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { buildAutonamedMetadata, buildMount, type Scope } from "../kubernetes";
+import {
+  buildAutonamedMetadata,
+  buildMount,
+  type Scope,
+  createFilesConfigMap,
+} from "../kubernetes";
 import type { PodPart } from "../pod";
 import { CodedError } from "../util";
 import { checkDeferredInput, formatSecretViolation, isDeferred } from "../validation";
@@ -33,7 +38,7 @@ export function createRemotes(scope: Scope, remotes: readonly RemotesFileSetting
   };
   if (plainFiles.length > 0) {
     const data = buildData(plainFiles, "ConfigMap");
-    const configMap = new k8s.core.v1.ConfigMap(`${name}-remotes`, { metadata, data }, opts);
+    const configMap = createFilesConfigMap(scope, `${name}-remotes`, metadata, data);
     addSource("configMap", configMap.metadata.name, plainFiles.map(toInlineItem));
   }
   if (secretFiles.length > 0) {

@@ -7,6 +7,8 @@ import {
   findLive,
   type LiveFrontEnd,
   type Scope,
+  waitForExistence,
+  annotate,
 } from "../kubernetes";
 import { GuardError, shell } from "../util";
 import {
@@ -37,12 +39,6 @@ export function buildClaimSpec({ size, accessMode, storageClass }: VolumeSetting
     ...(storageClass === undefined ? {} : { storageClassName: storageClass }),
   };
 }
-
-/**
- * Makes Pulumi wait only until the PVC exists. With `WaitForFirstConsumer`, the provider waits for an unbound PVC, so
- * updating a bound one would fail after 5 minutes. Unlike `skipAwait`, this still awaits deletion.
- */
-const waitForCluster = { "pulumi.com/waitFor": "jsonpath={.metadata.uid}" };
 
 /** Options of `createClaim`. */
 export interface ClaimArgs extends Pick<DeclaredClaim, "retain" | "consumer"> {
@@ -84,7 +80,8 @@ export function createClaim(
 function createDeletableClaim(resource: string, { metadata, spec }: Manifest, opts: Options) {
   // The alias adopts a previously retained PVC, which already exists and can't be created again.
   const aliases = [{ type: "kubernetes:core/v1:PersistentVolumeClaimPatch" }];
-  const args = { metadata: annotate(metadata, waitForCluster), spec };
+  // With `WaitForFirstConsumer`, the provider waits for an unbound PVC, so updating a bound one would fail after 5 minutes.
+  const args = { metadata: annotate(metadata, waitForExistence), spec };
   return new k8s.core.v1.PersistentVolumeClaim(resource, args, { ...opts, aliases });
 }
 
@@ -97,11 +94,6 @@ function createRetainedClaim(resource: string, { metadata, spec }: Manifest, opt
   const args = { metadata: annotate(metadata, annotations), spec };
   const options = { ...opts, aliases, retainOnDelete: true };
   return new k8s.core.v1.PersistentVolumeClaimPatch(resource, args, options);
-}
-
-function annotate(metadata: ObjectMeta, extra: Readonly<Record<string, string>>): ObjectMeta {
-  const annotations = pulumi.output(metadata.annotations).apply((base) => ({ ...base, ...extra }));
-  return { ...metadata, annotations };
 }
 
 /** Rejects an update that would shrink a PVC. */

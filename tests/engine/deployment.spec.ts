@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { isPortOpen, getStringOutput } from "../support/cluster/connectivity";
 import { type EngineProject, useEngineProject } from "../support/engine/engineProject";
+import { expectQuietOutput } from "../support/engine/output";
 import { recordResourceChanges } from "../support/engine/resourceChanges";
 import { readJsonPath } from "../support/kubernetes/kubectl";
 
@@ -25,14 +26,25 @@ describe("front-end deployed by the Pulumi engine", () => {
       expect(await isPortOpen(address, port), `port ${port}`).to.equal(true);
     }
     expect(getStringOutput(outputs, "imageReference")).to.match(/@sha256:[0-9a-f]{64}$/);
+    expectQuietOutput(stdout);
+    expect(outputs["resourceNames"]?.value).to.include({
+      service: namespace,
+      statefulSet: namespace,
+    });
     const state = project.readBackendFiles();
     expect(state).to.contain(`data-${namespace}-0`);
     expect(stdout + state).not.to.contain(password);
     expect(state).not.to.contain("PRIVATE KEY-----");
   });
 
-  it("updates the hostname in place and propagates it to the hypervisors", async () => {
+  it("previews a changed plan for the hosts without printing it", async () => {
     await project.configure({ hostname: "one.example.net" });
+    const { stdout } = await project.stack.preview({ diff: true });
+    expect(stdout).to.match(/data \(hidden\)[^]*opennebula-kubernetes\/checksum: /);
+    expect(stdout).not.to.contain("hypervisors.json");
+  });
+
+  it("updates the hostname in place and propagates it to the hypervisors", async () => {
     expect(await recordResourceChanges((options) => project.stack.up(options))).to.deep.equal([
       `replace ConfigMap ${namespace}-hypervisors`,
       `replace Job ${namespace}-hypervisors`,

@@ -11,6 +11,7 @@ import {
   getPodDnsName,
   getUserAnnotations,
   type Scope,
+  waitForExistence,
 } from "../../kubernetes";
 import {
   applyContainerLimits,
@@ -48,7 +49,7 @@ function createPlaceholder(
   const name = `${scope.name}-first-endpoint`;
   // Ignore spec changes: the placeholder pod is only needed until the Service has an address.
   const opts = { ...scope.opts, ignoreChanges: ["spec"] };
-  const wait = { ...scope.annotations, "pulumi.com/waitFor": "jsonpath={.metadata.uid}" };
+  const wait = { ...scope.annotations, ...waitForExistence };
   if (!acceptsBarePods) {
     const metadata = { ...buildAutonamedMetadata(scope), annotations: wait };
     const spec = buildJobSpec(scope, runtime, settings);

@@ -8,6 +8,7 @@ import {
   buildObjectMetadata,
   type Scope,
   getSelectorLabels,
+  waitFor,
 } from "../../kubernetes";
 import { beforeChange } from "../../validation";
 import type { NetworkSettings } from "../settings";
@@ -73,9 +74,8 @@ export function createServices(scope: Scope, settings: NetworkSettings): k8s.cor
     ...getObjectAnnotations(scope),
     ...expose.annotations,
     // The pod's configuration needs the load balancer's address, so the Service can't wait for endpoints.
-    ...(expose.type === ServiceType.LoadBalancer && {
-      "pulumi.com/waitFor": "jsonpath={.status.loadBalancer.ingress[0]}",
-    }),
+    ...(expose.type === ServiceType.LoadBalancer &&
+      waitFor("the load balancer's address", ".status.loadBalancer.ingress[0]")),
   };
   const protocols =
     expose.layout === ServiceLayout.Single ? [undefined] : (["TCP", "UDP"] as const);

@@ -111,7 +111,7 @@ export function checkImmutableClaimFields({ oldInputs, newInputs }: HookInputs):
     if (!isManaged || changed === undefined) continue;
     throw new GuardError(
       "ImmutableVolumeField",
-      `${path.join(".")}.${changed}: can't be changed on an existing volume, and \`up\` never deletes volumes. Revert the change. To use another volume, copy the data to it first.`,
+      `${path.join(".")}.${changed}: can't be changed on an existing volume, and \`up\` never deletes volumes. Revert the change. To move to another volume, see docs/operations/change-storage-class.md.`,
     );
   }
 }

@@ -1,6 +1,5 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { shell } from "../../../../components/util";
-import { simplifyRow } from "./nativeOutput";
 
 /** Prints diagnostics from the program, the providers and the engine, without duplicates. */
 export class DiagnosticPrinter {
@@ -46,7 +45,7 @@ const noise =
   /^((update|preview) (failed|canceled)|using pulumi-\S+ from \$PATH at \S+( expected \S+)?|error hooks execution failed: [^]*\bcode = Unavailable\b[^]*|[^]*\b(context canceled|operation was cancelled for "[^"]*"))$/;
 
 function stripColors(text: string): string {
-  return simplifyRow(text.replace(/<\{%[^%]*%\}>/g, "")).trim();
+  return text.replace(/<\{%[^%]*%\}>/g, "").trim();
 }
 
 /** Returns a prefix such as "StatefulSet one: ", or "" for a diagnostic about the whole stack. */
@@ -123,8 +122,9 @@ export function simplifyError(text: string): string {
 export function simplifyStatus(severity: string, message: string): string {
   // Hide debug messages. They are Kubernetes events, which Pulumi itself shows only with --debug.
   if (severity === "debug") return "";
-  const text = stripPrefixes(simplifyRow(message));
-  return /^(Waiting for Job|Found \{)/.test(text) ? "" : text;
+  // The second line of a wait condition is its JSONPath expression.
+  const text = stripPrefixes(message.replace(/^(.*)\n\{[$.].*/, "$1"));
+  return /^(Waiting for Job|Found )/.test(text) ? "" : text;
 }
 
 function stripPrefixes(text: string): string {

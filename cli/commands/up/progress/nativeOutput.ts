@@ -58,21 +58,3 @@ class WindowTitle {
     this.isChanged = false;
   }
 }
-
-// The provider prints the JSONPath wait condition of the preflight pod, which is 400 characters long.
-const waitCondition = /(Found )?\{\$\[\?.*\]\}( selected nothing)?/;
-
-/** Replaces the JSONPath wait condition in a line of Pulumi's output with a short description. */
-export function simplifyRow(row: string): string {
-  return row.replace(waitCondition, (_, isFound?: string) =>
-    isFound === undefined ? "Waiting for the pod to finish" : "The pod has finished",
-  );
-}
-
-/** Returns the formatter for Pulumi's output lines, or undefined if --debug or --verbose asks for them unchanged. */
-export function getRowFormatter(
-  pulumiArgs: readonly string[],
-): ((row: string) => string) | undefined {
-  const isVerbose = pulumiArgs.some((option) => /^(--debug|-d|--verbose|-v)(=|\d|$)/.test(option));
-  return isVerbose ? undefined : simplifyRow;
-}

@@ -6,7 +6,7 @@ import { parseLocks, describeLocks } from "../../../lib/pulumi/state/locks";
 import type { DisplayMode } from "../options";
 import type { EngineEventCollector } from "./events";
 import { JobLogPoller } from "./jobLogs";
-import { NativeProgress, getRowFormatter } from "./nativeOutput";
+import { NativeProgress } from "./nativeOutput";
 import { ProgressRenderer } from "./renderer";
 
 /** Describes a run of `pulumi preview` or `pulumi up`. */
@@ -96,7 +96,6 @@ async function runWithDetails(
         events.onEvent(event);
         poller?.onEvent(event);
       },
-      formatLine: getRowFormatter(args),
     });
   } finally {
     clearInterval(timer);

@@ -8,7 +8,6 @@ import {
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { createInterface } from "node:readline";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { compareVersions } from "../../../../components/util";
 import { warn } from "../../terminal/output";
@@ -49,8 +48,6 @@ export interface ObserveOptions {
   readonly onEvent?: (event: EngineEvent) => void;
   /** Captures Pulumi's output in the result instead of showing it. */
   readonly captureOutput?: boolean;
-  /** Transforms each output line, unless stdout is a terminal. */
-  readonly formatLine?: ((line: string) => string) | undefined;
 }
 
 export interface ObserveResult {
@@ -89,7 +86,7 @@ export const pulumi: PulumiCli = {
       const argv = userLog === undefined ? [...args, "--event-log", log] : args;
       const result = await (options.captureOutput === true
         ? runHidden(argv, execOptions, join(tempDir, "output"))
-        : run(argv, execOptions, options));
+        : run(argv, execOptions));
       events.read();
       return result;
     } finally {
@@ -139,19 +136,9 @@ function query(
   });
 }
 
-function run(
-  args: readonly string[],
-  execOptions: ExecOptions,
-  { formatLine }: Pick<ObserveOptions, "formatLine"> = {},
-): Promise<ObserveResult> {
-  const isPiped = formatLine !== undefined && !process.stdout.isTTY;
-  const running = start(args, execOptions, ["inherit", isPiped ? "pipe" : "inherit", "inherit"]);
-  if (running.child.stdout !== null) {
-    createInterface({ input: running.child.stdout }).on("line", (line) => {
-      process.stdout.write(`${formatLine?.(line) ?? line}\n`);
-    });
-  }
-  return running.code.then((code) => ({ code, output: "" }));
+async function run(args: readonly string[], execOptions: ExecOptions): Promise<ObserveResult> {
+  const code = await start(args, execOptions, ["inherit", "inherit", "inherit"]).code;
+  return { code, output: "" };
 }
 
 /**

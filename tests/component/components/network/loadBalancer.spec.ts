@@ -43,7 +43,9 @@ describe("the load balancer address", () => {
       args: single,
       objects: {
         [placeholderPod]: {
-          "metadata.annotations": { "pulumi.com/waitFor": "jsonpath={.metadata.uid}" },
+          "metadata.annotations": {
+            "pulumi.com/waitFor": "jsonpath=in the cluster\n{.metadata.uid}",
+          },
           "metadata.labels.app.kubernetes.io/component": undefined,
           "spec.containers.0.ports": undefined,
           "spec.containers.0.env": /component.*front-end.*pod-name.*one-0/,

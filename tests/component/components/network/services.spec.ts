@@ -52,7 +52,8 @@ describe("the front-end's Services", () => {
           "metadata.annotations": {
             "example.net/pool": "public",
             "pulumi.com/patchForce": "true",
-            "pulumi.com/waitFor": "jsonpath={.status.loadBalancer.ingress[0]}",
+            "pulumi.com/waitFor":
+              "jsonpath=the load balancer's address\n{.status.loadBalancer.ingress[0]}",
           },
         },
       },

@@ -38,7 +38,7 @@ describe("the data PVC", () => {
           // Without `waitFor`, an update would block until the PVC is bound.
           "metadata.annotations": {
             "pulumi.com/patchForce": "true",
-            "pulumi.com/waitFor": "jsonpath={.metadata.uid}",
+            "pulumi.com/waitFor": "jsonpath=in the cluster\n{.metadata.uid}",
           },
           spec: { ...buildPvcSpec("5Gi"), storageClassName: "fast" },
         },

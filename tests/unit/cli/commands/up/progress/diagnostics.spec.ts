@@ -12,7 +12,12 @@ describe("simplifyStatus", () => {
   for (const [severity, message, expected] of [
     ["debug", "SuccessfulCreate: Created pod: one-start-x\n", ""],
     ["info", 'Waiting for Job "one/one-start" to succeed (Active: 1 | Succeeded: 0)\n', ""],
-    ["info", "Found {.metadata.uid}\n", ""],
+    ["info", "Found in the cluster\n{.metadata.uid}\n", ""],
+    [
+      "info",
+      "the preflight check's result\n{$[?@.phase]} selected nothing\n",
+      "the preflight check's result",
+    ],
     [
       "warning",
       "[Pod one/one-start-x]: [Error] start: the disk is full\n",

@@ -48,22 +48,6 @@ describe("Pulumi CLI runner", () => {
     expect(readFileSync(scratch.resolve("called"), "utf8")).to.equal(`${scratch.path} up --yes\n`);
   });
 
-  it("formats output lines if stdout isn't a terminal", async () => {
-    const execOptions = withPath(install("rows", 'printf "one\\ntwo"; exit 3'));
-    const { isTTY } = process.stdout;
-    const write = process.stdout.write.bind(process.stdout);
-    let text = "";
-    const keep = (row: string): boolean => (text += row) !== "";
-    Object.assign(process.stdout, { write: keep, isTTY: false });
-    try {
-      const shout = (row: string): string => row.toUpperCase();
-      expect((await pulumi.observe(["up"], execOptions, { formatLine: shout })).code).to.equal(3);
-    } finally {
-      Object.assign(process.stdout, { write, isTTY });
-    }
-    expect(text).to.equal("ONE\nTWO\n");
-  });
-
   it("captures the output and streams the events, also with a user-supplied --event-log", async () => {
     // The update truncates the event log of the preview.
     const script = `while [ "$1" != --event-log ]; do shift; done

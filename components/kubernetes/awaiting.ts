@@ -1,0 +1,10 @@
+/**
+ * Returns the annotation that makes Pulumi wait until a JSONPath expression matches an object. The provider reports
+ * "STATUS" and then "Found STATUS". It ignores the text outside the braces, and Pulumi shows only a status's first line.
+ */
+export function waitFor(status: string, expression: string): Record<string, string> {
+  return { "pulumi.com/waitFor": `jsonpath=${status}\n{${expression}}` };
+}
+
+/** Makes Pulumi wait only until an object exists. Unlike `skipAwait`, this still awaits deletion. */
+export const waitForExistence = waitFor("in the cluster", ".metadata.uid");
