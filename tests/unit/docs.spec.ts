@@ -217,7 +217,8 @@ describe("the README", () => {
   const readme = readText("README.md");
 
   it("shows a component whose inputs are valid", () => {
-    const [literal = ""] = listMatches(readme, /new OpenNebula\("one", (\{[^]*?^\})\);/gm);
+    const uncommented = readme.replaceAll(/^ {2}\/\/ /gm, "");
+    const [literal = ""] = listMatches(uncommented, /new OpenNebula\("one", (\{[^]*?^\})\);/gm);
     const args = JSON.parse(
       String(runInNewContext(`JSON.stringify(${literal})`)),
     ) as OpenNebulaArgs;

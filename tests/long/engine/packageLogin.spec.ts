@@ -1,5 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { expect } from "chai";
 import {
   findFreeLoadBalancerIp,
@@ -22,19 +21,10 @@ import {
 } from "../../support/servers/privateRepository";
 import { runCommand } from "../../support/util/runCommand";
 import { sampleKeys } from "../../support/util/sampleKeys";
-import { addServer, createDatastoreDirectory, requireRealHosts } from "../cluster/faults/realCloud";
+import { addUnpreparedServer, requireRealHosts } from "../cluster/faults/realCloud";
 
 const name = "enterprise-login";
 const { withSpaces, withoutSpaces } = sampleLogins;
-
-// The host can't reach Debian's mirror, so an empty package provides the tools that host preparation installs from there.
-const forgetOpenNebula = `set -e
-rm -f /etc/apt/sources.list /etc/apt/sources.list.d/* /etc/apt/apt.conf.d/*prox* ~oneadmin/.ssh/authorized_keys
-dpkg --remove opennebula-node-kvm
-mkdir -p /tmp/tools/DEBIAN
-printf '%s\\n' 'Package: tools' 'Version: 1' 'Architecture: all' 'Maintainer: test' 'Description: stub' \\
-  'Provides: ethtool, ipset, iptables, python3-libnbd, python3-numpy, python3-yaml, ruby-sqlite3, xfsprogs' >/tmp/tools/DEBIAN/control
-dpkg-deb --build /tmp/tools && dpkg --install /tmp/tools.deb`;
 
 // The tests share one deployment and run in order.
 describe("`pulumi up` with a package repository that requires a login", () => {
@@ -55,10 +45,7 @@ describe("`pulumi up` with a package repository that requires a login", () => {
     remains.add(() => {
       repository.stop();
     });
-    ({ host } = await addServer(remains, 0, createDatastoreDirectory()));
-    await host.runAsRoot(forgetOpenNebula);
-    mkdirSync(join(host.root, "root/.ssh"), { recursive: true });
-    writeFileSync(join(host.root, "root/.ssh/authorized_keys"), sampleKeys.pkcs1.publicKey);
+    ({ host } = await addUnpreparedServer(remains));
     project = await EngineProject.withFrontEnd(name, {
       "image.build.registry": getTestRegistry() ?? "",
       "image.build.network": "host",

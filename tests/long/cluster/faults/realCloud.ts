@@ -77,6 +77,23 @@ export async function addServer(
   return server;
 }
 
+// The host can't reach Debian's mirror, so an empty package provides the tools that host preparation installs from there.
+const forgetOpenNebula = `set -e
+rm -f /etc/apt/sources.list /etc/apt/sources.list.d/* /etc/apt/apt.conf.d/*prox* ~oneadmin/.ssh/authorized_keys
+dpkg --remove opennebula-node-kvm
+mkdir -p /tmp/tools/DEBIAN
+printf '%s\\n' 'Package: tools' 'Version: 1' 'Architecture: all' 'Maintainer: test' 'Description: stub' \\
+  'Provides: ethtool, ipset, iptables, python3-libnbd, python3-numpy, python3-yaml, ruby-sqlite3, xfsprogs' >/tmp/tools/DEBIAN/control
+dpkg-deb --build /tmp/tools && dpkg --install /tmp/tools.deb`;
+
+/** Boots a host without OpenNebula's package or oneadmin's key. Root logs in with the sample key. */
+export async function addUnpreparedServer(remains: Cleanup): Promise<KvmHost> {
+  const server = await addServer(remains, 0, createDatastoreDirectory());
+  await server.host.runAsRoot(`${forgetOpenNebula}
+    mkdir -p /root/.ssh && echo '${sampleKeys.pkcs1.publicKey}' >/root/.ssh/authorized_keys`);
+  return server;
+}
+
 /** Creates a directory owned by oneadmin, like an NFS export for OpenNebula. */
 export function createDatastoreDirectory(): string {
   const directory = createTempDir();
