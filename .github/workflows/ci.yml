@@ -40,6 +40,8 @@ jobs:
         run: .ci/tools >> "$GITHUB_PATH"
       - run: npm ci
       - run: npm test
+        env:
+          OPENNEBULA_TEST_LINTERS: required
 
   new-machine:
     name: README commands in a clean environment

@@ -9,16 +9,17 @@ export function readFixture(path: string): string {
   return readFileSync(join(projectRoot, "tests", "fixtures", path), "utf8");
 }
 
-const ignoredDirs = new Set(["node_modules", ".git", "bin", "rehearsal", ".pulumi"]);
+const ignoredDirs = new Set([".git", "bin", "rehearsal", ".pulumi"]);
 
-const siteDependencies = join(projectRoot, "docs", "site", "node_modules");
+/** Directories of installed or generated files, which may be anywhere. */
+const generatedDirs = new Set(["node_modules", ".opennebula-kubernetes", "venv", ".venv"]);
 
 function listFiles(directory: string): string[] {
   return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
     const path = join(directory, entry.name);
     if (entry.isDirectory()) {
       const isIgnored = ignoredDirs.has(entry.name) && directory === projectRoot;
-      return isIgnored || path === siteDependencies ? [] : listFiles(path);
+      return isIgnored || generatedDirs.has(entry.name) ? [] : listFiles(path);
     }
     return entry.isFile() ? [path] : [];
   });
@@ -42,6 +43,37 @@ export function listShellScripts(): string[] {
     (path) =>
       path.endsWith(".sh") || /^#!.*\b(ba|da)?sh\b|^# shellcheck /.test(readFirstLine(path)),
   );
+}
+
+/** C and Python files that predate their linters. Add none. */
+const exemptFiles = [
+  "cli/lib/evaluate/runtime/program.py",
+  "docker/caretaker/undo/calls.c",
+  "docker/library/raft/address_cache.c",
+  "docker/library/raft/election_timer.c",
+  "docker/mysql/failures.c",
+  "docker/mysql/tls.h",
+  "docker/sqlite/changes.c",
+  "examples/python/__main__.py",
+  "tests/fixtures/sdks/python/pulumi_opennebula_kubernetes/__init__.py",
+  "tests/support/servers/browserLauncher.py",
+];
+
+/** Returns false for an exempt file, and for an SDK that Pulumi has generated for an example. */
+function isNew(path: string): boolean {
+  return !exemptFiles.includes(path) && !/^examples\/.+\/sdks\//.test(path);
+}
+
+/** Lists the C files that must pass the linter. */
+export function listNewCFiles(): string[] {
+  return findProjectFiles((path) => /\.[ch]$/.test(path)).filter(isNew);
+}
+
+/** Lists the Python files that must pass the linter, also scripts without an extension. */
+export function listNewPythonFiles(): string[] {
+  return findProjectFiles(
+    (path) => /\.pyi?$/.test(path) || /^#!.*\bpython/.test(readFirstLine(path)),
+  ).filter(isNew);
 }
 
 export function listDockerfiles(): string[] {
