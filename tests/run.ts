@@ -1,6 +1,7 @@
 // Entry point of `npm test`: builds the package, runs the test levels side by side, and prints a summary.
-import { appendFileSync, existsSync, readdirSync } from "node:fs";
+import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
+import type { Access } from "./runner/environment";
 import { type Level, parseTestOptions, type TestOptions } from "./runner/levels";
 import {
   emptyResults,
@@ -17,7 +18,9 @@ import { findShardOf } from "./runner/shards";
 import { startTimer } from "./runner/timer";
 import { shareImage } from "./support/image/testImage";
 import { findDockerClient } from "./support/mocha/prerequisites";
+import { missingToolsVariable } from "./support/mocha/tools";
 import { runCommand } from "./support/util/runCommand";
+import { TempDir, createTempDir } from "./support/util/tempDir";
 
 /** Directory with other specs, for the tests of this runner. */
 const customDirectory = process.env["OPENNEBULA_TEST_FOLDER"];
@@ -25,7 +28,7 @@ const customDirectory = process.env["OPENNEBULA_TEST_FOLDER"];
 /** A level with its spec files. */
 interface Suite extends Level {
   specs: readonly string[];
-  keepsHome: boolean;
+  access: Access;
   skipReason?: string;
 }
 
@@ -55,8 +58,7 @@ function loadSuite(level: Level, root: string, { long, shard }: TestOptions): Su
     // Two long suites would overload a small cluster.
     jobs: long && level.resource === "cluster" ? 1 : level.jobs,
     specs: [...new Set([...slow, ...specs])].map((file) => join(directory, file)),
-    // Long tests build programs in other languages, whose package registries are configured in the home directory.
-    keepsHome: long || level.findSkipReason !== undefined,
+    access: long ? "long" : level.resource === undefined ? "local" : "integration",
   };
 }
 
@@ -166,8 +168,17 @@ function printSummary(suites: readonly Suite[], root: string, results: ResultsBy
   return total;
 }
 
+function printMissingTools(file: string): void {
+  const tools = [...new Set(readFileSync(file, "utf8").split("\n").filter(Boolean))].sort();
+  if (tools.length === 0) return;
+  print(`Missing tools: ${tools.join(", ")}`);
+  print(`To install them on Debian or Ubuntu, run: export PATH="$(.ci/tools):$PATH"`);
+}
+
 async function main(): Promise<number> {
   process.umask(0o022);
+  const missingToolsFile = new TempDir(createTempDir()).write("missing-tools");
+  process.env[missingToolsVariable] = missingToolsFile;
   const options = parseTestOptions(process.argv.slice(2));
   const { levels, mochaArgs, long, shard } = options;
   if (shard?.stubs === true) process.env["OPENNEBULA_TEST_REPOSITORY"] = "";
@@ -187,6 +198,7 @@ async function main(): Promise<number> {
   ]);
   const results = { ...buildResults, ...localResults, ...integrationResults };
   const total = printSummary(shard === undefined ? suites : withSpecs, root, results);
+  printMissingTools(missingToolsFile);
   if (shard !== undefined && total.skipped > 0) {
     print("The shard failed, because it skipped tests. Their titles say what is missing.");
     return 1;

@@ -20,7 +20,7 @@ getting-started/migrate.md:
 security/security-model.md:
   VM confinement with AppArmor: *reads
 security/users.md:
-  Let a helpdesk restart VMs but not delete them: &packages it needs real OpenNebula packages, with which it was run manually
+  Let a helpdesk restart VMs but not delete them: &packages it needs real OpenNebula packages
   "Audit log: find who deleted a VM": *packages
   "Audit log: find who deleted a VM, 2": *packages
   Offboard a user: *packages
@@ -84,7 +84,7 @@ backup/virtual-machines.md:
 backup/undo.md:
   Restore deleted objects: *undo
   Restore deleted objects, 2: *undo
-  Restore a deleted image file: &file it needs the user's own repository; it was run manually with restic and a pod
+  Restore a deleted image file: &file it needs the user's own repository
   Restore a deleted image file, 2: *file
 operations/pulumi-state.md:
   Use local state: *asks

@@ -1,5 +1,7 @@
 require_relative 'support'
 require_relative '../fixtures/in_place'
+
+ENV['PATH'] = "#{Image::PROJECT}/tests/fixtures/unreachable:#{ENV.fetch('PATH')}"
 Image.load('agreement/restored', 'recovery/restarts', 'recovery/person')
 
 # After a restore, nothing acts by itself until all hypervisors have said what runs there.

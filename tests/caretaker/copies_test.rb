@@ -184,8 +184,6 @@ class CopiesTest < Minitest::Test
 
       %w[junk rubbish].each { |text| assert_match(/1 files of the secondary repository in .* were deleted or modified/, assert_raises(Problem) { written.('pack', text) }.message) }
     end
-  rescue LoadError
-    skip 'Ruby has no aws-sdk-s3'
   end
 
   def test_a_list_from_the_future_hides_no_newer_one

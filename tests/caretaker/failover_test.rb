@@ -132,7 +132,8 @@ class FailoverTest < Minitest::Test
     allowed = [[nil, 0], [nil, 301], ['', 0], [write_notice, 301]].map do |text, seconds|
       takeover = Recovery::Takeover.new(Oned.new(port: 2633), expected: true)
       takeover.receive(text) if text
-      capture_io { Thread.new { takeover.apply_notices }.then { |thread| Kernel.sleep(0.01) until thread.stop? } }
+      results = takeover.instance_variable_get(:@results)
+      capture_io { Thread.new { takeover.apply_notices }.tap { |thread| thread.join(0.01) until results.empty? && results.num_waiting == 1 }.kill }
       sleep seconds
       takeover.restarts_allowed?
     end

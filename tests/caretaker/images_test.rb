@@ -20,7 +20,6 @@ class ImagesTest < Minitest::Test
   BASH
 
   def setup
-    skip 'there is no restic, jq or sqlite3 on PATH' unless system('command -v restic jq sqlite3 >/dev/null')
     @home, @job = Image.path('/var/lib/one'), Dir.mktmpdir('job-', Image::ROOT)
     @memory = Dir.mktmpdir(nil, Image::MEMORY)
     @files = "#{@home}/datastores/1"

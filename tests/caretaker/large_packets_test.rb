@@ -17,7 +17,6 @@ class LargePacketsTest < Minitest::Test
 
   def setup
     @hosts = {}
-    skip 'ping is not on PATH; apt-get install iputils-ping brings it' unless Command.run('sh', '-c', 'command -v ping').success?
     @hosts = %w[kvm1 kvm2].to_h { |name| [name, Process.spawn('unshare', '-n', 'sleep', '60', err: File::NULL)] }
     sleep 0.5
     skip 'namespaces of networks are forbidden here' unless inside('kvm1', 'bash', '-ec', SETUP, '--', *@hosts.values).success?

@@ -14,8 +14,6 @@ class RemainsTest < Minitest::Test
     Kernel.define_method(:sleep) { |seconds = 0| $oned.pass(seconds) }
     @cloud = Cloud.new(@oned)
     2.times { |number| @oned.add_host("kvm#{number}") }
-  rescue LoadError
-    skip 'Ruby has no aws-sdk-s3'
   end
 
   # Somebody's objects with these names, and attributes that may be ours. Each third machine has ended, and has a backup.

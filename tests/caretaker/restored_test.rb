@@ -19,7 +19,6 @@ class RestoredTest < Minitest::Test
   end
 
   def setup
-    skip 'there is no sqlite3 or jq on PATH' unless system('command -v sqlite3 jq >/dev/null')
     @place = Dir.mktmpdir('place-', Image::ROOT)
     @set = "#{@place}/.opennebula-kubernetes/restoring.set"
     FileUtils.mkdir_p("#{@set}/home")

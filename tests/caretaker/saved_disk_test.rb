@@ -14,7 +14,6 @@ class SavedDiskTest < Minitest::Test
   end
 
   def setup
-    skip 'qemu-img is not on PATH' unless system('command -v qemu-img >/dev/null')
     @directory = Dir.mktmpdir
     @other_file = "#{@directory}/other"
     File.write(@other_file, 'x' * 65_536)

@@ -56,7 +56,7 @@ module Image
     def install_scripts(folder)
       FileUtils.mkdir_p(folder)
       %w[library caretaker].each { |part| FileUtils.cp_r("#{PROJECT}/docker/#{part}/.", folder) }
-      Dir.glob("#{folder}/**/*").select { |file| File.file?(file) }.each { |file| File.write(file, path(File.read(file))) }
+      Dir.glob("#{folder}/**/*").select { |file| File.file?(file) }.each { |file| File.write(file, path(File.read(file)).gsub(%r{(?<!#!)/usr/bin/ruby}, 'ruby')) }
     end
   end
 end
@@ -87,7 +87,6 @@ Minitest.extensions << 'outcomes'
 module SimulatedCloud
   # Yields a FolderCloud. Of its machines, those with an even number are on shared storage, and each third one is off.
   def in_cloud(machines: 6, hosts: 3, &block)
-    skip 'there is no qemu-img on PATH' unless system('command -v qemu-img qemu-io >/dev/null')
     Image.load('check/probe', 'check/task')
     require_relative '../fixtures/check/judge'
     Judge.new(seed: 1, machines: machines, hosts: hosts).in_cloud(&block)

@@ -37,7 +37,6 @@ class UndoCallsTest < Minitest::Test
   C
 
   def setup
-    skip 'there is no cc on PATH' unless system('command -v cc >/dev/null')
     @folder = Dir.mktmpdir
     File.write("#{@folder}/program.c", PROGRAM)
     build('-shared', '-fPIC', '-o', "#{@folder}/calls.so", "#{ENV.fetch('LIBRARY')}/undo/calls.c")

@@ -65,7 +65,6 @@ module UndoCloud
   BEGINNING = Time.now - 3600
 
   def setup
-    skip 'there is no sqlite3 on PATH' unless system('command -v sqlite3 >/dev/null')
     @folder, made = Dir.mktmpdir(nil, Image::MEMORY), "#{Image::ROOT}/undo-cloud"
     @cloud = SmallCloud.new("#{@folder}/one.db")
     @memory = Undo::Memory.new("#{@folder}/undo")

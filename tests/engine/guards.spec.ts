@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { componentType, packageName } from "../../components/util";
 import { pythonCommands, RoutedStack } from "../support/engine/routes";
 import { kubectl, serializeList, removeNamespace } from "../support/kubernetes/kubectl";
-import { skipWithout } from "../support/mocha/skip";
+import { useTools } from "../support/mocha/tools";
 
 const name = "guards-test";
 const args = { version: "7.2.0", image: { reference: "registry.example.net/one:7.2.0" } };
@@ -34,7 +34,7 @@ describe("the component's guards under the real engine", () => {
 
   for (const route of ["typescript", "python", "inline"] as const) {
     describe(`through ${route}`, () => {
-      if (route === "python") skipWithout(...pythonCommands);
+      if (route === "python") useTools(...pythonCommands);
 
       it("reject a downgrade in the preview", async () => {
         stack.declare({ name: "one", args });

@@ -13,15 +13,18 @@ const sharedVariables = [
 /** Variables that give access to the user's settings, cluster and Docker engine. */
 const userVariables = /^(HOME|KUBECONFIG|DOCKER_.*|BUILDKIT_.*)$/;
 
-/** Environment variable that marks an environment as already isolated. */
+/**
+ * What specs may use. `local`: the tools that they declare. `integration`: also the user's home directory, cluster and
+ * Docker engine. `long`: also every installed tool, because a long run needs all of them.
+ */
+export type Access = "local" | "integration" | "long";
+
+/** Environment variable that marks an environment as already isolated. Its value is the `Access`. */
 export const isolatedVariable = "OPENNEBULA_TEST_ISOLATED";
 
-/**
- * Returns the environment for specs, without unrelated variables of the developer's shell.
- *
- * @param keepsHome whether specs may use the user's home directory, cluster and Docker engine
- */
-export function isolateEnvironment(env: NodeJS.ProcessEnv, keepsHome: boolean): NodeJS.ProcessEnv {
+/** Returns the environment for specs, without unrelated variables of the developer's shell. */
+export function isolateEnvironment(env: NodeJS.ProcessEnv, access: Access): NodeJS.ProcessEnv {
+  const keepsHome = access !== "local";
   const patterns = keepsHome ? [...sharedVariables, userVariables] : sharedVariables;
   const kept = Object.entries(env).filter(([name]) =>
     patterns.some((pattern) => pattern.test(name)),
@@ -31,7 +34,7 @@ export function isolateEnvironment(env: NodeJS.ProcessEnv, keepsHome: boolean): 
     LANG: "C.UTF-8",
     TZ: "UTC",
     PULUMI_SKIP_UPDATE_CHECK: "true",
-    [isolatedVariable]: "1",
+    [isolatedVariable]: access,
     ...(keepsHome ? {} : createEmptyHome()),
   };
 }

@@ -4,13 +4,13 @@ import { join, resolve } from "node:path";
 import { projectRoot } from "../support/projectFiles";
 import { createTempDir } from "../support/util/tempDir";
 import { cpuTimeVariable, readCpuTimes } from "./cpuTime";
-import { isolateEnvironment } from "./environment";
+import { type Access, isolateEnvironment } from "./environment";
 import type { Level } from "./levels";
 import { emptyResults, type ResultsBySpec, sumResults } from "./results";
 
 export interface MochaOptions extends Pick<Level, "name" | "timeoutSeconds" | "jobs"> {
-  /** Whether specs may use the user's home directory, cluster and Docker engine. */
-  keepsHome?: boolean;
+  /** Default: `local`. */
+  access?: Access;
   mochaArgs: readonly string[];
   output: "stream" | "buffer";
 }
@@ -57,7 +57,7 @@ export function runMocha(specs: readonly string[], options: MochaOptions): Promi
   const resultsFile = join(directory, "results.json");
   const cpuTimeFile = join(directory, "cpu-time");
   const env = {
-    ...isolateEnvironment(process.env, options.keepsHome === true),
+    ...isolateEnvironment(process.env, options.access ?? "local"),
     [cpuTimeVariable]: cpuTimeFile,
     // The runner's own tests start it again, and must not overwrite this run's reports.
     [reportsVariable]: "",

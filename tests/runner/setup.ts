@@ -1,15 +1,26 @@
 // Isolates specs from the developer's environment, also in a plain `mocha` run, and from each other.
 import { createRequire } from "node:module";
 import { config } from "chai";
-import { isolatedVariable, isolateEnvironment } from "./environment";
+import { hideUndeclaredTools } from "../support/mocha/tools";
+import { integrationTools } from "../support/tools/catalog";
+import { type Access, isolatedVariable, isolateEnvironment } from "./environment";
+
+function findAccess(args: readonly string[]): Access {
+  if (args.some((arg) => /tests[/\\]long\b/.test(arg))) return "long";
+  return args.some((arg) => /tests[/\\](image|cluster|engine)\b/.test(arg))
+    ? "integration"
+    : "local";
+}
 
 if (process.env[isolatedVariable] === undefined) {
-  const keepsHome = process.argv.some((arg) => /tests[/\\](image|cluster|engine|long)\b/.test(arg));
-  const env = isolateEnvironment(process.env, keepsHome);
+  const env = isolateEnvironment(process.env, findAccess(process.argv));
   for (const name of Object.keys(process.env)) Reflect.deleteProperty(process.env, name);
   Object.assign(process.env, env);
   process.umask(0o022);
 }
+
+const access = process.env[isolatedVariable];
+if (access !== "long") hideUndeclaredTools(access === "integration" ? integrationTools : []);
 
 // The summary of a run has an error's message without its diff, where "[ Array(4) ]" would hide the cause.
 config.truncateThreshold = 0;

@@ -1,10 +1,12 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { expect } from "chai";
 import { parseTestOptions } from "../runner/levels";
 import { emptyResults, isSuccess, listSlowest, sumResults } from "../runner/results";
 import { runMocha } from "../runner/runMocha";
 import { findShardOf, shards } from "../runner/shards";
+import { useTools } from "../support/mocha/tools";
+import { workstationPathVariable } from "../support/tools/toolbox";
 import { runCommand, type CommandResult } from "../support/util/runCommand";
 import { useTempDir } from "../support/util/tempDir";
 
@@ -66,6 +68,7 @@ describe("test results", () => {
 });
 
 describe("test runner", () => {
+  useTools("bash");
   const folder = useTempDir();
 
   function runTests(args: string[], extraEnv: Record<string, string> = {}): Promise<CommandResult> {
@@ -124,6 +127,32 @@ describe("test runner", () => {
     expect(read("summary.md")).to.match(/failed: g\n( .*\n)+1 passed, 2 failed, 4 skipped\n/);
   });
 
+  it("hides undeclared tools, and names the missing ones with their install command", async () => {
+    for (const name of ["first", "second"]) folder.write(`bin/${name}`, "#!/bin/sh\n", 0o755);
+    folder.write(
+      "unit/a.spec.ts",
+      `const { useTools } = require(${JSON.stringify(join(root, "tests/support/mocha/tools"))});
+      const run = (name) => () => { require("node:child_process").execFileSync(name); };
+      describe("declares first", () => {
+        useTools("first");
+        after(run("first"));
+        describe("and second", () => { useTools("second"); it("a", run("first")); it("b", run("second")); });
+        describe("only", () => { it("c", run("second")); });
+      });
+      describe("declares third", () => { useTools("third"); it("d", run("third")); });
+      describe("declares none", () => { it("e", run("first")); });`,
+    );
+    const path = [folder.resolve("bin"), process.env[workstationPathVariable]].join(delimiter);
+    const { stdout } = await runTests(["unit"], { [workstationPathVariable]: path });
+    expect(stdout.match(/^failed: .*/gm)).to.deep.equal([
+      "failed: declares first only c",
+      "failed: declares none e",
+    ]);
+    expect(stdout).to.match(
+      /\n2 passed, 2 failed, 1 skipped\nMissing tools: third\n.*export PATH="\$\(\.ci\/tools\):\$PATH"\n$/,
+    );
+  });
+
   it("runs only the selected tests", async () => {
     folder.write("component/a.spec.ts", 'it("a", () => { throw new Error("broken"); });');
     folder.write("long/component/b.spec.ts", 'it("b", () => {}); it("c", () => {});');
@@ -159,4 +188,23 @@ describe("test runner", () => {
       expect(failures).to.have.length(1);
     });
   }
+});
+
+describe("a test's Ruby", () => {
+  useTools("gem:minitest");
+  const loads = async (feature: string): Promise<boolean> =>
+    (await runCommand("ruby", ["-e", `require "${feature}"`])).code === 0;
+
+  it("loads the standard library and the declared gems, and no other gem", async () => {
+    const features = ["json", "minitest", "webrick"];
+    expect(await Promise.all(features.map(loads))).to.deep.equal([true, true, false]);
+  });
+
+  describe("with a further gem", () => {
+    useTools("gem:webrick");
+
+    it("loads both", async () => {
+      expect([await loads("minitest"), await loads("webrick")]).to.deep.equal([true, true]);
+    });
+  });
 });

@@ -1,7 +1,8 @@
 import { expect } from "chai";
 import { eventually } from "../../support/image/docker";
 import { ControlPlane, controlPlaneCommands } from "../../support/kubernetes/controlPlane";
-import { skipBecause, skipWithout } from "../../support/mocha/skip";
+import { skipBecause } from "../../support/mocha/skip";
+import { useTools } from "../../support/mocha/tools";
 import {
   isBuiltInKind,
   type Manifest,
@@ -43,7 +44,7 @@ describe(`the shipped stacks on a Kubernetes ${oldestVersion} control plane`, ()
   const stored: JsonObject[] = [];
   const dropped: string[] = [];
 
-  skipWithout(...controlPlaneCommands);
+  useTools(...controlPlaneCommands);
   before(async function () {
     await cluster.start(["statefulset", "endpointslice", "serviceaccount"]);
     const { gitVersion } = await cluster.get<{ gitVersion: string }>("/version");

@@ -5,6 +5,7 @@ import { load } from "js-yaml";
 import { runDiff } from "../../../cli/commands/diff/command";
 import type { CompareOptions } from "../../../cli/commands/diff/revisions";
 import { DiffProject } from "../../support/cli/diffProject";
+import { useTools } from "../../support/mocha/tools";
 import { projectRoot } from "../../support/projectFiles";
 import { runForOutput } from "../../support/util/runCommand";
 import { createTempDir } from "../../support/util/tempDir";
@@ -69,6 +70,7 @@ function findCodeBlocks(language: string, text: string): string[] {
 }
 
 describe("the pull request preview", () => {
+  useTools("bash", "git");
   let project: DiffProject;
   let job: Job;
 

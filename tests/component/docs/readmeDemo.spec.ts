@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { delimiter, join } from "node:path";
 import { expect } from "chai";
 import { buildKubeconfig } from "../../support/cli/cliHarness";
 import { buildKubeObject } from "../../support/cli/desiredState";
 import { useFakeApiServer } from "../../support/kubernetes/fakeApiServer";
-import { skipWithout } from "../../support/mocha/skip";
+import { useTools } from "../../support/mocha/tools";
 import { projectRoot } from "../../support/projectFiles";
 import { TempDir, createTempDir } from "../../support/util/tempDir";
 
@@ -36,7 +36,7 @@ class Workstation {
     for (const [name, script] of Object.entries(commands)) {
       this.home.write(`bin/${name}`, `#!/bin/sh\n${script}\n`, 0o755);
     }
-    const path = [this.home.resolve("bin"), dirname(process.execPath), "/usr/bin", "/bin"];
+    const path = [this.home.resolve("bin"), process.env["PATH"]];
     this.env = {
       HOME: this.home.path,
       PATH: path.join(delimiter),
@@ -78,7 +78,7 @@ describe("the README's demo commands", function () {
   this.timeout(300_000);
   const cluster = useFakeApiServer();
 
-  skipWithout("git", "bash");
+  useTools("git", "bash");
 
   it("start Sunstone from a clean clone, and remove the demo", async () => {
     cluster.createsOnApply = true;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
 import { evaluateProgram } from "../../../cli/lib/evaluate/evaluation";
-import { skipWithout } from "../../support/mocha/skip";
+import { useTools } from "../../support/mocha/tools";
 import { deploy, getOnlyResource } from "../../support/mocks";
 import { projectRoot } from "../../support/projectFiles";
 import { minimal } from "../../support/scenarios";
@@ -58,7 +58,7 @@ describe("the documented security model", () => {
   });
 
   describe("for a holder of the bucket credentials", () => {
-    skipWithout("restic");
+    useTools("restic");
 
     it("keeps backups unreadable without the backup password", async () => {
       const text = "oneadmin's password";

@@ -1,6 +1,7 @@
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
+import { useTools } from "../../support/mocha/tools";
 import { projectRoot } from "../../support/projectFiles";
 import { evaluateInProcess } from "../../support/pulumi/evaluateInProcess";
 import { runForOutput } from "../../support/util/runCommand";
@@ -10,6 +11,7 @@ const examples = ["managed-services", "provider-hosts", "explicit-provider"];
 const cloudSdk = "@pulumi/digitalocean";
 
 describe("the examples that use other providers", () => {
+  useTools("tar");
   const root = createTempDir();
 
   // The cloud SDK is no dependency of this package: Pulumi would download its plugin for every stack in a clone.

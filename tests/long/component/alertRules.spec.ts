@@ -4,7 +4,7 @@ import { expect } from "chai";
 import { buildAlertRules } from "../../../components/metrics/alertRules";
 import { resolveAlerts } from "../../../components/metrics/settings";
 import { Problems } from "../../../components/validation";
-import { skipWithout } from "../../support/mocha/skip";
+import { useTools } from "../../support/mocha/tools";
 import { type CommandResult, runCommand } from "../../support/util/runCommand";
 import { createTempDir } from "../../support/util/tempDir";
 
@@ -108,7 +108,7 @@ const cases: readonly (readonly [string, raised: number, quiet: number, ...serie
 ];
 
 describe("alert rules, evaluated by promtool", () => {
-  skipWithout("promtool");
+  useTools("promtool");
   const directory = createTempDir();
   writeFileSync(join(directory, "alerts.json"), JSON.stringify({ groups }));
 

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { skipBecause, skipWithout } from "../../support/mocha/skip";
+import { skipBecause } from "../../support/mocha/skip";
+import { useTools } from "../../support/mocha/tools";
 import { projectRoot } from "../../support/projectFiles";
 import { getInstalledScriptsDir } from "../../support/scripts/imageScripts";
 import { runForOutput } from "../../support/util/runCommand";
@@ -11,7 +12,7 @@ const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 1);
 
 describe("consistency check on random clouds", function () {
   this.timeout(3_600_000 * rounds);
-  skipWithout("ruby", "qemu-img", "qemu-io");
+  useTools("ruby", "qemu-img", "qemu-io");
 
   /** Calls a method of the `Judge` fixture for each of `clouds` seeded clouds, and returns the output. */
   const runJudge = (clouds: number, vms: number, hosts: number, call: string) =>
@@ -59,7 +60,7 @@ describe("consistency check on random clouds", function () {
 
 describe("disk repair of a VM under real libvirt and QEMU", function () {
   this.timeout(300_000);
-  skipWithout("libvirtd", "qemu-system-x86_64", "qemu-io", "unshare", "setpriv", "ruby");
+  useTools("libvirtd", "qemu-system-x86_64", "qemu-io", "unshare", "setpriv", "ruby");
   before(function () {
     if (process.getuid?.() !== 0) skipBecause(this, "starting a second libvirt requires root");
   });

@@ -3,7 +3,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { expect } from "chai";
 import { eventually } from "../../support/image/docker";
-import { skipWithout } from "../../support/mocha/skip";
+import { useTools } from "../../support/mocha/tools";
 import { runRuby } from "../../support/scripts/ruby";
 import { ScriptSandbox } from "../../support/scripts/scriptSandbox";
 import { findFreeLoopbackAddress } from "../../support/servers/fakeHttpServer";
@@ -48,7 +48,7 @@ describe("fencing with third-party simulators", () => {
   }
 
   describe("SNMP PDU", () => {
-    skipWithout("snmpsim-command-responder", "fence_apc_snmp", "snmpget");
+    useTools("snmpsim-command-responder", "fence_apc_snmp", "snmpget");
 
     /** Starts a simulated APC PDU with outlets 1 and 2, and returns its SNMP port. */
     async function startPdu(): Promise<string> {
@@ -101,7 +101,7 @@ describe("fencing with third-party simulators", () => {
   });
 
   describe("IPMI BMC", () => {
-    skipWithout("ipmi_sim", "ipmitool");
+    useTools("ipmi_sim", "ipmitool");
 
     /**
      * Starts ipmi_sim and returns its address. The IPMI port is fixed, so each BMC gets a distinct loopback address.
@@ -160,7 +160,7 @@ describe("fencing with third-party simulators", () => {
   });
 
   describe("Redfish BMC", () => {
-    skipWithout("sushy-emulator");
+    useTools("sushy-emulator");
 
     /** Starts sushy-emulator with one system, and returns its address. */
     async function startEmulator(): Promise<string> {

@@ -1,8 +1,8 @@
 import { describeKubeconfigs } from "../../support/kubernetes/kubeconfigCases";
-import { skipWithout } from "../../support/mocha/skip";
+import { useTools } from "../../support/mocha/tools";
 import { runForOutput } from "../../support/util/runCommand";
 
 describe("kubectl, as the reference for our Kubernetes client,", () => {
-  skipWithout("kubectl");
+  useTools("kubectl");
   describeKubeconfigs((cwd, env) => runForOutput("kubectl", ["version"], { cwd, env }));
 });

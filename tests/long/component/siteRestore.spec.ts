@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { skipWithout } from "../../support/mocha/skip";
+import { useTools } from "../../support/mocha/tools";
 import { projectRoot } from "../../support/projectFiles";
 import { runForOutput } from "../../support/util/runCommand";
 
@@ -8,7 +8,7 @@ const seconds = 900;
 
 describe("A site restore with a fake oned", function () {
   this.timeout(seconds * 1000);
-  skipWithout("ruby", "restic", "qemu-img");
+  useTools("ruby", "restic", "qemu-img");
 
   it("passes the cases in site_restore_test.rb", async () => {
     const test = join(projectRoot, "tests/long/component/site_restore_test.rb");

@@ -5,7 +5,7 @@ import { callAsOneadmin } from "../../image/support/xmlRpc";
 import { buildEngineEnv, useInstalledEngine } from "../../support/engine/engineProject";
 import { getTestImage } from "../../support/image/testImage";
 import { removeNamespace } from "../../support/kubernetes/kubectl";
-import { skipWithout } from "../../support/mocha/skip";
+import { useTools } from "../../support/mocha/tools";
 import { projectRoot } from "../../support/projectFiles";
 import { runForOutput } from "../../support/util/runCommand";
 import { createTempDir, TempDir } from "../../support/util/tempDir";
@@ -13,7 +13,7 @@ import { createTempDir, TempDir } from "../../support/util/tempDir";
 const namespace = "yaml-example";
 
 describe("the YAML example, with Pulumi's YAML language host", () => {
-  skipWithout("pulumi-language-yaml");
+  useTools("pulumi-language-yaml");
   const project = new TempDir(createTempDir());
 
   function runPulumi(...args: string[]): Promise<string> {

@@ -4,7 +4,8 @@ import { usePod } from "../../image/support/suiteHooks";
 import { callOned, unescapeXml, type RpcValue } from "../../image/support/xmlRpc";
 import { eventually } from "../../support/image/docker";
 import { getTestImage } from "../../support/image/testImage";
-import { skipBecause, skipWithout } from "../../support/mocha/skip";
+import { skipBecause } from "../../support/mocha/skip";
+import { useTools } from "../../support/mocha/tools";
 import { projectRoot } from "../../support/projectFiles";
 import { runForOutput } from "../../support/util/runCommand";
 
@@ -185,7 +186,7 @@ function listLeaves(xml: string): string[] {
 }
 
 describe("fake OpenNebula API", () => {
-  skipWithout("ruby");
+  useTools("ruby");
   const pod = usePod();
   const all = Object.values(suites).flat();
   const real: Response[] = [];

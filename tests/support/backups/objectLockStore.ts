@@ -2,7 +2,7 @@ import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { skipBecause } from "../mocha/skip";
-import { ScriptSandbox } from "../scripts/scriptSandbox";
+import { useTools } from "../mocha/tools";
 import { listen, closeServer } from "../servers/fakeHttpServer";
 import { ServerProcesses } from "../servers/serverProcesses";
 import { findExecutableOnPath } from "../util/findExecutable";
@@ -127,12 +127,10 @@ export function useObjectLockStore(
   ca?: TestCa,
 ): () => ObjectLockStore {
   const started: ObjectLockStore[] = [];
-  const scripts = ScriptSandbox.forSuite("ruby", "restic");
+  useTools("restic", "gem:aws-sdk-s3", "gem:webrick");
   before(async function () {
     const command = commands.find((name) => findExecutableOnPath(name, process.env));
     if (command === undefined) skipBecause(this, `${commands.join(" or ")} is not on PATH`);
-    const { code } = await scripts.script("ruby -r aws-sdk-s3 -r webrick -e 0");
-    if (code !== 0) skipBecause(this, "the Ruby gem aws-sdk-s3 or webrick is not installed");
     started.push(await ObjectLockStore.start(command, await ca?.issue(["127.0.0.1"])));
   });
   after(() => Promise.all(started.map((store) => store.stop())));

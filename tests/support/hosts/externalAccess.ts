@@ -4,6 +4,7 @@ import { TestFrontEnd } from "../cluster/testFrontEnd";
 import { Cleanup } from "../mocha/cleanup";
 import { requireInitialized } from "../mocha/requireInitialized";
 import { skipBecause } from "../mocha/skip";
+import { useTools } from "../mocha/tools";
 import { ExternalHost } from "./externalHost";
 import { getTestbedSkipReason } from "./testbed";
 
@@ -20,6 +21,7 @@ export class ExternalAccessFixture {
   static forSuite(): ExternalAccessFixture {
     const fixture = new ExternalAccessFixture();
     const cleanup = new Cleanup();
+    useTools("mount", "umount");
     before(async function () {
       const reason = getTestbedSkipReason() ?? getLoadBalancerSkipReason();
       if (reason !== undefined) skipBecause(this, reason);

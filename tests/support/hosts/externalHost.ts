@@ -54,7 +54,7 @@ export class ExternalHost {
     // Generate only an Ed25519 key, because an RSA key costs a second of CPU time.
     const key = "/etc/ssh/ssh_host_ed25519_key";
     const generateKey = `[ -e ${key} ] || ssh-keygen -q -t ed25519 -N '' -f ${key}`;
-    await runForOutput("chroot", [this.root, "sh", "-c", generateKey]);
+    await this.runAsRoot(generateKey);
     // The mounts are private to this process and disappear with it.
     const script = `mount --bind /dev "$1/dev" && mount -t proc proc "$1/proc" && mount -t sysfs sysfs "$1/sys" &&
       if [ -e "$1/usr/sbin/libvirtd" ]; then chroot "$1" virtlogd -d && chroot "$1" libvirtd -d; fi &&

@@ -5,6 +5,7 @@ import {
   buildHostSetupScript,
   buildPackageInstallScript,
 } from "../../../components/hypervisors/hostSetup";
+import { useTools } from "../mocha/tools";
 import { resolveOutput } from "../pulumi/sdkInternals";
 import { type CommandResult, runCommand } from "../util/runCommand";
 import { useTempDir } from "../util/tempDir";
@@ -58,6 +59,10 @@ const commands = [
 
 /** Runs the hypervisor setup script in a temporary directory, with stubs for the commands that modify the system. */
 export class HostSetupSandbox {
+  constructor() {
+    useTools("bash");
+  }
+
   readonly directory = useTempDir();
 
   /**

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { SkipReason } from "../mocha/prerequisites";
 import { requireInitialized } from "../mocha/requireInitialized";
+import { withWorkstationPath } from "../tools/toolbox";
 import { runForOutput } from "../util/runCommand";
 
 /** Returns a skip reason if there is no test bed, which provides worker nodes and hosts outside the cluster. */
@@ -12,7 +13,7 @@ export function getTestbedSkipReason(): SkipReason {
 
 /** Returns the path of the test bed's command. */
 export function getTestbedCommand(): string {
-  return join(requireInitialized(process.env["TESTBED"]), "testbed");
+  return withWorkstationPath(join(requireInitialized(process.env["TESTBED"]), "testbed"));
 }
 
 /** Runs a `host` or `node` command of the test bed. */

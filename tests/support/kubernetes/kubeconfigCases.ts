@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { delimiter } from "node:path";
 import { expect } from "chai";
 import { dump } from "js-yaml";
-import { skipWithout } from "../mocha/skip";
+import { useTools } from "../mocha/tools";
 import { useTempDir } from "../util/tempDir";
 import {
   expiredJwt,
@@ -322,7 +322,7 @@ export type RequestVersion = (cwd: string, env: NodeJS.ProcessEnv) => Promise<un
 /** Defines the tests of how a client reads kubeconfigs. Our client and kubectl must both pass them. */
 export function describeKubeconfigs(requestVersion: RequestVersion): void {
   const scratch = useTempDir();
-  skipWithout("openssl");
+  useTools("bash", "openssl");
   before(() => servers.start());
   after(() => {
     servers.stop();

@@ -1,3 +1,4 @@
+import { listMissingTools } from "../tools/toolbox";
 import { findExecutableOnPath, listExecutablesOnPath } from "../util/findExecutable";
 import { runCommand } from "../util/runCommand";
 
@@ -56,19 +57,15 @@ export async function getDockerSkipReason(): Promise<SkipReason> {
   }
   const { code, stderr } = await runCommand(client, ["version"], { seconds: 15 });
   return code === 0
-    ? checkStubTools()
+    ? checkLevelTools()
     : `the Docker engine is unreachable (${getLastLine(stderr)})`;
 }
 
-/** Checks for the tools that build the stub OpenNebula packages. */
-function checkStubTools(): SkipReason {
-  const real = process.env["OPENNEBULA_TEST_REPOSITORY"] ?? "";
-  const missing = ["bash", "dpkg-deb", "gpg"].filter(
-    (name) => findExecutableOnPath(name, process.env) === undefined,
-  );
-  return real !== "" || missing.length === 0
-    ? undefined
-    : `building the stub packages requires ${missing.join(" and ")}. Install the missing tools, or set OPENNEBULA_TEST_REPOSITORY to a package repository`;
+/** Checks for the tools that issue certificates and, without real OpenNebula packages, build the stubs. */
+function checkLevelTools(): SkipReason {
+  const stubTools = process.env["OPENNEBULA_TEST_REPOSITORY"] ? [] : ["dpkg-deb", "gpg"];
+  const missing = listMissingTools(["bash", "openssl", ...stubTools]);
+  return missing.length === 0 ? undefined : `missing ${missing.join(", ")}`;
 }
 
 export async function getClusterSkipReason(): Promise<SkipReason> {

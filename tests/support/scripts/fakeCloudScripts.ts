@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { projectRoot } from "../projectFiles";
+import type { Tool } from "../tools/catalog";
 import type { CommandResult } from "../util/runCommand";
 import { useTempDir } from "../util/tempDir";
-import { requireNokogiri } from "./ruby";
 import { ScriptSandbox } from "./scriptSandbox";
 
 const fixtures = join(projectRoot, "tests/fixtures");
@@ -27,9 +27,8 @@ export class FakeCloudScripts {
   readonly scripts: ScriptSandbox;
   private readonly directory = useTempDir();
 
-  constructor(...commands: string[]) {
-    this.scripts = ScriptSandbox.forSuite("ruby", ...commands);
-    requireNokogiri(this.scripts);
+  constructor(...tools: Tool[]) {
+    this.scripts = ScriptSandbox.forSuite("gem:nokogiri", ...tools);
   }
 
   /** Runs a script as oneadmin, with `cloud` as the initial state. */

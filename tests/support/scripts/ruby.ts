@@ -1,24 +1,10 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { skipBecause } from "../mocha/skip";
 import { projectRoot } from "../projectFiles";
 import type { ScriptSandbox } from "./scriptSandbox";
 
 /** Ruby code that loads `PlayedOned`, an in-process fake that a program can use in place of `Oned`. */
 export const fakeOnedPrelude = `require "${join(projectRoot, "tests/fixtures/in_place")}"\n`;
-
-/** Skips the suite if a Ruby gem is missing. */
-export function requireGem(scripts: ScriptSandbox, name: string): void {
-  before(async function () {
-    const { code } = await scripts.script(`ruby -r ${name} -e 0`);
-    if (code !== 0) skipBecause(this, `the Ruby gem ${name} is not installed`);
-  });
-}
-
-/** Skips the suite if the nokogiri gem is missing. */
-export function requireNokogiri(scripts: ScriptSandbox): void {
-  requireGem(scripts, "nokogiri");
-}
 
 /** Runs Ruby code with these files of docker/library loaded, and returns its stdout. */
 export async function runRuby(

@@ -1,7 +1,9 @@
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { skipWithout } from "../mocha/skip";
+import { useTools } from "../mocha/tools";
 import { projectRoot } from "../projectFiles";
+import type { Tool } from "../tools/catalog";
+import { findExecutableOnPath } from "../util/findExecutable";
 import { type CommandResult, runCommand } from "../util/runCommand";
 import { createTempDir } from "../util/tempDir";
 import { listImageScripts } from "./imageScripts";
@@ -41,6 +43,14 @@ function readImageFiles(): readonly ImageFile[] {
   return cachedFiles;
 }
 
+/** Keeps a script from reaching commands by the absolute paths that they have in the image. */
+function useDeclaredCommands(script: string, ruby: string): string {
+  return script
+    .replace("#!/usr/bin/ruby", "#!/usr/bin/env ruby")
+    .replaceAll("/usr/bin/ruby", ruby)
+    .replace(/^export PATH=\/usr\/local\/.*/m, "");
+}
+
 /** Runs the image's scripts locally. Absolute paths such as "/run/one" are relocated to a temporary directory. */
 export class ScriptSandbox {
   private root = "";
@@ -48,18 +58,20 @@ export class ScriptSandbox {
   private install(): void {
     this.root = createTempDir();
     const files = readImageFiles();
+    const ruby = findExecutableOnPath("ruby", process.env) ?? "ruby";
     for (const directory of new Set(files.map(({ imagePath }) => dirname(imagePath)))) {
       mkdirSync(join(this.root, directory), { recursive: true });
     }
     for (const { imagePath, mode, segments } of files) {
-      writeFileSync(join(this.root, imagePath), segments.join(`${this.root}/`), { mode });
+      const text = useDeclaredCommands(segments.join(`${this.root}/`), ruby);
+      writeFileSync(join(this.root, imagePath), text, { mode });
     }
   }
 
-  /** Installs the scripts for the suite, and skips the suite if one of the commands is missing. */
-  static forSuite(...commands: string[]): ScriptSandbox {
+  /** Installs the scripts for the suite, and declares the tools that they need besides Bash. */
+  static forSuite(...tools: Tool[]): ScriptSandbox {
     const scripts = new ScriptSandbox();
-    skipWithout("bash", ...commands);
+    useTools("bash", ...tools);
     before(() => {
       scripts.install();
     });
@@ -73,7 +85,7 @@ export class ScriptSandbox {
     variables: NodeJS.ProcessEnv = {},
     seconds?: number,
   ): Promise<CommandResult> {
-    const ruby = (await getRubyForkServer()).variables;
+    const ruby = await getRubyForkServer();
     for (const directory of writableDirs) {
       rmSync(join(this.root, directory), { recursive: true, force: true });
       mkdirSync(join(this.root, directory), { recursive: true });

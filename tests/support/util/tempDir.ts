@@ -35,8 +35,9 @@ export class TempDir {
 /** Provides an empty directory for each test of the suite, and restores `process.env` after each test. */
 export function useTempDir(): TempDir {
   const tempDir = new TempDir();
-  const originalEnv = { ...process.env };
+  let originalEnv = process.env;
   beforeEach(() => {
+    originalEnv = { ...process.env };
     tempDir.path = createTempDir();
   });
   afterEach(() => {

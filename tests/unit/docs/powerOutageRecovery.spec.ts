@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { skipWithout } from "../../support/mocha/skip";
+import { useTools } from "../../support/mocha/tools";
 import { readManualCommands } from "../../support/util/manualCommands";
 import { runCommand } from "../../support/util/runCommand";
 import { useTempDir } from "../../support/util/tempDir";
@@ -16,7 +16,7 @@ const [noUser, oneadmin] = [-1, 0];
 
 describe("The manual's command for recovering from a power outage", () => {
   const scratch = useTempDir();
-  skipWithout("bash", "jq");
+  useTools("bash", "jq");
 
   async function runCommandFromManual(vms: object | readonly object[]): Promise<string> {
     scratch.write("pool.json", JSON.stringify({ VM_POOL: { VM: vms } }));

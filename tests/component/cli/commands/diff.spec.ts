@@ -6,6 +6,7 @@ import { runDiff } from "../../../../cli/commands/diff/command";
 import type { StackPlan } from "../../../../cli/lib/plan/plan";
 import { type CommandResult, toErrorResult } from "../../../../cli/lib/pulumi/commandContext";
 import { DiffProject } from "../../../support/cli/diffProject";
+import { useTools } from "../../../support/mocha/tools";
 import { buildSingleItemPlan, emptyPlan, buildRoleStep } from "../../../support/plan/planBuilders";
 import { FakePullRequestApi } from "../../../support/servers/fakePullRequestApi";
 import { createTempDir } from "../../../support/util/tempDir";
@@ -13,6 +14,7 @@ import { createTempDir } from "../../../support/util/tempDir";
 const issue = "/repos/cloud/infrastructure/issues";
 
 describe("the `diff` command", () => {
+  useTools("git");
   let project: DiffProject;
   const directory = createTempDir();
 

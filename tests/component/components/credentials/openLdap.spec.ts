@@ -9,7 +9,7 @@ import {
   buildLdapServerEntry,
 } from "../../../../components/login/ldap";
 import { Problems } from "../../../../components/validation";
-import { skipWithout } from "../../../support/mocha/skip";
+import { useTools } from "../../../support/mocha/tools";
 import { projectRoot } from "../../../support/projectFiles";
 import { resolveOutput } from "../../../support/pulumi/sdkInternals";
 import { findFreeLoopbackAddress } from "../../../support/servers/fakeHttpServer";
@@ -17,7 +17,7 @@ import { LdapServer } from "../../../support/servers/ldapServer";
 import { useTempDir } from "../../../support/util/tempDir";
 
 describe("LDAP authentication against OpenLDAP", () => {
-  skipWithout("slapd", "openssl", "ruby");
+  useTools("slapd", "openssl", "bash", "gem:net/ldap", "slapadd");
   const scratch = useTempDir();
 
   /** Renders ldap_auth.conf as the pod would have it. */

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import sshpk from "sshpk";
 import type { OpenNebulaArgs } from "../../../../index";
+import { useTools } from "../../../support/mocha/tools";
 import { deploy } from "../../../support/mocks";
 import { generatedValues } from "../../../support/pulumi/mockProviders";
 import { isKnown, createUnknownOutput, resolveOutput } from "../../../support/pulumi/sdkInternals";
@@ -24,6 +25,7 @@ chown() { echo "chown $*" >>"$NOTES"; }
 `;
 
 describe("the enrolCommand output", () => {
+  useTools("bash");
   const home = useTempDir();
   const readText = (name: string): string => readFileSync(home.resolve(name), "utf8");
   const readLines = (name: string): string[] =>

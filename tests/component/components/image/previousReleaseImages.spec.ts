@@ -8,7 +8,8 @@ import {
   extractImageInputs,
 } from "../../../support/image/imageContract";
 import { extractCommit, previousRelease } from "../../../support/image/release";
-import { skipBecause, skipWithout } from "../../../support/mocha/skip";
+import { skipBecause } from "../../../support/mocha/skip";
+import { useTools } from "../../../support/mocha/tools";
 import { projectRoot } from "../../../support/projectFiles";
 import { copyImageScripts } from "../../../support/scripts/imageScripts";
 import type { JsonObject } from "../../../support/util/jsonPath";
@@ -73,7 +74,7 @@ describe("the image of a previous release", () => {
   }
 
   describe("parses the current plan files", () => {
-    skipWithout("git", "ruby", "tar");
+    useTools("git", "ruby", "tar", "bash");
 
     for (const [commit, feature] of Object.entries(releases)) {
       it(`with the scripts of ${commit} (${feature})`, async function () {

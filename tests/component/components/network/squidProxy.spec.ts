@@ -5,7 +5,8 @@ import type { AddressInfo } from "node:net";
 import { promisify } from "node:util";
 import { expect } from "chai";
 import { buildProxyVariables } from "../../../../components/image";
-import { skipBecause, skipWithout } from "../../../support/mocha/skip";
+import { skipBecause } from "../../../support/mocha/skip";
+import { useTools } from "../../../support/mocha/tools";
 import { resolveOutput } from "../../../support/pulumi/sdkInternals";
 import { findFreeLoopbackAddress, closeServer } from "../../../support/servers/fakeHttpServer";
 import { ServerProcesses } from "../../../support/servers/serverProcesses";
@@ -21,7 +22,7 @@ async function getUnreachableUrl(scheme: string): Promise<string> {
 }
 
 describe("Squid as the internet proxy", () => {
-  skipWithout("squid", "curl", "ruby", "openssl");
+  useTools("squid", "curl", "ruby", "openssl", "bash");
   const directory = useTempDir();
   const servers: Server[] = [];
   const programs = new ServerProcesses();

@@ -11,7 +11,7 @@ import { request } from "node:https";
 import type { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect } from "chai";
-import { skipWithout } from "../../../support/mocha/skip";
+import { useTools } from "../../../support/mocha/tools";
 import { listen, closeServer } from "../../../support/servers/fakeHttpServer";
 import { Traefik } from "../../../support/servers/traefik";
 import { TempDir, createTempDir } from "../../../support/util/tempDir";
@@ -49,7 +49,7 @@ function readDocumentedSettings(entryPoint: string): string[] {
 }
 
 describe("Traefik in front of Sunstone", () => {
-  skipWithout("traefik", "openssl");
+  useTools("traefik", "openssl", "bash");
   const authority = new TestCa();
   let traefik: Traefik | undefined;
 

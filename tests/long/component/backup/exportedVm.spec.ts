@@ -7,7 +7,7 @@ import { setTimeout } from "node:timers/promises";
 import { expect } from "chai";
 import { buildFakeRestic } from "../../../support/backups/fakeRestic";
 import { VmBackupHarness } from "../../../support/backups/vmBackupHarness";
-import { skipWithout } from "../../../support/mocha/skip";
+import { useTools } from "../../../support/mocha/tools";
 import { runForOutput } from "../../../support/util/runCommand";
 
 const nobodyId = 65534;
@@ -22,7 +22,7 @@ const restic = buildFakeRestic(["X"]).replace('printf %s "X"', printDisk);
 
 describe("exported VM", function () {
   this.timeout(120_000);
-  skipWithout("virt-qemu-run", "qemu-system-x86_64", "qemu-img");
+  useTools("virt-qemu-run", "qemu-system-x86_64", "qemu-img");
   const vmBackup = new VmBackupHarness();
   const directories: string[] = [];
   after(() => {

@@ -5,7 +5,7 @@ import { compileCommit, previousRelease } from "../../../support/image/release";
 import { buildImageOfCommit } from "../../../support/image/testImage";
 import { ControlPlane, controlPlaneCommands } from "../../../support/kubernetes/controlPlane";
 import { deleteNamespace, watchUntil, kubectl } from "../../../support/kubernetes/kubectl";
-import { skipWithout } from "../../../support/mocha/skip";
+import { useTools } from "../../../support/mocha/tools";
 
 const up = ["up", "--yes"];
 const upWithoutPreview = [...up, "--skip-preview"];
@@ -60,7 +60,7 @@ export function describeDataLoss(route: Route): void {
   describe(`destructive scenarios through ${route}`, function () {
     this.timeout(3_600_000);
     const cloud = new DeployedCloud(route);
-    if (route === "python") skipWithout(...pythonCommands);
+    if (route === "python") useTools(...pythonCommands);
 
     afterEach(async function () {
       if (this.currentTest?.isFailed() === true) await cloud.remove();
@@ -129,7 +129,7 @@ function describeUpdates(cloud: DeployedCloud): void {
 
 function describeOtherCluster(cloud: DeployedCloud, route: Route): void {
   describe("in another cluster", () => {
-    skipWithout(...controlPlaneCommands);
+    useTools(...controlPlaneCommands);
     const other = new ControlPlane();
     const variables = { KUBECONFIG: other.kubeconfigFile };
     const isOtherCluster = /deployed to another cluster/;

@@ -11,7 +11,7 @@ import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import { eventually } from "../../../support/image/docker";
 import { execInPod, forceDeletePod, kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
-import { skipWithout } from "../../../support/mocha/skip";
+import { useTools } from "../../../support/mocha/tools";
 import { FakeBmc } from "../../cluster/faults/fakeBmc";
 import { hostDriver, type KvmHost } from "../../cluster/faults/kvmHost";
 import {
@@ -28,7 +28,7 @@ const maxPauseSeconds = 15;
 // The tests share one deployment and run in order.
 describe("An upgrade of three replicas and their hosts from the previous release", function () {
   this.timeout(1_800_000);
-  skipWithout("tcpdump");
+  useTools("tcpdump");
   const traffic = new ReplicationTraffic(name);
   const remains = new Cleanup();
   const findLeader = async () => ({

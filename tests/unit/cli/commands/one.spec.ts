@@ -5,6 +5,7 @@ import { PassThrough, Readable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { expect } from "chai";
 import { splitArguments, wrapPipedInput } from "../../../../cli/commands/one";
+import { useTools } from "../../../support/mocha/tools";
 
 describe("splitArguments", () => {
   for (const [own, command, separator] of [
@@ -47,6 +48,7 @@ async function run(input: Readable, canCloseStdin: boolean, ...argv: string[]) {
 
 for (const canCloseStdin of [true, false]) {
   describe(`wrapPipedInput ${canCloseStdin ? "from" : "before"} Kubernetes 1.30`, () => {
+    useTools("bash");
     it("delivers all input and EOF, and preserves the exit code", async () => {
       const bytes = randomBytes(200_000);
       const input = Readable.from([bytes.subarray(0, 70_001), bytes.subarray(70_001)]);

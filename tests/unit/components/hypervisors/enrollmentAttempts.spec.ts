@@ -2,10 +2,10 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect } from "chai";
 import { packageRoot } from "../../../../components/util";
-import { skipWithout } from "../../../support/mocha/skip";
+import { useTools } from "../../../support/mocha/tools";
 
 describe("the attempt counter that makes the next `up` rerun the enrollment Job", () => {
-  skipWithout("bash", "sed", "jq");
+  useTools("bash", "sed", "jq");
   const roleScript = join(packageRoot(), "docker/library/roles/hypervisors");
   const getAttempt = (digest: string, host: object): unknown => {
     const script = `eval "$(sed -n '/^numbered()/,/^}/p' "$0")"; numbered "$1"`;

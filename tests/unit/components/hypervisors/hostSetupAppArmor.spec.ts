@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync, symlinkSync, utimesSync } from "node:
 import { join } from "node:path";
 import { expect } from "chai";
 import { HostSetupSandbox } from "../../../support/hosts/hostSetupSandbox";
-import { skipWithout } from "../../../support/mocha/skip";
+import { useTools } from "../../../support/mocha/tools";
 import { projectRoot } from "../../../support/projectFiles";
 import { runForOutput } from "../../../support/util/runCommand";
 import { useTempDir } from "../../../support/util/tempDir";
@@ -122,7 +122,7 @@ describe("AppArmor in the KVM host setup script", () => {
 
 describe("The wrapper for virt-aa-helper", () => {
   const directory = useTempDir();
-  skipWithout("dash");
+  useTools("dash");
 
   /** Passes a request to write to a file through the wrapper, and returns the VM's rules afterwards. */
   async function requestWrite(rules: string, file: string): Promise<string> {

@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { skipWithout } from "../../../support/mocha/skip";
+import { useTools } from "../../../support/mocha/tools";
 import { projectRoot } from "../../../support/projectFiles";
 import { runForOutput } from "../../../support/util/runCommand";
 import { useTempDir } from "../../../support/util/tempDir";
 
 describe("the build's check of preloaded libraries", () => {
   const scratch = useTempDir();
-  skipWithout("bash", "cc", "ldd");
+  useTools("bash", "cc", "ldd");
 
   it("reports a function that the program has linked statically", async () => {
     scratch.write("library.c", "int shared(void) { return 0; } int embedded(void) { return 0; }");

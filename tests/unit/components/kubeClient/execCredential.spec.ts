@@ -6,7 +6,7 @@ import { KubeApi } from "../../../../cli/lib/kubernetes/client";
 import { type JsonObject, getObject, getValue } from "../../../../cli/lib/util/json";
 import { resolveKubeContext } from "../../../../components/kubeClient/context";
 import { expectRejection } from "../../../support/mocha/errors";
-import { skipWithout } from "../../../support/mocha/skip";
+import { useTools } from "../../../support/mocha/tools";
 import { closeServer, listen } from "../../../support/servers/fakeHttpServer";
 import { useTempDir } from "../../../support/util/tempDir";
 import { TestCa } from "../../../support/util/testCa";
@@ -23,7 +23,7 @@ function handle({ headers }: IncomingMessage, response: ServerResponse): void {
 describe("kubeconfig user authentication", () => {
   const scratch = useTempDir();
   const [ca, server] = [new TestCa(), createServer(handle)];
-  skipWithout("openssl");
+  useTools("openssl", "bash");
   before(async () => {
     const { "tls.crt": cert, "tls.key": key } = await ca.issue(["127.0.0.1"]);
     server.setSecureContext({ cert, key });

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { expect } from "chai";
 import fc from "fast-check";
 import { shell } from "../../../../components/util";
+import { useTools } from "../../../support/mocha/tools";
 
 /** Returns the words that bash parses from each line, with history expansion enabled as in an interactive shell. */
 function parseWithBash(lines: readonly string[]): string[] {
@@ -11,6 +12,8 @@ function parseWithBash(lines: readonly string[]): string[] {
 }
 
 describe("shell template tag", () => {
+  useTools("bash");
+
   it("quotes only the values that need it", () => {
     expect(shell`kubectl -n ${"one"} delete job/${"one-backup-1"} --timeout=${5}s`).to.equal(
       "kubectl -n one delete job/one-backup-1 --timeout=5s",

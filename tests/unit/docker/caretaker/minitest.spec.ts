@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { skipBecause, skipWithout } from "../../../support/mocha/skip";
+import { skipBecause } from "../../../support/mocha/skip";
+import { useTools } from "../../../support/mocha/tools";
 import { projectRoot } from "../../../support/projectFiles";
 import { getRubyForkServer } from "../../../support/scripts/rubyForkServer";
 import { runCommand } from "../../../support/util/runCommand";
@@ -13,6 +14,50 @@ interface Outcome {
   text: string | null;
 }
 
+/** The tools that a test file needs besides Bash, Minitest and Nokogiri. */
+const toolsByFile: Readonly<Record<string, string>> = {
+  abandoned_allocations: "qemu-img",
+  address_cache: "gcc",
+  broken_chains: "gem:webrick",
+  ceph_backups: "gem:webrick",
+  chains: "qemu-img",
+  check: "qemu-img",
+  commands: "gem:aws-sdk-s3 gem:webrick",
+  copies_of_disks: "qemu-img",
+  copies: "gem:aws-sdk-s3",
+  failover: "gem:webrick",
+  fencing_handover: "jq",
+  findings: "qemu-img",
+  histories: "qemu-img",
+  images: "jq restic sqlite3",
+  large_packets: "ip nsenter ping unshare",
+  leaving: "pkill",
+  leftovers: "qemu-img",
+  merges: "gem:webrick qemu-img",
+  nfs_mounts: "gem:webrick",
+  overlays: "qemu-img",
+  quotas: "gem:webrick",
+  real_output: "fence_redfish",
+  remains: "gem:aws-sdk-s3 gem:webrick",
+  reported_errors: "gem:webrick",
+  repositories: "gem:webrick",
+  repository_users: "hostname",
+  restore_test_opt_out: "gem:webrick qemu-img",
+  restored_template: "gem:webrick",
+  restored: "jq rsync sqlite3",
+  restores: "gem:webrick qemu-img",
+  room: "gem:webrick qemu-img",
+  rounds: "gem:webrick qemu-img",
+  saved_disk: "qemu-img",
+  site_restore: "gem:webrick qemu-img restic",
+  storage: "qemu-img",
+  strange_files: "qemu-img",
+  undo_calls: "cc",
+  undo_meanwhile: "sqlite3",
+  undo_shared: "sqlite3",
+  undo: "sqlite3",
+};
+
 const testDirectory = join(projectRoot, "tests", "caretaker");
 const image = createTempDir();
 const files = readdirSync(testDirectory).filter((name) => name.endsWith("_test.rb"));
@@ -21,7 +66,7 @@ const files = readdirSync(testDirectory).filter((name) => name.endsWith("_test.r
 async function runTestFile(file: string): Promise<Readonly<Record<string, Outcome>>> {
   const scratch = new TempDir(createTempDir());
   const outcomesFile = scratch.write("outcomes.json", "{}");
-  const { variables } = await getRubyForkServer();
+  const variables = await getRubyForkServer();
   const env = { ...process.env, ...variables, OUTCOMES: outcomesFile, IMAGE_ROOT: image };
   const { stdout, stderr } = await runCommand("ruby", [join(testDirectory, file)], {
     env,
@@ -34,14 +79,11 @@ async function runTestFile(file: string): Promise<Readonly<Record<string, Outcom
 
 describe("The maintenance agent's Minitest suite", function () {
   this.timeout(600_000);
-  skipWithout("ruby");
-  before(async function () {
-    const { code } = await runCommand("ruby", ["-r", "minitest", "-r", "nokogiri", "-e", "0"]);
-    if (code !== 0) skipBecause(this, "Ruby has no minitest, or no nokogiri");
-  });
+  useTools("bash", "gem:minitest/mock", "gem:nokogiri");
 
   for (const file of files) {
     describe(file, () => {
+      useTools(...(toolsByFile[file.replace("_test.rb", "")]?.split(" ") ?? []));
       let outcomes: Readonly<Record<string, Outcome>> = {};
       before(async () => {
         outcomes = await runTestFile(file);

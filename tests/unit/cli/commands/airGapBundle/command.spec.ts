@@ -11,6 +11,7 @@ import {
   createDesiredState,
 } from "../../../../support/cli/desiredState";
 import { FakePulumiCli } from "../../../../support/cli/fakePulumiCli";
+import { useTools } from "../../../../support/mocha/tools";
 import { runCommand } from "../../../../support/util/runCommand";
 import { useTempDir } from "../../../../support/util/tempDir";
 
@@ -42,6 +43,7 @@ it("a bundle lists each image once, by tag", () => {
 });
 
 describe("bundle, with a stub for Docker", () => {
+  useTools("bash");
   const scratch = useTempDir();
   const docker = `case $1 in
 save) echo layers; exit "\${BROKEN:-0}" ;;

@@ -6,8 +6,10 @@ import { expect } from "chai";
 import { checkOutCommit, isDirty } from "../../../../../cli/commands/diff/checkout";
 import { DiffProject } from "../../../../support/cli/diffProject";
 import { expectError } from "../../../../support/mocha/errors";
+import { useTools } from "../../../../support/mocha/tools";
 
 describe("checkOutCommit", () => {
+  useTools("git");
   let project: DiffProject;
 
   beforeEach(() => {

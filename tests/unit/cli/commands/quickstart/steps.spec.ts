@@ -25,6 +25,7 @@ import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodes";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
 import { useCliWithFakeCluster } from "../../../../support/kubernetes/fakeApiServer";
 import { expectRejection } from "../../../../support/mocha/errors";
+import { useTools } from "../../../../support/mocha/tools";
 import { createTempDir } from "../../../../support/util/tempDir";
 
 const buildNode = (address: string) => ({
@@ -42,6 +43,7 @@ const buildNode = (address: string) => ({
 });
 
 describe("quickstart steps", () => {
+  useTools("bash");
   const { operation, cluster } = useCliWithFakeCluster();
   const getExecOptions = () => ({ cwd: operation.directory, env: operation.env });
 

@@ -5,11 +5,11 @@ import { Host } from "../../../../../cli/commands/quickstart/host/host";
 import { ensureUserKeys, readUserKeys } from "../../../../../cli/commands/quickstart/host/ssh";
 import { type AccessDetails, formatAccess } from "../../../../../cli/commands/quickstart/summary";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
-import { skipWithout } from "../../../../support/mocha/skip";
+import { useTools } from "../../../../support/mocha/tools";
 import { useTempDir } from "../../../../support/util/tempDir";
 
 describe("the SSH keys of quickstart's first VM", () => {
-  skipWithout("ssh-keygen");
+  useTools("ssh-keygen", "bash");
   const scratch = useTempDir();
   const user = () => ({ name: userInfo().username, home: scratch.path });
 

@@ -5,13 +5,13 @@ import {
 } from "../../../../../cli/commands/status/objects";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { buildFrontEndStatefulSet, buildKubeObject } from "../../../../support/cli/desiredState";
-import { skipWithout } from "../../../../support/mocha/skip";
+import { useTools } from "../../../../support/mocha/tools";
 import { TestCa } from "../../../../support/util/testCa";
 
 const day = 24 * 3600 * 1000;
 
 describe("status: TLS certificate", () => {
-  skipWithout("openssl");
+  useTools("openssl", "bash");
 
   const volumes = [{ name: "certificate", secret: { secretName: "one-tls" } }];
   const readExpiry = (secret?: JsonObject): Promise<string | undefined> =>

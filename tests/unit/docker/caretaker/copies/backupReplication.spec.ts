@@ -1,11 +1,13 @@
 import { expect } from "chai";
 import { BackupScripts, expectSuccess } from "../../../../support/backups/backupScripts";
+import { useTools } from "../../../../support/mocha/tools";
 import { readFixture } from "../../../../support/projectFiles";
 
 const scripts = new BackupScripts();
 
 // tests/long/component/backup/replication.spec.ts tests against real buckets.
 describe("Backup replication", function () {
+  useTools("gem:aws-sdk-s3");
   this.timeout(100_000);
 
   it("copies to a repository without Object Lock if locking is disabled", async () => {

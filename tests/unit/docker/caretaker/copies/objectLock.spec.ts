@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { requireGem, runRuby } from "../../../../support/scripts/ruby";
+import { runRuby } from "../../../../support/scripts/ruby";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 /**
@@ -18,8 +18,7 @@ const [noLock, noBucket] = ["ObjectLockConfigurationNotFoundError", "NoSuchBucke
 const getLock = "get_object_lock_configuration";
 
 describe("The Object Lock bucket for immutable copies", () => {
-  const scripts = ScriptSandbox.forSuite("ruby");
-  requireGem(scripts, "aws-sdk-s3");
+  const scripts = ScriptSandbox.forSuite("ruby", "gem:aws-sdk-s3");
 
   for (const [title, answers, expectedRequests] of [
     [

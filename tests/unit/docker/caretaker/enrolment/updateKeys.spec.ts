@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("The SSH key update on a host", () => {
-  const scripts = ScriptSandbox.forSuite("ssh-keygen");
+  const scripts = ScriptSandbox.forSuite("ssh-keygen", "ruby");
 
   it("loses no keys under concurrent updates", async () => {
     const { stdout, stderr } = await scripts.script(`

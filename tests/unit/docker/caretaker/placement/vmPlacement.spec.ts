@@ -142,7 +142,7 @@ describe("A VM on a host that is being drained", () => {
 });
 
 describe("A VM's scheduling requirement", () => {
-  const scripts = ScriptSandbox.forSuite("ruby");
+  const scripts = ScriptSandbox.forSuite("gem:nokogiri");
   const host = `<HOST><ID>7</ID><CLUSTER_ID>100</CLUSTER_ID><TEMPLATE><ARCH>x86_64</ARCH><GPU>2</GPU></TEMPLATE><HOST_SHARE><DATASTORES><ID>1</ID><ID>5</ID></DATASTORES></HOST_SHARE></HOST>`;
   const requirements: readonly (readonly [string, boolean])[] = [
     ["", true],

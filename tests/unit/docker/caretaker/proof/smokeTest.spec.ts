@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { skipWithout } from "../../../../support/mocha/skip";
-import { requireGem, runRuby } from "../../../../support/scripts/ruby";
+import { useTools } from "../../../../support/mocha/tools";
+import { runRuby } from "../../../../support/scripts/ruby";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 import { createTempDir } from "../../../../support/util/tempDir";
 
@@ -13,7 +13,7 @@ const proxy = `:tproxy:
 `;
 
 describe("The smoke test", () => {
-  const scripts = ScriptSandbox.forSuite("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby", "gem:aws-sdk-s3");
 
   it("distinguishes failed steps from impossible steps, and continues", async () => {
     const code = `
@@ -53,8 +53,7 @@ describe("The smoke test", () => {
   }
 
   describe("cleanup", () => {
-    skipWithout("restic");
-    requireGem(scripts, "aws-sdk-s3");
+    useTools("restic", "gem:nokogiri", "gem:webrick");
 
     it("deletes its repository unless it has backups of an earlier VM", async () => {
       const code = `
@@ -73,6 +72,8 @@ describe("The smoke test", () => {
   });
 
   describe("console check", () => {
+    useTools("gem:nokogiri");
+
     for (const [response, result] of [
       ["echo RFB 003.008", "responds on port 5901"],
       ["echo SSH-2.0-OpenSSH", "is not VNC"],

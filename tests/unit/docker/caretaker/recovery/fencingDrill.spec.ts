@@ -3,7 +3,7 @@ import { fakeOnedPrelude, runRuby } from "../../../../support/scripts/ruby";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("The fencing device drill", () => {
-  const scripts = ScriptSandbox.forSuite("ruby");
+  const scripts = ScriptSandbox.forSuite("gem:nokogiri");
 
   /**
    * Returns the template updates for a host whose device reports Off and that accepts only the first `logins` SSH

@@ -165,7 +165,7 @@ const rejections: readonly (readonly [Poll, RegExp])[] = [
 ];
 
 describe("Host sanlock leases", () => {
-  const scripts = ScriptSandbox.forSuite("ruby");
+  const scripts = ScriptSandbox.forSuite("gem:nokogiri");
 
   const ruby = async (file: string, code: string, variables = {}): Promise<string[]> =>
     (await runRuby(scripts, [`recovery/${file}`], code, variables)).split("\n");

@@ -18,7 +18,7 @@ const ports = `
   port = ->(server) { server.connect_address.ip_port }`;
 
 describe("Unresponsive host detection", () => {
-  const scripts = ScriptSandbox.forSuite("ruby");
+  const scripts = ScriptSandbox.forSuite("gem:nokogiri");
 
   it("isn't triggered by a firewall, and doesn't probe the SSH server continuously", async () => {
     const code = `${ports}

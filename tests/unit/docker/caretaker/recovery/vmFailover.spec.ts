@@ -9,7 +9,7 @@ const library = "/usr/local/lib/opennebula-kubernetes";
 const fixture = join(projectRoot, "tests/fixtures/dying-hosts.rb");
 
 describe("VM failover", () => {
-  const scripts = ScriptSandbox.forSuite("ruby");
+  const scripts = ScriptSandbox.forSuite("gem:nokogiri");
 
   it("never causes split-brain under crashes, freezes and partitions, and restarts VMs in about 5 s", async function () {
     this.timeout(120_000);
@@ -179,7 +179,7 @@ describe("VM failover", () => {
 });
 
 describe("VM failover and OpenNebula's drivers", () => {
-  const scripts = ScriptSandbox.forSuite("ruby", "pgrep");
+  const scripts = ScriptSandbox.forSuite("pgrep", "gem:nokogiri");
 
   it("kills the drivers' SSH connections to the failed host, and only those, during the failover", async () => {
     // A waiting shell serves as the ssh stub.

@@ -5,7 +5,7 @@ import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 const invalidHostname = "kvm..";
 
 describe("The failover watcher pod", () => {
-  const scripts = ScriptSandbox.forSuite("ruby", "jq");
+  const scripts = ScriptSandbox.forSuite("jq", "gem:nokogiri");
 
   it("passes the unresponsive hosts to the next leader, and doesn't block on events", async () => {
     // The ssh stub simulates a first leader that exits early and a second leader that ends the test. kvm2 fails in

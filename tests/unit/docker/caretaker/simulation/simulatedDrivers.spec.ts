@@ -1,6 +1,5 @@
 import { inflateSync } from "node:zlib";
 import { expect } from "chai";
-import { requireNokogiri } from "../../../../support/scripts/ruby";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 import { FakeOned } from "../../../../support/servers/fakeOned";
 
@@ -21,9 +20,8 @@ const answers: Readonly<Record<string, string>> = {
 const simulation = "/usr/local/lib/opennebula-kubernetes/simulation";
 
 describe("The simulated hosts", () => {
-  const scripts = ScriptSandbox.forSuite("ruby");
+  const scripts = ScriptSandbox.forSuite("ruby", "gem:nokogiri");
   const oned = FakeOned.forSuite(({ method }) => answers[method] ?? "");
-  requireNokogiri(scripts);
 
   /** Reads `count` messages from the monitor driver, and returns their payloads by "TYPE RESULT ID". */
   async function runMonitorDriver(
@@ -162,7 +160,7 @@ describe("The simulated VMs", () => {
 });
 
 describe("The simulated storage", () => {
-  const scripts = ScriptSandbox.forSuite("bash", "base64", "xmllint");
+  const scripts = ScriptSandbox.forSuite("bash", "base64", "xmllint", "ruby");
 
   async function monitorDatastore(datastore: string): Promise<string> {
     const xml = `<DS_DRIVER_ACTION_DATA><DATASTORE>${datastore}</DATASTORE></DS_DRIVER_ACTION_DATA>`;

@@ -1,7 +1,9 @@
 import { expect } from "chai";
 import { s3BackupSettings, VmBackupHarness } from "../../../../support/backups/vmBackupHarness";
+import { useTools } from "../../../../support/mocha/tools";
 
 describe("Leftovers of earlier VM backups", () => {
+  useTools("gem:webrick");
   const role = new VmBackupHarness();
 
   it("block a VM's backup until its disks are merged", async () => {

@@ -1,5 +1,4 @@
 import { expect } from "chai";
-import { requireNokogiri } from "../../../../support/scripts/ruby";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const nics = `
@@ -14,8 +13,7 @@ const vmXml = `<VM><TEMPLATE><VMID>42</VMID><MEMORY>512</MEMORY><OS><BOOT>disk2,
 <USER_TEMPLATE><NOTE><![CDATA[a < b & "c"]]></NOTE><ERROR>old</ERROR></USER_TEMPLATE></VM>`;
 
 describe("The template of a restored VM", () => {
-  const scripts = ScriptSandbox.forSuite("ruby");
-  requireNokogiri(scripts);
+  const scripts = ScriptSandbox.forSuite("ruby", "gem:nokogiri");
 
   /**
    * Returns the template's lines for a cloud that has only these networks. The VM's owner has access to one more

@@ -1,6 +1,5 @@
 import { expect } from "chai";
-import { skipWithout } from "../../../../support/mocha/skip";
-import { requireNokogiri } from "../../../../support/scripts/ruby";
+import { useTools } from "../../../../support/mocha/tools";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 const library = "/usr/local/lib/opennebula-kubernetes/vm-backup";
@@ -29,8 +28,7 @@ EOF
   chmod +x /tmp/bin/*`;
 
 describe("Disk overlays that a backup left unmerged", () => {
-  const scripts = ScriptSandbox.forSuite("ruby");
-  requireNokogiri(scripts);
+  const scripts = ScriptSandbox.forSuite("ruby", "gem:nokogiri");
 
   /** Returns the reasons that block the VMs' backups, the remaining overlay files, and the virsh calls. */
   async function runMerge(
@@ -120,7 +118,7 @@ describe("Disk overlays that a backup left unmerged", () => {
 
 describe("A killed overlay merge", () => {
   const scripts = ScriptSandbox.forSuite("ruby");
-  skipWithout("qemu-img", "qemu-io");
+  useTools("qemu-img", "qemu-io");
 
   it("resumes even though the disk is newer than the overlay", async () => {
     const { stdout, stderr } = await scripts.script(

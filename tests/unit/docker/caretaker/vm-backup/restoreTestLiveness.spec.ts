@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import { s3BackupSettings, VmBackupHarness } from "../../../../support/backups/vmBackupHarness";
+import { useTools } from "../../../../support/mocha/tools";
 
 /** An ssh stub that runs the restore test's host commands locally. */
 const ssh = 'while [[ $1 != bash ]]; do shift; done; exec "$@"';
@@ -10,6 +11,7 @@ const neighbors =
   "echo fe80::1 lladdr 02:00:c0:00:02:0A REACHABLE; echo fe80::2 lladdr 02:00:00:00:00:01";
 
 describe("The VM of a restore test", () => {
+  useTools("gem:webrick", "qemu-img");
   const role = new VmBackupHarness();
   beforeEach(() => {
     role.cloud.addVm("1", "web");

@@ -1,12 +1,10 @@
 import { expect } from "chai";
 import { readFixture } from "../../../../support/projectFiles";
-import { requireNokogiri } from "../../../../support/scripts/ruby";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("VM backup processing", function () {
   this.timeout(100_000);
-  const scripts = ScriptSandbox.forSuite("ruby");
-  requireNokogiri(scripts);
+  const scripts = ScriptSandbox.forSuite("ruby", "gem:nokogiri");
 
   it("scales linearly with the number of backups", async () => {
     const variables = { TEXT: readFixture("many-backups.rb"), COUNTS: "[1000, 3000]" };

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("After a restore, new objects", () => {
-  const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");
+  const scripts = ScriptSandbox.forSuite("sqlite3", "gem:nokogiri", "jq");
 
   /** Restores a database with these rows and returns the query's result, by default the last ID of each pool. */
   async function queryAfterRestore(

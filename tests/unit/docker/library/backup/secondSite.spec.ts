@@ -29,7 +29,7 @@ const prelude = `
   datastores() { query "SELECT body FROM datastore_pool ORDER BY oid" | sed -E 's/<TEMPLATE.*//; s/(<[^>]*>)+/ /g; s/^ | $//g'; }`;
 
 describe("A restore with declared hosts", () => {
-  const scripts = ScriptSandbox.forSuite("jq", "sqlite3", "rsync", "ruby", "ssh");
+  const scripts = ScriptSandbox.forSuite("jq", "sqlite3", "rsync", "ssh", "gem:nokogiri");
 
   async function restore(hosts: string, script: string): Promise<string[]> {
     const env = { OPENNEBULA_RESTORE_HOSTS: hosts };

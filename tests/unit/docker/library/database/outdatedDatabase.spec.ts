@@ -26,7 +26,7 @@ const prelude = `
 `;
 
 describe("The database check at startup", () => {
-  const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");
+  const scripts = ScriptSandbox.forSuite("ruby", "sqlite3", "rsync");
 
   async function run(script: string): Promise<string> {
     const { stdout, stderr } = await scripts.script(`${prelude}${script}`);

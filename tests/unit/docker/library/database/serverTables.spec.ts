@@ -29,6 +29,9 @@ describe("OpenNebula's tables on a database server", function () {
     "mysql",
     "mysqldump",
     "jq",
+    "rsync",
+    "gem:nokogiri",
+    "sqlite3",
   );
   const server = MariaDbServer.forSuite();
 

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("TLS certificate reload", () => {
-  const scripts = ScriptSandbox.forSuite("openssl");
+  const scripts = ScriptSandbox.forSuite("openssl", "ruby");
 
   it("picks up a new certificate after the key file was temporarily missing", async () => {
     const { stdout } = await scripts.script(

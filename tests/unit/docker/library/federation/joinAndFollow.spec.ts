@@ -83,7 +83,7 @@ function createMasterMethods(database: () => string, getBackend: () => string): 
 }
 
 describe("A zone that joins a federation", () => {
-  const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");
+  const scripts = ScriptSandbox.forSuite("sqlite3", "gem:nokogiri");
   const auth = "oneadmin:a&b<c>";
   let database = "";
   let backends = ["sqlite"];

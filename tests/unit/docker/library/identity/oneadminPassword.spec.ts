@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("The configured oneadmin password", () => {
-  const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");
+  const scripts = ScriptSandbox.forSuite("sqlite3", "gem:rexml/document");
 
   it("replaces the previous password even if an earlier start was killed midway", async () => {
     const { stdout, stderr } = await scripts.script(`

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("The zone's servers", () => {
-  const scripts = ScriptSandbox.forSuite("ruby", "sqlite3");
+  const scripts = ScriptSandbox.forSuite("sqlite3", "gem:rexml/document");
 
   const server = (id: number, name: string): string =>
     `<SERVER><ENDPOINT>http://${name}</ENDPOINT><ID>${id}</ID><NAME>${name}</NAME></SERVER>`;

@@ -25,6 +25,7 @@ import { findDockerProblem } from "../../../../../../cli/lib/images/docker";
 import { normalizeProxyVariables, readProxy } from "../../../../../../cli/lib/images/proxy";
 import { ProcessRunner } from "../../../../../../cli/lib/pulumi/cli/subprocess";
 import { useCliWithFakeCluster } from "../../../../../support/kubernetes/fakeApiServer";
+import { useTools } from "../../../../../support/mocha/tools";
 import { projectRoot } from "../../../../../support/projectFiles";
 import { runForOutput } from "../../../../../support/util/runCommand";
 import { createTempDir } from "../../../../../support/util/tempDir";
@@ -268,6 +269,8 @@ describe("the preflight checks of quickstart", () => {
   });
 
   describe("of a proxy", () => {
+    useTools("bash");
+
     it("convert the shell's variables to a valid internetProxy", () => {
       const env = {
         HTTPS_PROXY: "proxy:80",

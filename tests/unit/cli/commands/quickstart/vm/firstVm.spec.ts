@@ -9,6 +9,7 @@ import {
 } from "../../../../../../cli/commands/quickstart/vm/firstVm";
 import { InvalidXml, parseXml } from "../../../../../../cli/commands/quickstart/vm/xml";
 import { FakeOneCommands, readText } from "../../../../../support/cli/fakeOneCommands";
+import { useTools } from "../../../../../support/mocha/tools";
 import { runForOutput } from "../../../../../support/util/runCommand";
 import { createTempDir } from "../../../../../support/util/tempDir";
 
@@ -32,6 +33,8 @@ const listAppliances = (one: FakeOneCommands) =>
   one.all("image").map((image) => readText(image, "TEMPLATE/FROM_APP_NAME"));
 
 describe("the first VM of quickstart", () => {
+  useTools("bash");
+
   for (const [architecture, name] of [
     ["x86_64", "Alpine Linux 3.24"],
     ["aarch64", "Alpine Linux 3.24 (aarch64)"],

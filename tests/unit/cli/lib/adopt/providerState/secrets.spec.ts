@@ -5,7 +5,7 @@ import {
   recoverGeneratedValues,
 } from "../../../../../../cli/lib/adopt/providerState/secrets";
 import { getString } from "../../../../../../cli/lib/util/json";
-import { skipWithout } from "../../../../../support/mocha/skip";
+import { useTools } from "../../../../../support/mocha/tools";
 import { sampleKeys } from "../../../../../support/util/sampleKeys";
 import { TestCa } from "../../../../../support/util/testCa";
 
@@ -32,7 +32,7 @@ describe("recovery of generated secrets from the cluster", () => {
   }
 
   describe("with a certificate", () => {
-    skipWithout("openssl");
+    useTools("openssl", "bash");
 
     it("rebuilds a self-signed certificate only together with its key", async () => {
       const files = await new TestCa().issue(["one-database"]);

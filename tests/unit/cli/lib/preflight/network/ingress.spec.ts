@@ -10,7 +10,7 @@ import {
   type PreflightCase,
   type ApiServerOverrides,
 } from "../../../../../support/cli/preflightCases";
-import { skipWithout } from "../../../../../support/mocha/skip";
+import { useTools } from "../../../../../support/mocha/tools";
 import { TestCa, type CertificateFiles } from "../../../../../support/util/testCa";
 
 const ingress = (spec: JsonObject, annotations: JsonObject = {}): JsonObject =>
@@ -123,7 +123,7 @@ const withoutUserSecret: readonly (JsonObject | JsonObject[])[] = [
 ];
 
 describe("with certificates from a test CA", () => {
-  skipWithout("openssl");
+  useTools("bash", "openssl");
 
   describePreflightCheck("user-supplied certificates", checkCertificates, [
     ...withoutUserSecret.map((desired): PreflightCase => [desired, [], ""]),
