@@ -291,7 +291,7 @@ class MonitoringTransportTest < Minitest::Test
 
   def test_reports_arrive_while_idle_and_oversized_connections_are_open
     port = listen
-    idle = Array.new(Listener::MAX_CONNECTIONS + 20) { TCPSocket.new('127.0.0.1', port) }
+    idle = Array.new(WaitingRoom::MAX_CLIENTS + 20) { TCPSocket.new('127.0.0.1', port) }
     TCPSocket.open('127.0.0.1', port) { |socket| socket.write('x' * (Listener::MAX_MESSAGE_BYTES + 1)) }
     TCPSocket.open('127.0.0.1', port) { |socket| socket.write(seal(format_line('STATE_VM', 'SYNC_STATE=yes'))) }
     UDPSocket.open { |socket| socket.send(beacon, 0, '127.0.0.1', port) }

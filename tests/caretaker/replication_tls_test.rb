@@ -158,7 +158,7 @@ class ReplicationTlsTest < Minitest::Test
   def test_drops_malformed_requests_and_keeps_serving
     random = Random.new(1)
     heads = ['', "POST / HTTP/1.1\r\nContent-Length: -1", "POST / HTTP/1.1\r\nContent-Length: 9"] + Array.new(50) { random.bytes(200) }
-    assert_output('', '') do
+    assert_output('', /\Araft: rejected a connection .*Content-Length.*\n\z/) do
       [*heads.map { |head| "#{head}\r\n\r\n" }, 'x' * (Raft::HttpMessage::MAX_HEAD + 1)].each do |request|
         Socket.tcp('127.0.0.1', @servers.first.port) do |socket|
           socket.write(request)

@@ -1,20 +1,15 @@
 require 'socket'
-require_relative '../runtime/clock'
+require_relative '../runtime/waiting_room'
 
 module Monitoring
-  # Reads messages from the monitoring port: one from each datagram and each TCP connection. Anyone can connect, so every buffer is bounded.
+  # Reads messages from the monitoring port: one from each datagram and each TCP connection.
   class Listener
-    include Clock
-
     MAX_MESSAGE_BYTES = 1024 * 1024
     MAX_BUFFERED_BYTES = 16 * 1024 * 1024
-    MAX_CONNECTIONS = 256
     TIMEOUT_SECONDS = 30
-    READ_BYTES = 65_536
-    # Holds a burst while Ruby parses a report. The kernel lowers the size to net.core.rmem_max.
+    DATAGRAM_BYTES = 65_536
+    # Holds a burst. The kernel lowers the size to net.core.rmem_max.
     SOCKET_BUFFER_BYTES = 4 * 1024 * 1024
-
-    Connection = Struct.new(:deadline, :bytes)
 
     def initialize(address, port, receiver)
       @receiver = receiver
@@ -22,7 +17,7 @@ module Monitoring
       @udp.setsockopt(:SOCKET, :RCVBUF, SOCKET_BUFFER_BYTES)
       @tcp = bind(Addrinfo.tcp(address, @udp.local_address.ip_port))
       @tcp.listen(Socket::SOMAXCONN)
-      @connections = {}
+      @room = WaitingRoom.new([@tcp], seconds: TIMEOUT_SECONDS, max_bytes: MAX_BUFFERED_BYTES) { |client, refusal| count_refusal(client, refusal) }
     end
 
     def port
@@ -30,16 +25,19 @@ module Monitoring
     end
 
     def serve_udp
-      buffer = String.new(capacity: READ_BYTES)
-      loop { @receiver.receive(@udp.recv(READ_BYTES, 0, buffer)) }
+      buffer = String.new(capacity: DATAGRAM_BYTES)
+      loop { @receiver.receive(@udp.recv(DATAGRAM_BYTES, 0, buffer)) }
     end
 
     def serve_tcp
-      buffer = String.new(capacity: READ_BYTES)
-      loop do
-        readable, = IO.select([*@connections.keys, @tcp], nil, nil, @connections.empty? ? nil : 1)
-        readable&.each { |socket| socket == @tcp ? accept : read(socket, buffer) }
-        evict
+      @room.run do |client|
+        open = @room.read(client)
+        raise WaitingRoom::Refusal.new(:oversized, "its message exceeds #{MAX_MESSAGE_BYTES} bytes") if client.bytes.bytesize > MAX_MESSAGE_BYTES
+        next false if open
+
+        client.socket.close
+        @receiver.receive(client.bytes) unless client.bytes.empty?
+        true
       end
     end
 
@@ -53,41 +51,9 @@ module Monitoring
       socket
     end
 
-    def accept
-      socket, = @tcp.accept_nonblock(exception: false)
-      @connections[socket] = Connection.new(now + TIMEOUT_SECONDS, ''.b) unless socket == :wait_readable
-    rescue SystemCallError
-      # The client has already closed the connection.
-      nil
-    end
-
-    def read(socket, buffer)
-      bytes = @connections.fetch(socket).bytes
-      case socket.read_nonblock(READ_BYTES, buffer, exception: false)
-      when String then close(socket, :oversized) if (bytes << buffer).bytesize > MAX_MESSAGE_BYTES
-      when nil
-        @receiver.receive(bytes) unless bytes.empty?
-        close(socket, nil)
-      end
-    rescue SystemCallError
-      close(socket, :malformed)
-    end
-
-    # A host sends its message at once, so the oldest connection is the least likely to be genuine.
-    def evict
-      while (socket, oldest = @connections.first)
-        break unless oldest.deadline < now || @connections.size > MAX_CONNECTIONS || @connections.sum { |_, each| each.bytes.bytesize } > MAX_BUFFERED_BYTES
-
-        close(socket, :malformed)
-      end
-    end
-
-    # Load balancers' health checks connect without sending anything, and aren't counted.
-    def close(socket, reason)
-      bytes = @connections.delete(socket).bytes
-      @receiver.count_dropped(reason) if reason && !bytes.empty?
-      bytes.clear
-      socket.close
+    # An idle connection is no dropped message.
+    def count_refusal(client, refusal)
+      @receiver.count_dropped(refusal.reason == :timeout ? :malformed : refusal.reason) unless client&.bytes&.empty?
     end
   end
 end

@@ -87,7 +87,7 @@ module Monitoring
       @receiver.expect_probes(request['probes']) if request.key?('probes')
       request.fetch('restart', []).filter_map { |id| @hosts[id] }.reject(&:offline).each { |host| restart_agent(host) }
       submit(*request['submit'].values_at('type', 'host', 'payload')) if request.key?('submit')
-      client.puts(JSON.generate({ keys: @keys.fingerprint, **@receiver.status }))
+      client.puts(JSON.generate({ keys: @keys.fingerprint, refusedConnections: WaitingRoom.refusals.dup, **@receiver.status }))
     rescue JSON::ParserError, SystemCallError
       # The client was killed.
       nil

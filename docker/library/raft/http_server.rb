@@ -1,72 +1,86 @@
 require 'socket'
+require_relative '../runtime/clock'
+require_relative '../runtime/waiting_room'
 require_relative 'http_message'
 
 module Raft
-  # An HTTP server of the raft container, with a thread for each connection. It closes a connection after one request.
+  # An HTTP server of the raft container. A connection gets a thread when its request is complete, and is closed after the response.
   class HttpServer
-    MAX_CLIENTS = 500
-    # Seconds for which a client may be silent.
+    include Clock
+
+    MAX_THREADS = 500
+    # Seconds within which a request must arrive.
     READ_TIMEOUT = 30
+    # Seconds between two log lines about rejected clients.
+    LOG_PERIOD = 60
 
     # Listens, and serves in a thread.
     # @param address [String, nil] nil for all addresses
     # @param port [Integer]
+    # @param max_body [Integer] the largest request, in bytes
+    # @param seconds [Numeric] how long a connection may wait for its thread
     # @yieldparam request [HttpMessage]
     # @yieldparam client [Socket, OpenSSL::SSL::SSLSocket]
     # @yieldreturn [Array(Integer, String)] the status and the body of the response
-    def initialize(address, port, &handler)
+    def initialize(address, port, max_body: HttpMessage::MAX_BODY, seconds: READ_TIMEOUT, &handler)
       @handler = handler
-      @slots = SizedQueue.new(MAX_CLIENTS)
+      @max_body = max_body
+      @slots = SizedQueue.new(MAX_THREADS)
+      @logged = -Float::INFINITY
       @listeners = Socket.tcp_server_sockets(address, port)
-      @listeners.each { |listener| Thread.new { accept_clients(listener) }.abort_on_exception = true }
+      # Accepted sockets inherit the option.
+      @listeners.each { |listener| listener.setsockopt(:TCP, :NODELAY, true) }
+      @port = @listeners.first.local_address.ip_port
+      @room = WaitingRoom.new(@listeners, seconds: seconds, max_bytes: 2 * max_body) { |client, refusal| log_refusal(client, refusal) }
+      @thread = Thread.new { @room.run { |client| admit?(client) && start_thread(client) } }
+      @thread.abort_on_exception = true
     end
 
     # @return [Integer]
-    def port
-      @listeners.first.local_address.ip_port
-    end
+    attr_reader :port
 
-    # Stops listening. Requests in progress are completed.
+    # Stops listening. Requests that have arrived are completed.
     def close
+      @thread.kill.join
       @listeners.each(&:close)
     end
 
     private
 
-    def accept_clients(listener)
-      loop do
-        socket, = listener.accept
-        @slots.push(true)
-        Thread.new { run(socket) }
-      rescue SystemCallError => e
-        warn "raft: failed to accept a connection: #{e.message}"
-        sleep 0.1
+    def admit?(client)
+      @room.read(client) || raise(EOFError)
+      client.state ||= HttpMessage.take_head(client.bytes, client.socket, @max_body)
+      client.state&.complete?
+    end
+
+    def start_thread(client)
+      @slots.push(true)
+      Thread.new do
+        serve(client.socket, client.state)
+      rescue SystemCallError, IOError
+        # The client has dropped the connection, as oned does after each timeout.
+        nil
+      ensure
+        client.socket.close
+        @slots.pop
       end
-    rescue IOError
-      raise unless listener.closed?
     end
 
-    def run(socket)
-      socket.setsockopt(:TCP, :NODELAY, true)
-      serve(socket)
-    rescue SystemCallError, IOError
-      # The client has dropped the connection, as oned does after each timeout, or doesn't speak HTTP.
-      nil
-    ensure
-      socket.close
-      @slots.pop
-    end
-
-    def serve(socket)
-      respond(socket, *@handler.call(read_request(socket), socket), 'close')
-    end
-
-    def read_request(socket)
-      HttpMessage.read(socket) { socket.to_io.wait_readable(READ_TIMEOUT) || raise(Errno::ETIMEDOUT) }
+    def serve(socket, request)
+      respond(socket, *@handler.call(request, socket), 'close')
     end
 
     def respond(socket, status, body, connection)
       HttpMessage.write(socket, "HTTP/1.1 #{status} #{status == 200 ? 'OK' : 'Error'}\r\nConnection: #{connection}", body)
+    end
+
+    def log_refusal(client, refusal)
+      return if now - @logged < LOG_PERIOD
+
+      @logged = now
+      return warn "raft: #{refusal.message}" if client.nil?
+
+      warn "raft: rejected a connection from #{client.address} to port #{port}, because #{refusal.message}. Set `access` to keep other clients out"
     end
   end
 end

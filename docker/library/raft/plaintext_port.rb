@@ -6,6 +6,8 @@ module Raft
   # upgrade or a rollback. TLS has another port, so that a plaintext client is refused before it has sent its password.
   class PlaintextPort
     PERIOD = 0.2
+    # Anyone can send a request here, and the server keeps it in memory.
+    MAX_BODY = 16 << 20
 
     # @param members [Members]
     # @param directory [Directory]
@@ -40,7 +42,7 @@ module Raft
       return if @server || address.nil?
 
       warn "raft: replication with #{pods.join(', ')} is unencrypted, because their image predates TLS"
-      @server = HttpServer.new(address, PORTS['RAFT']) { |request| @proxy.handle(request) }
+      @server = HttpServer.new(address, PORTS['RAFT'], max_body: MAX_BODY) { |request| @proxy.handle(request) }
     rescue Errno::EADDRNOTAVAIL, Errno::EADDRINUSE => e
       # After a reboot of the node, the pod's status has the previous address for a moment.
       warn "raft: failed to open the plaintext port: #{e.message}"

@@ -1,5 +1,6 @@
 require 'fileutils'
 require 'json'
+require_relative '../runtime/waiting_room'
 
 module Raft
   # Publishes this replica's Raft status for the readiness probe, the exporter and the `status` command.
@@ -22,7 +23,8 @@ module Raft
     def update(status, problem)
       role = ROLES.fetch(status&.state, 'down')
       reason = problem || ROLE_REASONS[role]
-      report = { role: role, term: status&.term, writable: reason.nil?, reason: reason&.to_s&.tr('_', '-'), message: MESSAGES[reason] }
+      report = { role: role, term: status&.term, writable: reason.nil?, reason: reason&.to_s&.tr('_', '-'), message: MESSAGES[reason],
+                 refusedConnections: WaitingRoom.refusals.dup }
       return if report == @report
 
       write(FILE, JSON.generate(report))

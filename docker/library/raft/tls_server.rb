@@ -1,16 +1,11 @@
 require 'timeout'
-require_relative '../runtime/clock'
 require_relative 'certificate'
 require_relative 'http_server'
 
 module Raft
-  # An HTTP server with persistent connections, which only the current replicas can call.
+  # An HTTP server with persistent connections, which only the current replicas can call. A connection gets a thread after its handshake.
   class TlsServer < HttpServer
-    include Clock
-
     HANDSHAKE_TIMEOUT = 5
-    # Seconds between two log lines about rejected clients.
-    LOG_PERIOD = 60
 
     # @param address [String, nil] nil for all addresses
     # @param port [Integer]
@@ -19,17 +14,23 @@ module Raft
     def initialize(address, port, directory, certificate, &handler)
       @directory = directory
       @context = certificate.build_context { |fingerprint| directory.trusts?(fingerprint) }
-      @logged = -Float::INFINITY
-      super(address, port, &handler)
+      super(address, port, seconds: HANDSHAKE_TIMEOUT, &handler)
     end
 
     private
 
-    def serve(socket)
-      tls = authenticate(socket) || return
+    # The server's part of the handshake fits in the socket's buffer, so it never waits to write.
+    def admit?(client)
+      client.state ||= OpenSSL::SSL::SSLSocket.new(client.socket, @context)
+      client.state.accept_nonblock(exception: false) == client.state
+    rescue OpenSSL::SSL::SSLError => e
+      raise WaitingRoom::Refusal.new(:unauthenticated, "it didn't authenticate as a replica: #{e.message}")
+    end
+
+    def serve(socket, tls)
       fingerprint = Certificate.compute_fingerprint(tls.peer_cert)
       loop do
-        request = read_request(tls)
+        request = HttpMessage.read(tls) { socket.wait_readable(READ_TIMEOUT) || raise(Errno::ETIMEDOUT) }
         # The client's pod may have been deleted since the handshake.
         return respond(tls, 403, '', 'close') unless @directory.trusts?(fingerprint)
 
@@ -38,16 +39,6 @@ module Raft
     rescue OpenSSL::SSL::SSLError
       # The replica has dropped the connection, and makes a new one for its next call.
       nil
-    end
-
-    def authenticate(socket)
-      client = socket.remote_address.ip_address
-      Timeout.timeout(HANDSHAKE_TIMEOUT) { OpenSSL::SSL::SSLSocket.new(socket, @context).accept }
-    rescue OpenSSL::SSL::SSLError, Timeout::Error => e
-      return if now - @logged < LOG_PERIOD
-
-      @logged = now
-      warn "raft: rejected a connection from #{client}, which didn't authenticate as a replica: #{e.message}"
     end
   end
 end
