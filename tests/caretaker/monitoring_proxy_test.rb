@@ -1,45 +1,5 @@
 require_relative 'support'
-Image.load(*%w[driver_relay forwarder hosts keys listener receiver settings].map { |name| "monitoring/#{name}" })
-
-# A proxy that leads, and knows kvm0 with VM 7 and kvm1 with VM 8.
-module ProxyFixture
-  include Monitoring
-
-  KEYS = Keys.new('an SSH key', 1)
-
-  def setup
-    @hosts = Hosts.new(KEYS)
-    @delivered = []
-    @log = []
-    announce('HOST_LIST', "<HOST_POOL>#{build_host(0, [7])}#{build_host(1, [8])}</HOST_POOL>")
-    announce('RAFT_STATUS', 'LEADER')
-    @receiver = create_receiver
-  end
-
-  def create_receiver(**options) = Receiver.new(@hosts, @log.method(:push), **options) { |message| @delivered << message }
-  def announce(type, payload, id = -1) = @hosts.observe("#{type} - #{id} #{[Zlib::Deflate.deflate(payload)].pack('m0')}\n")
-  def format_line(type, payload, host: 0, status: 'SUCCESS') = Message.new(type, status, host, payload).to_s
-  def seal(line, host: 0, key: KEYS.derive(host, "kvm#{host}"), time: Time.now) = Envelope.seal(key, host, line, time: time)
-  def beacon(**options) = seal(format_line('BEACON_HOST', ''), **options)
-  def dropped = @receiver.status[:dropped].reject { |_, count| count.zero? }
-
-  def build_host(id, vms, state: 2, template: '')
-    "<HOST><ID>#{id}</ID><NAME>kvm#{id}</NAME><STATE>#{state}</STATE><HOST_SHARE><NUMA_NODES><NODE><ID>3</ID></NODE></NUMA_NODES></HOST_SHARE>" \
-      "<VMS>#{vms.map { |vm| "<ID>#{vm}</ID>" }.join}</VMS><TEMPLATE>#{template}</TEMPLATE></HOST>"
-  end
-
-  # Returns the attributes that onemonitord gets for a report of kvm0.
-  def report(type, payload)
-    @receiver.receive(seal(format_line(type, payload)))
-    Template.parse(@delivered.pop.payload)
-  end
-
-  def wait_until
-    deadline = Time.now + 20
-    sleep 0.01 until yield || Time.now > deadline
-    assert yield
-  end
-end
+require_relative '../fixtures/monitoring_proxy'
 
 class MonitoringAuthenticationTest < Minitest::Test
   include ProxyFixture
@@ -92,7 +52,7 @@ class MonitoringAuthenticationTest < Minitest::Test
   end
 
   def test_a_new_leader_drops_what_was_sent_before_its_election
-    captured = beacon
+    captured = beacon(time: Time.now - 1)
     announce('RAFT_STATUS', 'FOLLOWER')
     @receiver.receive(beacon)
     announce('RAFT_STATUS', 'LEADER')
@@ -121,9 +81,9 @@ class MonitoringAuthenticationTest < Minitest::Test
 
   def test_a_zip_bomb_uses_up_only_the_budget_of_its_host
     bomb = format_line('SYSTEM_HOST', 'A' * 20_000_000)
-    3.times { @receiver.receive(seal(bomb)) }
+    10.times { @receiver.receive(seal(bomb)) }
     @receiver.receive(seal(format_line('BEACON_HOST', '', host: 1), host: 1))
-    assert_equal [[1], { oversized: 2, rate_limited: 1 }, 1], [@delivered.map(&:host_id), dropped, @log.size]
+    assert_equal [[1], %i[oversized rate_limited], 1], [@delivered.map(&:host_id), dropped.keys, @log.size]
   end
 
   def test_only_an_expected_probe_is_recorded
@@ -228,7 +188,7 @@ class MonitoringFuzzTest < Minitest::Test
 
   def test_any_sealed_payload_is_dropped_or_becomes_canonical_and_harmless
     ROUNDS.times do
-      @hosts[0].budget = nil
+      @hosts[0].channels.clear
       payload = Array.new(random.rand(1..3)) { [%(A="#{generate_text(5)}"\n), generate_text, "VM=[ID=7,B=#{generate_text(4)}]"].sample(random: random).b }.join
       @receiver.receive(seal(format_line(Filter::TYPES.sample(random: random), payload)))
     end
@@ -244,7 +204,7 @@ class MonitoringFuzzTest < Minitest::Test
   def test_no_mutation_of_a_message_raises_an_error
     open_receiver = create_receiver(unsealed: :itself.to_proc)
     ROUNDS.times do
-      @hosts[0].budget = nil
+      @hosts[0].channels.clear
       line = format_line('SYSTEM_HOST', 'ARCH=x86_64').b
       line[random.rand(line.size), random.rand(6)] = [generate_text(3), random.bytes(2)].sample(random: random)
       open_receiver.receive(line)
@@ -278,16 +238,6 @@ class MonitoringTransportTest < Minitest::Test
       { echo "$type SUCCESS $id 0 $(<"$1/$type")"; } &
     done
   BASH
-
-  def teardown = @threads&.each(&:kill)
-  def start(&block) = (@threads ||= []) << Thread.new(&block)
-
-  def listen
-    listener = Listener.new('127.0.0.1', 0, @receiver)
-    start { listener.serve_udp }
-    start { listener.serve_tcp }
-    listener.port
-  end
 
   def test_reports_arrive_while_idle_and_oversized_connections_are_open
     port = listen

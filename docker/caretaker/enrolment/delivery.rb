@@ -14,7 +14,9 @@ module Enrolment
     SCRIPTS_REMOTE_DIR_FILE = '/run/one/scripts-remote-dir'.freeze
     PUBLIC_KEY = '/etc/one/monitor/public.pem'.freeze
     # The files that this image adds to the drivers.
-    PROBES = %w[patches-probe ../tproxy/probe ../tproxy/sync.rb ../monitoring/envelope.rb].map { |file| File.join(__dir__, file) }.freeze
+    PROBES = %w[patches-probe ../tproxy/probe ../tproxy/sync.rb].map { |file| File.join(__dir__, file) }.freeze
+    # Those that the agent loads only when it starts.
+    AGENT = %w[envelope.rb sender.rb].map { |file| File.join(__dir__, '../monitoring', file) }.freeze
     # The digest of the user's own files, if there are any.
     OWN_FILES = '/run/one/remotes-digest'.freeze
 
@@ -30,7 +32,8 @@ module Enrolment
 
     # An agent resolves `monitorAddress` only once, so it restarts when the address of the Service behind that name changes.
     def initialize(service_address = nil)
-      @current = { 'network' => digest(File.read(NETWORK)), 'monitor' => digest("#{monitor_settings}#{service_address}") }
+      agent = AGENT.map { |file| File.read(file) }.join
+      @current = { 'network' => digest(File.read(NETWORK)), 'monitor' => digest("#{monitor_settings}#{service_address}#{agent}") }
       @current['probe'] = digest(PROBES.map { |file| File.read(file) }.join)
       @current['remotes'] = digest(File.read(OWN_FILES)) if File.exist?(OWN_FILES)
       @kept = Kept.new('synced')

@@ -12,7 +12,7 @@ readonly SCRIPTS_REMOTE_DIR_FILE=/run/one/scripts-remote-dir
 # add_probe FOLDER: adds what hosts run beside OpenNebula's agent: the sealing of its reports, and the probes for patches and the proxy
 add_probe() {
   local folder
-  install -D -m 0640 "$LIBRARY/monitoring/envelope.rb" "$1/im/lib/envelope.rb"
+  install -D -m 0640 -t "$1/im/lib" "$LIBRARY"/monitoring/{envelope,sender}.rb
   install -D -m 0640 "$LIBRARY/tproxy/sync.rb" "$1/vnm/tproxy_sync.rb"
   for folder in "$1"/im/{kvm,qemu}-probes.d/host; do
     [[ -d $folder ]] || continue

@@ -11,7 +11,8 @@ module Monitoring
     REQUESTS = %w[START_MONITOR STOP_MONITOR].freeze
     # A request that hangs, as on a host that has just failed, delays the next one for no longer than this.
     REQUEST_TIMEOUT_SECONDS = 120
-    REPORT = %r{<(#{Filter::TYPES.join('|')})>([A-Za-z0-9+/=\s]*+)</\1>}
+    # The agent lists the host's own reports first, so a longer reply loses only reports that guests contribute to.
+    MAX_REPLY_BYTES = 4 * Message::MAX_PAYLOAD_BYTES
 
     # `host_values` are the NETWORK settings for hosts, which differ from those of onemonitord.
     def initialize(command, host_values, hosts, receiver)
@@ -106,7 +107,7 @@ module Monitoring
       # onemonitord only logs the text of a failure.
       return line unless status == 'SUCCESS'
 
-      reply = Message.parse(line)
+      reply = Message.parse(line, limit: MAX_REPLY_BYTES, truncate: true)
       reply.with(host.nil? || reply.payload.strip.empty? ? '' : filter_reports(host, reply.payload)).to_s
     rescue Rejection => e
       Message.new('START_MONITOR', 'FAILURE', id, "invalid output of the probes: #{e.message}").to_s
@@ -116,11 +117,24 @@ module Monitoring
       raise Rejection.new(:malformed, Template.sanitize(xml.byteslice(0, 200)).inspect) unless xml.lstrip.start_with?('<MONITOR_MESSAGES>')
 
       host.started_time = xml[%r{<TIMESTAMP>(\d{1,12})</TIMESTAMP>}, 1]&.to_i
-      reports = xml.scan(REPORT).uniq(&:first).filter_map do |type, text|
-        payload = @receiver.filter(host) { |filter| filter.filter_payload(type, text.unpack1('m')) }
+      @receiver.reject(host, 'MONITOR_VM', Rejection.new(:oversized, "the reply exceeds #{MAX_REPLY_BYTES} bytes")) if xml.bytesize > MAX_REPLY_BYTES
+      reports = Filter::TYPES.filter_map do |type|
+        payload = filter_report(host, type, xml[%r{<#{type}>([A-Za-z0-9+/=\s]*+)</#{type}>}, 1].to_s.unpack1('m'))
         "<#{type}>#{[payload].pack('m0')}</#{type}>" unless payload.empty?
       end
-      "<MONITOR_MESSAGES>#{reports.join}<TIMESTAMP>#{Time.now.to_i}</TIMESTAMP></MONITOR_MESSAGES>"
+      "<MONITOR_MESSAGES>#{reports.join}<TIMESTAMP>#{Message.read_clock}</TIMESTAMP></MONITOR_MESSAGES>"
+    end
+
+    # A failed start puts the host into the error state, which no guest may cause.
+    def filter_report(host, type, payload)
+      raise Rejection.new(:oversized, "the payload exceeds #{Message::MAX_PAYLOAD_BYTES} bytes") if payload.bytesize > Message::MAX_PAYLOAD_BYTES
+
+      @receiver.filter(host) { |filter| filter.filter_payload(type, payload) }
+    rescue Rejection => e
+      raise unless Filter::GUEST_TYPES.include?(type)
+
+      @receiver.reject(host, type, e)
+      ''
     end
   end
 end

@@ -14,12 +14,6 @@ module Monitoring
     Header = Struct.new(:host_id, :time, :nonce)
 
     class << self
-      # Returns a message sealed with the agent's key, or unchanged if the front-end sent no key.
-      def seal_report(host_id, text)
-        key = ENV['ONE_MONITOR_KEY']
-        key ? seal([key].pack('H*'), host_id.to_i, text) : text
-      end
-
       def seal(key, host_id, text, time: Time.now)
         nonce = OpenSSL::Random.random_bytes(NONCE_BYTES)
         header = [MAGIC, host_id, (time.to_r * 1_000_000).to_i, nonce].pack(HEADER)

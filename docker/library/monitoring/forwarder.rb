@@ -1,29 +1,29 @@
 require 'socket'
+require_relative 'backlog'
 
 module Monitoring
   # Queues accepted messages for onemonitord, which may be waiting for its database. It uses TCP, because a datagram would be lost then.
   class Forwarder
-    MAX_QUEUED_BYTES = 32 * 1024 * 1024
     RETRY_SECONDS = 0.1
 
     def initialize(port)
       @port = port
       @queue = Queue.new
-      @bytes = 0
-      @lock = Mutex.new
+      @backlog = Backlog.new
     end
 
-    # Returns false if the queue is full.
+    # Returns false if too many messages of this host and type are waiting.
     def push(message)
+      source = [message.host_id, message.type]
       line = message.to_s
-      @lock.synchronize { @bytes + line.bytesize <= MAX_QUEUED_BYTES && (@bytes += line.bytesize) && (@queue << line) && true }
+      @backlog.reserve(source, line).tap { |reserved| @queue << [source, line] if reserved }
     end
 
     def run
       loop do
-        line = @queue.pop
+        source, line = @queue.pop
         deliver(line)
-        @lock.synchronize { @bytes -= line.bytesize }
+        @backlog.release(source, line)
       end
     end
 

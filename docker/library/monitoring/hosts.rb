@@ -1,27 +1,34 @@
 require 'set'
+require_relative '../runtime/clock'
 require_relative '../runtime/states'
 require_relative 'message'
 
 module Monitoring
   # What the proxy knows about one host. Fields that end in `_time` are by the host's clock, and those in `_at` by the monotonic clock.
-  # `newest` has the time of the newest accepted report of each type, and `starting` is true while a restart of the agent is pending.
-  Host = Struct.new(:id, :name, :key, :offline, :vm_ids, :newest, :accepted_at, :authenticated_time, :clock_offset, :starting, :started_time,
-                    :budget, :logged_at)
+  # `channels` has a Channel for each type, and `starting` is true while a restart of the agent is pending. `former_key` is the key from
+  # before a rename, until the agent uses the new one.
+  Host = Struct.new(:id, :name, :key, :former_key, :offline, :vm_ids, :channels, :accepted_at, :authenticated_time, :clock_offset, :starting,
+                    :started_time, :logged_at)
 
   # OpenNebula's hosts, as oned announces them to onemonitord.
   class Hosts
+    include Clock
     include Enumerable
 
     # Without CDATA, no attribute in a host's template can imitate these elements.
     CDATA = /<!\[CDATA\[.*?\]\]>/m
     HOST = %r{<HOST><ID>(\d+)</ID><NAME>([^<]*)</NAME><STATE>(\d+)</STATE>.*?<VMS(?:/>|>((?:<ID>\d+</ID>)*)</VMS>)}m
 
-    # The time since which this oned leads, or nil on a follower.
-    attr_reader :leading_since
-
-    def initialize(keys)
+    # The block gets each host that is renamed while this oned leads.
+    def initialize(keys, &on_rename)
       @keys = keys
+      @on_rename = on_rename
       @hosts = {}
+    end
+
+    # Returns the seconds since the election of this oned, or nil on a follower.
+    def measure_leadership
+      @elected_at&.then { |elected_at| now - elected_at }
     end
 
     def [](id)
@@ -39,7 +46,7 @@ module Monitoring
       when 'HOST_LIST' then @hosts = parse(payload)
       when 'UPDATE_HOST' then @hosts.update(parse(payload))
       when 'DEL_HOST' then @hosts.delete(id.to_i)
-      when 'RAFT_STATUS' then @leading_since = %w[LEADER SOLO].include?(Message.decode(payload.to_s)) ? @leading_since || Time.now.to_r : nil
+      when 'RAFT_STATUS' then @elected_at = %w[LEADER SOLO].include?(Message.decode(payload.to_s)) ? @elected_at || now : nil
       end
     end
 
@@ -55,9 +62,16 @@ module Monitoring
     end
 
     def find_or_create(id, name)
-      return @hosts[id] if @hosts[id]&.name == name
+      host = @hosts[id] || Host.new(id, name, @keys.derive(id, name)).tap { |created| created.channels = {} }
+      rename(host, name) if host.name != name
+      host
+    end
 
-      Host.new(id, name, @keys.derive(id, name)).tap { |host| host.newest = Hash.new(0) }
+    def rename(host, name)
+      host.former_key ||= host.key
+      host.name = name
+      host.key = @keys.derive(host.id, name)
+      @on_rename&.call(host) if @elected_at
     end
   end
 end

@@ -1,11 +1,12 @@
 require 'socket'
 require_relative '../runtime/waiting_room'
+require_relative 'workers'
 
 module Monitoring
   # Reads messages from the monitoring port: one from each datagram and each TCP connection.
   class Listener
-    MAX_MESSAGE_BYTES = 1024 * 1024
-    MAX_BUFFERED_BYTES = 16 * 1024 * 1024
+    MAX_MESSAGE_BYTES = 4 * 1024 * 1024
+    MAX_BUFFERED_BYTES = 32 * 1024 * 1024
     TIMEOUT_SECONDS = 30
     DATAGRAM_BYTES = 65_536
     # Holds a burst. The kernel lowers the size to net.core.rmem_max.
@@ -13,6 +14,7 @@ module Monitoring
 
     def initialize(address, port, receiver)
       @receiver = receiver
+      @workers = Workers.new
       @udp = bind(Addrinfo.udp(address, port))
       @udp.setsockopt(:SOCKET, :RCVBUF, SOCKET_BUFFER_BYTES)
       @tcp = bind(Addrinfo.tcp(address, @udp.local_address.ip_port))
@@ -26,7 +28,7 @@ module Monitoring
 
     def serve_udp
       buffer = String.new(capacity: DATAGRAM_BYTES)
-      loop { @receiver.receive(@udp.recv(DATAGRAM_BYTES, 0, buffer)) }
+      loop { @receiver.receive(@udp.recv(DATAGRAM_BYTES, 0, buffer), @workers) }
     end
 
     def serve_tcp
@@ -36,7 +38,7 @@ module Monitoring
         next false if open
 
         client.socket.close
-        @receiver.receive(client.bytes) unless client.bytes.empty?
+        @receiver.receive(client.bytes, @workers) unless client.bytes.empty?
         true
       end
     end

@@ -14,24 +14,30 @@ module Monitoring
   # A line of OpenNebula's monitoring protocol: TYPE STATUS HOST_ID TIMESTAMP base64(zlib(payload)).
   class Message
     FORMAT = /\A([A-Z_]{1,20}) ([A-Z-]{1,10}) (-?\d{1,10}) (\d{1,12})(?: |\s*\z)/
-    MAX_PAYLOAD_BYTES = 2 * 1024 * 1024
+    # The metrics of 1,000 VMs take less than half of this.
+    MAX_PAYLOAD_BYTES = 4 * 1024 * 1024
+    BOOT_TIME = Time.now.to_f - Process.clock_gettime(Process::CLOCK_MONOTONIC)
 
     attr_reader :type, :status, :host_id, :time, :payload
 
     class << self
-      def parse(line, limit: MAX_PAYLOAD_BYTES)
+      # With `truncate`, a payload above the limit loses its end instead of being rejected.
+      def parse(line, limit: MAX_PAYLOAD_BYTES, truncate: false)
         match = FORMAT.match(line.b) or raise Rejection.new(:malformed, 'the message has no valid header')
-        new(match[1], match[2], match[3].to_i, decode(match.post_match, limit: limit), time: match[4].to_i)
+        payload = decode(match.post_match, limit: limit)
+        raise Rejection.new(:oversized, "the payload exceeds #{limit} bytes") if payload.bytesize > limit && !truncate
+
+        new(match[1], match[2], match[3].to_i, payload, time: match[4].to_i)
       end
 
-      # Inflates in chunks, so that a small message can't allocate more than the limit.
+      # Inflates in chunks and stops after the limit, so that a small message can't allocate much more.
       def decode(text, limit: Float::INFINITY)
         compressed = text.unpack1('m')
         payload = ''.b
         return payload if compressed.empty?
 
         stream = Zlib::Inflate.new
-        stream.inflate(compressed) { |chunk| raise Rejection.new(:oversized, "the payload exceeds #{limit} bytes") if (payload << chunk).bytesize > limit }
+        stream.inflate(compressed) { |chunk| return payload if (payload << chunk).bytesize > limit }
         stream.finished? ? payload : raise(Zlib::BufError, 'truncated data')
       rescue Zlib::Error => e
         raise Rejection.new(:malformed, "the payload isn't valid zlib data: #{e.message}")
@@ -39,9 +45,14 @@ module Monitoring
         stream&.reset
         stream&.close
       end
+
+      # Returns the date of a message to onemonitord. It never goes back, because onemonitord ignores a report that predates the last one.
+      def read_clock
+        (BOOT_TIME + Process.clock_gettime(Process::CLOCK_MONOTONIC)).to_i
+      end
     end
 
-    def initialize(type, status, host_id, payload, time: Time.now.to_i)
+    def initialize(type, status, host_id, payload, time: Message.read_clock)
       @type = type
       @status = status
       @host_id = host_id
@@ -53,7 +64,7 @@ module Monitoring
       status == 'SUCCESS'
     end
 
-    # Returns this message with another payload, dated by the front-end's clock. After a future date, onemonitord would ignore later messages.
+    # Returns this message with another payload, dated by the proxy's clock instead of the host's.
     def with(payload, status: self.status)
       Message.new(type, status, host_id, payload)
     end

@@ -23,7 +23,8 @@ module Monitoring
     def initialize
       @settings = Settings.new
       @keys = Keys.load
-      @hosts = Hosts.new(@keys)
+      @renamed = []
+      @hosts = Hosts.new(@keys) { |host| @renamed << host }
       @forwarder = Forwarder.new(@settings.internal_port)
       @receiver = Receiver.new(@hosts, Proxy.method(:log), unsealed: @settings.create_unsealed_decoder) { |message| @forwarder.push(message) }
       @lock = Mutex.new
@@ -65,6 +66,8 @@ module Monitoring
       $stdin.binmode.each_line do |line|
         observe(line)
         write_to_monitord(line)
+        # A host's key depends on its name. onemonitord must know the new name before it starts the agent.
+        restart_agents(@renamed.slice!(0..))
       end
       @monitord.close
     end
@@ -85,7 +88,7 @@ module Monitoring
     def answer(client)
       request = JSON.parse(client.gets.to_s)
       @receiver.expect_probes(request['probes']) if request.key?('probes')
-      request.fetch('restart', []).filter_map { |id| @hosts[id] }.reject(&:offline).each { |host| restart_agent(host) }
+      restart_agents(request.fetch('restart', []).filter_map { |id| @hosts[id] })
       submit(*request['submit'].values_at('type', 'host', 'payload')) if request.key?('submit')
       client.puts(JSON.generate({ keys: @keys.fingerprint, refusedConnections: WaitingRoom.refusals.dup, **@receiver.status }))
     rescue JSON::ParserError, SystemCallError
@@ -95,9 +98,11 @@ module Monitoring
       client.close
     end
 
-    def restart_agent(host)
-      host.starting = true
-      write_to_monitord("START_MONITOR - #{host.id} \n")
+    def restart_agents(hosts)
+      hosts.reject(&:offline).each do |host|
+        host.starting = true
+        write_to_monitord("START_MONITOR - #{host.id} \n")
+      end
     end
 
     # Without a date, onemonitord accepts the report for any host ID, and whatever the host has sent before.

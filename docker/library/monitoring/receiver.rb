@@ -1,4 +1,5 @@
 require_relative '../runtime/clock'
+require_relative 'channel'
 require_relative 'envelope'
 require_relative 'filter'
 require_relative 'message'
@@ -9,16 +10,10 @@ module Monitoring
     include Clock
 
     REASONS = %i[unsealed unknown_host invalid_seal replayed stale oversized malformed wrong_host offline_host rate_limited overloaded].freeze
-    MAX_CLOCK_OFFSET_SECONDS = 60
-    # Each host may have the proxy parse this much in each period. A message counts as at least MIN_COST_BYTES.
-    BUDGET_BYTES = 4 * 1024 * 1024
-    BUDGET_SECONDS = 10
-    MIN_COST_BYTES = 4096
+    MAX_CLOCK_OFFSET_SECONDS = Channel::MAX_CLOCK_OFFSET_SECONDS
     LOG_INTERVAL_SECONDS = 600
     # The test message of the enrollment's network preflight, from a host that may have no key yet.
     PROBE = /\APROBE (\h{32})/
-
-    Budget = Struct.new(:ends_at, :bytes)
 
     # `unsealed` decodes the payload of an unsealed message. Without it, such messages are dropped. The block gets each accepted message.
     def initialize(hosts, log, unsealed: nil, &deliver)
@@ -32,15 +27,20 @@ module Monitoring
       @lock = Mutex.new
     end
 
-    def receive(bytes)
-      @lock.synchronize do
-        reason = Envelope.sealed?(bytes) ? receive_sealed(bytes) : receive_unsealed(bytes)
-        @dropped[reason] += 1 if reason
-      end
+    # Authenticates a message, and has `workers` parse it. Without them, it is parsed at once. No lock is held meanwhile.
+    def receive(bytes, workers = nil)
+      reason = Envelope.sealed?(bytes) ? receive_sealed(bytes, workers) : receive_unsealed(bytes, workers)
+      count_dropped(reason) if reason
     end
 
     def count_dropped(reason)
       @lock.synchronize { @dropped[reason] += 1 }
+    end
+
+    # Counts and logs a report of an authenticated host that isn't passed on.
+    def reject(host, type, rejection)
+      count_dropped(rejection.reason)
+      warn_about(host, "dropped its #{type} report, because #{rejection.message}. Check the host and its custom probes")
     end
 
     # Yields the host's filter, and reports what it removed. Returns the block's result.
@@ -48,9 +48,10 @@ module Monitoring
       filter = Filter.new(host.vm_ids)
       result = yield filter
       unless filter.violations.empty?
-        @filtered += 1
+        @lock.synchronize { @filtered += 1 }
         warn_about(host, "removed #{filter.violations.join(', ')} from its report. Check the host and its custom probes")
       end
+      warn_about(host, "skipped a VM's entry in its report: #{filter.skipped}. Check the guest agents and custom probes") if filter.skipped
       result
     end
 
@@ -71,48 +72,63 @@ module Monitoring
     private
 
     # These methods return the reason for dropping the message, or nil. An exception for each message of a flood would be slow.
-    def receive_sealed(bytes)
-      return unless @hosts.leading_since
+    def receive_sealed(bytes, workers)
+      return unless @hosts.measure_leadership
 
       header = Envelope.read_header(bytes) or return :invalid_seal
       host = @hosts[header.host_id] or return :unknown_host
-      text = Envelope.unseal(host.key, header, bytes) or return :invalid_seal
-      host.authenticated_time = [host.authenticated_time.to_r, header.time].max
-      check_time(host, header.time) || check_order(host, text[/\A[A-Z_]*/], header.time) || accept(host) { Message.parse(text) }
+      text = unseal(host, header, bytes) or return :invalid_seal
+      channel = find_channel(host, text[/\A[A-Z_]{0,21}/]) or return :malformed
+      @lock.synchronize { check_header(host, channel, header) } || dispatch(host, channel, text, workers, &:itself)
     end
 
-    def receive_unsealed(bytes)
+    def receive_unsealed(bytes, workers)
       token = bytes[PROBE, 1]
       return @probes.store(token, true) && nil if @probes.key?(token)
       return :unsealed if @unsealed.nil?
-      return unless @hosts.leading_since
+      return unless @hosts.measure_leadership
 
-      match = Message::FORMAT.match(bytes) or return :malformed
+      # The listener reuses its large buffer, which `dup` would keep in memory.
+      text = String.new << bytes
+      match = Message::FORMAT.match(text) or return :malformed
       host = @hosts[match[3].to_i] or return :unknown_host
+      channel = find_channel(host, match[1]) or return :malformed
       host.started_time = nil
-      accept(host) { Message.parse(bytes).then { |message| message.with(@unsealed.call(message.payload)) } }
+      dispatch(host, channel, text, workers) { |message| message.with(@unsealed.call(message.payload)) }
     end
 
+    def unseal(host, header, bytes)
+      text = Envelope.unseal(host.key, header, bytes)
+      host.former_key = nil if text
+      text || host.former_key&.then { |key| Envelope.unseal(key, header, bytes) }
+    end
+
+    def find_channel(host, type)
+      @lock.synchronize { host.channels[type] ||= Channel.new(type) } if Filter::TYPES.include?(type)
+    end
+
+    def check_header(host, channel, header)
+      host.authenticated_time = [host.authenticated_time.to_r, header.time].max
+      reason = check_time(host, header.time) || channel.register(header)
+      return reason if reason
+
+      host.clock_offset = nil
+      host.accepted_at = now
+      # The host's clock was ahead when its agent started.
+      host.started_time = nil if host.started_time.to_i > header.time + MAX_CLOCK_OFFSET_SECONDS
+      nil
+    end
+
+    # The message's age is compared with the duration of the leadership, which stays right when the front-end's clock is corrected.
     def check_time(host, time)
       offset = time - Time.now.to_r
       if offset.abs > MAX_CLOCK_OFFSET_SECONDS
         host.clock_offset = offset.round
         :stale
-      elsif time < @hosts.leading_since
+      elsif -offset > @hosts.measure_leadership.to_f
         # The previous leader may have accepted this message.
         :stale
       end
-    end
-
-    # Different probes report concurrently, so only the reports of one type are in order.
-    def check_order(host, type, time)
-      return :malformed unless Filter::TYPES.include?(type)
-      return :replayed if time <= host.newest[type]
-
-      host.newest[type] = time
-      host.clock_offset = nil
-      host.accepted_at = now
-      nil
     end
 
     # A replayed message is old too, so a slow clock counts only while the host sends nothing acceptable.
@@ -120,28 +136,30 @@ module Monitoring
       host.clock_offset && (host.clock_offset.positive? || host.accepted_at.nil? || now - host.accepted_at > MAX_CLOCK_OFFSET_SECONDS)
     end
 
-    def accept(host)
+    def dispatch(host, channel, text, workers, &decrypt)
       return :offline_host if host.offline
-      return :rate_limited unless charge(host, MIN_COST_BYTES)
 
-      message = yield
-      return :wrong_host if message.host_id != host.id
+      job = -> { process(host, channel, text, &decrypt) }
+      return job.call && nil if workers.nil?
 
-      charge(host, message.payload.bytesize)
-      return :overloaded unless @deliver.call(filter(host) { |filter| filter.apply(message) })
-
-      @accepted += 1
-      nil
-    rescue Rejection => e
-      charge(host, Message::MAX_PAYLOAD_BYTES) if e.reason == :oversized
-      warn_about(host, "dropped its report, because #{e.message}. Check the host and its custom probes")
-      e.reason
+      :overloaded unless workers.enqueue(channel, text, &job)
     end
 
-    # Returns false if the host has used up its budget.
-    def charge(host, bytes)
-      host.budget = Budget.new(now + BUDGET_SECONDS, BUDGET_BYTES) if host.budget.nil? || host.budget.ends_at < now
-      (host.budget.bytes -= bytes) >= 0
+    def process(host, channel, text)
+      return reject(host, channel.type, Rejection.new(:rate_limited, 'its earlier reports of this type took too much work')) unless channel.credit?
+
+      channel.meter { pass_on(host, channel, yield(Message.parse(text))) }
+    rescue Rejection => e
+      channel.charge(bytes: Message::MAX_PAYLOAD_BYTES) if e.reason == :oversized
+      reject(host, channel.type, e)
+    end
+
+    def pass_on(host, channel, message)
+      return count_dropped(:wrong_host) if message.host_id != host.id
+
+      channel.charge(bytes: message.payload.bytesize)
+      allowed = filter(host) { |filter| filter.apply(message).tap { channel.charge(vms: filter.vm_count) } }
+      @deliver.call(allowed) ? @lock.synchronize { @accepted += 1 } : count_dropped(:overloaded)
     end
 
     def warn_about(host, text)

@@ -9,11 +9,16 @@ module Monitoring
     ASSIGNMENT = /(\w++)[ \t]*+=[ \t]*+/
     QUOTED = /"((?:[^"\\]++|\\"?)*)"/
     BARE = /[^=#\s,\[\]]++/
-    # oned stores values in CDATA sections without escaping them, and XML forbids these characters.
-    UNSAFE = /(?<=\]\])>|[\x00-\x08\x0B-\x1F\x7F-\u009F\uFFFE\uFFFF]/
+    # XML forbids these characters. Unlike `gsub`, `tr` takes no longer for a text that is full of them.
+    UNSAFE = "\x00-\x08\x0B-\x1F\x7F-\u009F\uFFFE\uFFFF".freeze
+    # Every byte outside of words, blanks and Base64. Each may start an attribute, a comment, an escape or a replacement, which takes
+    # a thousand times the work of another byte.
+    SPECIAL = "^A-Za-z0-9+/ \n_.:,-".freeze
 
     class << self
-      def parse(text)
+      def parse(text, max_special: Float::INFINITY)
+        raise Rejection.new(:oversized, "the payload has more than #{max_special} special characters") if text.b.count(SPECIAL) > max_special
+
         scanner = StringScanner.new(sanitize(text))
         attributes = []
         attributes << read_attribute(scanner) while scanner.skip(BLANKS) && !scanner.eos?
@@ -28,14 +33,16 @@ module Monitoring
         end.join
       end
 
-      # Returns valid UTF-8 that can't end a CDATA section or control a terminal.
+      # Returns valid UTF-8 that can't control a terminal or end a CDATA section, in which oned stores values without escaping them.
       def sanitize(bytes)
-        bytes.dup.force_encoding(Encoding::UTF_8).scrub('?').gsub(UNSAFE, ' ')
+        bytes.dup.force_encoding(Encoding::UTF_8).scrub('?').tr(UNSAFE, ' ').gsub(']]>', ']] ')
       end
 
       private
 
       def read_attribute(scanner)
+        # Ruby would let the threads of other hosts wait for 100 ms at a time.
+        Thread.pass
         name = read_name(scanner)
         return [name, ''] if scanner.eos? || scanner.skip(/\n/)
 

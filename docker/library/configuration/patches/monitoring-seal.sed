@@ -1,5 +1,5 @@
 # Files: im/lib/monitord_client.rb
-# Seals each report. That also encrypts it, so the RSA key of `encryptMonitoring` is left to custom senders.
-/socket_(udp|tcp)\.send\(msg, /s/\(msg, /(Monitoring::Envelope.seal_report(@hostid, msg), /
-s/^( *)@pubkey = @opts\[:pubkey\]$/\1require_relative 'envelope'\
+# Seals each report, and sends a large one over TCP. A seal also encrypts, so the RSA key of `encryptMonitoring` is left to custom senders.
+s/(@?socket_(udp|tcp))\.send\(msg, 0/Monitoring::Sender.send_\2(\1, @hostid, msg/
+s/^( *)@pubkey = @opts\[:pubkey\]$/\1require_relative 'sender'\
 & unless ENV['ONE_MONITOR_KEY']/

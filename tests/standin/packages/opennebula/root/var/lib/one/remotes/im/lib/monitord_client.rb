@@ -12,11 +12,11 @@ target = Addrinfo.udp(address, network['PORT'].to_i)
 @opts = { pubkey: network['PUBKEY'].empty? ? nil : OpenSSL::PKey::RSA.new(network['PUBKEY']) }
 @pubkey = @opts[:pubkey]
 @hostid = ARGV.first
-@socket_udp = Socket.new(target.afamily, :DGRAM)
+@socket_udp = UDPSocket.new(target.afamily)
 loop do
   REPORTS.each do |type, text|
     msg = "#{type} SUCCESS #{@hostid} #{Time.now.to_i} #{[Zlib::Deflate.deflate(@pubkey ? @pubkey.public_encrypt(text) : text)].pack('m0')}"
-    @socket_udp.send(msg, 0, target)
+    @socket_udp.send(msg, 0, target.ip_address, target.ip_port)
   end
   sleep 10
 end
