@@ -153,14 +153,13 @@ describe("A front-end with a host outside the cluster", () => {
       expect(output).not.to.contain("BROKEN");
     });
 
-    it("reports a blocked TCP port and dropped large datagrams", async () => {
-      const large = ["-m", "length", "--length", "20000:65535"];
+    it("reports a blocked TCP port and dropped datagrams", async () => {
       const paths = await findBrokenPaths(
-        ["OUTPUT", "-p", "udp", "--dport", "4124", ...large],
+        ["OUTPUT", "-p", "udp", "--dport", "4124"],
         ["OUTPUT", "-p", "tcp", "--dport", "5030"],
       );
       const from = `kvm1 -> ${view.address}`;
-      expect(paths).to.have.members([`${from} 60 kB UDP 4124`, `${from} TCP 5030`]);
+      expect(paths).to.have.members([`${from} UDP 4124`, `${from} TCP 5030`]);
     });
   });
 

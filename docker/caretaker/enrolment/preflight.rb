@@ -16,7 +16,7 @@ module Enrolment
 
     def to_s
       address = target.known? ? target.address : 'front-end'
-      means = { 'udp' => 'UDP', 'large' => '60 kB UDP' }.fetch(kind, 'TCP')
+      means = kind == 'udp' ? 'UDP' : 'TCP'
       kind == 'name' ? "#{from} resolves #{address}" : "#{from} -> #{address} #{means} #{target.port}"
     end
 
@@ -33,7 +33,7 @@ module Enrolment
   class Preflight
     include Clock
 
-    MESSAGES, ARRIVAL_SECONDS = %w[message udp large].freeze, 5
+    MESSAGES, ARRIVAL_SECONDS = %w[message udp].freeze, 5
     SCRIPT = File.read(File.join(__dir__, 'try-paths')).freeze
 
     def initialize(plan, hypervisors)
