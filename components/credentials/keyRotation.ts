@@ -17,8 +17,9 @@ export interface KeyRotation {
    */
   hostKeyGenerations?: number[];
   /**
-   * Generation of the hosts' monitoring keys, and of the RSA key for `encryptMonitoring`. Changing the number replaces
-   * these keys in one update. The hosts' keys also change with oneadmin's SSH key. Default: 1.
+   * Generation of the hosts' monitoring keys, and of the RSA key for `encryptMonitoring`. Raising the number replaces
+   * these keys in one update, and an update that lowers it is rejected. The hosts' keys also change with oneadmin's SSH
+   * key. Default: 1.
    */
   monitorKeyGeneration?: number;
   /**

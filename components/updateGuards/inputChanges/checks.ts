@@ -5,7 +5,12 @@ import { beforeChange, beforeUpdate, type HookInputs, mergeHooks } from "../../v
 import { checkBackupExposure, checkBackupPassword } from "./backup";
 import { hasLastUpdateFailed } from "./comparison";
 import { checkDatabaseChange, checkDatabaseDowngrade } from "./database";
-import { checkKeyRotation, checkPasswordRotation, checkSshKeyChange } from "./keyRotation";
+import {
+  checkKeyRotation,
+  checkMonitorKeyGeneration,
+  checkPasswordRotation,
+  checkSshKeyChange,
+} from "./keyRotation";
 import { checkDatastoresRemoval, checkFederationRemoval } from "./removedInputs";
 import { checkRestoreRemoval, type LastUpdate } from "./restore";
 import {
@@ -19,6 +24,7 @@ import { checkVersionChange } from "./version";
 /** Each check throws to reject an update, or returns a warning. */
 const checks: readonly ((inputs: HookInputs) => unknown)[] = [
   checkKeyRotation,
+  checkMonitorKeyGeneration,
   checkPasswordRotation,
   checkSshKeyChange,
   checkBackupPassword,

@@ -29,6 +29,17 @@ export function checkKeyRotation({ oldInputs, newInputs }: HookInputs): void {
   }
 }
 
+/** Rejects a lower generation of the monitoring keys. They are derived from the number, so replaced keys would be valid again. */
+export function checkMonitorKeyGeneration({ oldInputs, newInputs }: HookInputs): void {
+  const [before, after] = [oldInputs, newInputs].map(
+    (inputs) => valueAt(inputs, ["keyRotation", "monitorKeyGeneration"]) ?? 1,
+  );
+  if (typeof before !== "number" || typeof after !== "number" || after >= before) return;
+  const violation = `is lower than the deployed ${before}, which would make replaced monitoring keys valid again. Set it to ${before}, or to ${before + 1} for new keys.`;
+  const message = formatViolation("keyRotation.monitorKeyGeneration", after, violation);
+  throw new GuardError("KeyGenerationLowered", message);
+}
+
 /** Rejects removing a password that may still be in use. */
 export function checkPasswordRotation({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
   for (const { generations, owner } of passwords) {

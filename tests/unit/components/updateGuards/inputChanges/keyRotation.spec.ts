@@ -1,5 +1,6 @@
 import {
   checkKeyRotation,
+  checkMonitorKeyGeneration,
   checkPasswordRotation,
 } from "../../../../../components/updateGuards/inputChanges/keyRotation";
 import { describeGuard } from "../describeGuard";
@@ -84,3 +85,25 @@ for (const [kind, credential] of [
     ],
   });
 }
+
+const withMonitorKey = (monitorKeyGeneration: unknown) => ({
+  keyRotation: { monitorKeyGeneration },
+});
+describeGuard("the guard for monitorKeyGeneration", checkMonitorKeyGeneration, {
+  rejects: [
+    {
+      code: "KeyGenerationLowered",
+      facts: ["keyRotation.monitorKeyGeneration", "Set it to 3, or to 4"],
+      updates: [
+        [withMonitorKey(3), withMonitorKey(2)],
+        [withMonitorKey(3), {}],
+      ],
+    },
+  ],
+  accepts: [
+    [{}, withMonitorKey(2)],
+    [withMonitorKey(1), {}],
+    [withMonitorKey(2), withMonitorKey(2)],
+    [undefined, withMonitorKey(1)],
+  ],
+});
