@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import {
   CodedError,
@@ -10,6 +10,7 @@ import {
   tryParseJson,
 } from "../util";
 import { type Authenticator, type Credential, formatBasicAuth, readPem } from "./credentials";
+import { saveKubeconfig } from "./saveKubeconfig";
 import { createTransport, sendRequest } from "./transport";
 
 /** The `oidc` auth provider of a kubeconfig, which refreshes its ID token when that expires. */
@@ -46,7 +47,7 @@ export class OidcProvider implements Authenticator {
       const updated = Object.entries(tokens)
         .filter(([key]) => this.get(key) !== "")
         .reduce((result, [key, token]) => result.replaceAll(this.get(key), () => token), content);
-      writeFileSync(file, updated);
+      saveKubeconfig(file, updated);
     }
     this.config = { ...this.config, ...tokens };
   }
@@ -82,6 +83,10 @@ export class OidcProvider implements Authenticator {
     authorization?: string,
   ): Promise<Json | undefined> {
     const url = new URL(address);
+    // This includes the discovery document, which decides where the refresh token goes.
+    if (url.protocol !== "https:") {
+      throw new Error(`${url.origin} is unencrypted, and the issuer must use https URLs`);
+    }
     const ca = readPem(this.config, "idp-certificate-authority");
     const options = {
       ...(await createTransport(url, { ca }, this.env)),

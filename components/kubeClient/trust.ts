@@ -21,6 +21,12 @@ export function prepareTls(
   { ca, cert, key, serverName, isInsecure = false }: TlsSettings,
   env: NodeJS.ProcessEnv,
 ): (host: string) => tls.ConnectionOptions {
+  if (isInsecure && ca !== undefined) {
+    throw new CodedError(
+      "InvalidKubeconfig",
+      "The kubeconfig's cluster has both a certificate authority and insecure-skip-tls-verify, which would ignore it. Remove one of the two.",
+    );
+  }
   const secureContext = tls.createSecureContext({
     ca: isInsecure ? [] : ca === undefined ? readSystemCertificates(env) : splitBundle(ca),
     ...(cert !== undefined && key !== undefined && { cert, key }),

@@ -94,6 +94,19 @@ const certificates: readonly Case[] = [
     }),
     token,
   ],
+  [
+    "a CA together with insecure-skip-tls-verify",
+    () => ({ cluster: { "insecure-skip-tls-verify": true } }),
+    undefined,
+  ],
+  [
+    "a CA file together with insecure-skip-tls-verify",
+    () => ({
+      cluster: { ...noCa, "certificate-authority": "ca", "insecure-skip-tls-verify": true },
+      files: { ca: servers.pem("root.crt") },
+    }),
+    undefined,
+  ],
 ];
 
 const viaProxy = (proxy: string, cluster = {}): Setup => ({

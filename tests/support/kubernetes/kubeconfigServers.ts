@@ -124,8 +124,10 @@ export class KubeconfigServers {
   /** Exchanges the refresh token "first" for new tokens, if the form identifies the client. */
   private async serveIssuer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (request.method === "GET") {
-      const endpoint = `https://${this.address("server")}/issuer/token`;
-      response.end(JSON.stringify({ token_endpoint: endpoint }));
+      const origin = request.url?.startsWith("/issuer/plain")
+        ? `http://${this.address("plain")}`
+        : `https://${this.address("server")}`;
+      response.end(JSON.stringify({ token_endpoint: `${origin}/issuer/token` }));
       return;
     }
     const form = new URLSearchParams(await text(request));
