@@ -44,7 +44,10 @@ class WaitingRoomTest < Minitest::Test
   def gather_crowd(port, start, to: '127.0.0.1')
     Array.new(CROWD) do |index|
       from = index < CROWD / 2 ? '127.0.0.1' : "127.1.#{index / 250}.#{(index % 250) + 1}"
-      connect(port, from: from, to: to).tap { |socket| socket.write(start) if index.odd? }
+      socket = connect(port, from: from, to: to)
+      # A reset leaves no port in TIME_WAIT, where other tests couldn't bind it.
+      socket.setsockopt(Socket::Option.linger(true, 0))
+      socket.tap { socket.write(start) if index.odd? }
     end
   end
 

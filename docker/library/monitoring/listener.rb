@@ -15,10 +15,10 @@ module Monitoring
     def initialize(address, port, receiver)
       @receiver = receiver
       @workers = Workers.new
-      @udp = bind(Addrinfo.udp(address, port))
-      @udp.setsockopt(:SOCKET, :RCVBUF, SOCKET_BUFFER_BYTES)
-      @tcp = bind(Addrinfo.tcp(address, @udp.local_address.ip_port))
+      @tcp = bind(Addrinfo.tcp(address, port))
       @tcp.listen(Socket::SOMAXCONN)
+      @udp = bind(Addrinfo.udp(address, self.port))
+      @udp.setsockopt(:SOCKET, :RCVBUF, SOCKET_BUFFER_BYTES)
       @room = WaitingRoom.new([@tcp], seconds: TIMEOUT_SECONDS, max_bytes: MAX_BUFFERED_BYTES) { |client, refusal| count_refusal(client, refusal) }
     end
 

@@ -1,20 +1,25 @@
 require_relative 'backlog'
 
 module Monitoring
-  # Processes the messages of each source in order, and those of different sources concurrently. A source has a thread while it has messages.
+  # Processes the messages of each source in order, and those of different sources concurrently. Sources take turns, one message each.
   class Workers
+    # More than the channels of one host.
+    THREADS = 8
+
     def initialize
       @backlog = Backlog.new
       @queues = {}
+      @turns = Queue.new
       @lock = Mutex.new
+      THREADS.times { Thread.new { loop { take_turn(@turns.pop) } } }
     end
 
-    # Runs the block, which processes `text`, in the source's thread. Returns false if too many of the source's messages are waiting.
+    # Has a thread run the block, which processes `text`. Returns false if too many of the source's messages are waiting.
     def enqueue(source, text, &job)
       return false unless @backlog.reserve(source, text)
 
       @lock.synchronize do
-        Thread.new { work(source) } unless @queues.key?(source)
+        @turns << source unless @queues.key?(source)
         (@queues[source] ||= []) << [text, job]
       end
       true
@@ -22,15 +27,11 @@ module Monitoring
 
     private
 
-    def work(source)
-      while (text, job = take(source))
-        job.call
-        @backlog.release(source, text)
-      end
-    end
-
-    def take(source)
-      @lock.synchronize { @queues[source].shift || (@queues.delete(source) && nil) }
+    def take_turn(source)
+      text, job = @lock.synchronize { @queues.fetch(source).shift }
+      job.call
+      @backlog.release(source, text)
+      @lock.synchronize { @queues.fetch(source).empty? ? @queues.delete(source) : @turns << source }
     end
   end
 end
