@@ -64,6 +64,8 @@ function pickChanges(count: number, chance: () => number): ChangeSet {
       {},
       ...picked.map((change) => change.args),
     ) as Partial<OpenNebulaArgs>;
+    // The next round would revert this change, which a guard rejects.
+    if (args.keyRotation?.monitorKeyGeneration !== undefined) continue;
     try {
       resolveSettings("one", { ...typicalBase, ...args });
       return { titles: picked.map(({ title }) => title), args };
