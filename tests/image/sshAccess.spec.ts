@@ -71,16 +71,12 @@ describe("SSH to and from the front-end", () => {
     expect(code, stderr).to.equal(0);
   });
 
-  it("accepts a valid key after many empty connections from the same address", async () => {
-    await runOutsidePod(`for i in {1..30}; do exec 3<>/dev/tcp/${address}/22; exec 3>&-; done`);
-    const countClosed = async () =>
-      (await sshd.log()).match(/^Connection closed by /gm)?.length ?? 0;
-    await eventually(
-      "sshd has logged the closed connections",
-      async () => (await countClosed()) >= 30,
-    );
+  it("accepts a valid key while 600 clients from the same address don't log in", async () => {
     const { stdout, stderr, code } = await runOutsidePod(
-      `ssh -i /pod/user oneadmin@${address} id -u`,
+      `for greeting in '' SSH- $'SSH-2.0-x\\r\\n'; do
+        for i in {1..200}; do exec {socket}<>/dev/tcp/${address}/22; printf %s "$greeting" >&$socket; done
+      done
+      ssh -i /pod/user oneadmin@${address} id -u`,
     );
     expect(code, stderr).to.equal(0);
     expect(stdout).to.equal("9869\n");

@@ -20,11 +20,11 @@ describe("sshd container", () => {
   }
 
   for (const [label, process] of [
-    ["the SSH server", "sshd"],
-    ["the SSH agent", "ssh-agent"],
+    ["the SSH server", "-f ssh_gate[.]rb"],
+    ["the SSH agent", "-x ssh-agent"],
   ] as const) {
     it(`exits and logs the reason if ${label} exits`, async () => {
-      await sshd.run("bash", "-c", `pkill -KILL -o -x ${process}`);
+      await sshd.run("bash", "-c", `pkill -KILL -o ${process}`);
       expect(await waitForExitCode()).not.to.equal(0);
       expect(await sshd.log()).to.match(new RegExp(`^sshd: ${label} exited with code \\d+;`, "m"));
     });

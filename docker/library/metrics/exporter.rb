@@ -6,6 +6,7 @@ require_relative 'hosts'
 require_relative 'machines'
 require_relative 'monitoring'
 require_relative 'oned'
+require_relative 'refusals'
 require_relative 'replicas'
 require_relative 'results'
 require_relative 'vm_backups'
@@ -18,10 +19,13 @@ module Metrics
   class Exporter
     OTHERS = [DataVolume, LastBackup, LastCopies, LastComparison, Certificate, MonitoringProxy, Replicas, Writable].map(&:new).freeze
 
+    attr_reader :refused
+
     def initialize(oned, front_end:)
       @oned, @front_end = oned, front_end
       @hosts, @zone = Hosts.new(oned), Zone.new(oned)
       @parts = [@hosts, MachineStates.new(oned), Datastores.new(oned), @zone, VmBackups.new(oned), Failover.new(oned)]
+      @refused = Refused.new
       @lock = Mutex.new
     end
 
@@ -31,7 +35,7 @@ module Metrics
         metrics = Exposition.new(front_end: @front_end)
         answers = succeeds? { ask }
         metrics.gauge('oned_up', 'Whether oned responds', answers ? 1 : 0)
-        [*(answers ? @parts : []), *OTHERS].each { |part| succeeds? { part.measure(metrics) } }
+        [*(answers ? @parts : []), *OTHERS, @refused].each { |part| succeeds? { part.measure(metrics) } }
         @oned.seconds.each do |method, seconds|
           metrics.gauge('api_seconds', 'Duration of the last call to an API method', seconds.round(6), method: method)
         end

@@ -5,6 +5,7 @@ require_relative 'exporter'
 
 port, oned_port = ARGV.map { |argument| Integer(argument) }
 exporter = Metrics::Exporter.new(Oned.new(port: oned_port), front_end: ENV.fetch('OPENNEBULA_FRONT_END'))
+exporter.refused.listen(port)
 server = WEBrick::HTTPServer.new(Port: port, BindAddress: nil, AccessLog: [], Logger: WEBrick::Log.new($stderr, WEBrick::Log::WARN))
 server.mount_proc('/metrics') do |request, response|
   raise WEBrick::HTTPStatus::NotFound unless request.path == '/metrics'
