@@ -77,7 +77,7 @@ config:
     description: "Password of oneadmin, and SSH keys. Members: oneadminPassword, sshPrivateKey, sshHostKey. Empty: generated once and stored encrypted in the Pulumi state."
     default: {}
   keyRotation:
-    description: "Rotates keys in two steps: first add a key as valid, then switch to it. Members: sshKeyGenerations, hostKeyGenerations, monitorKeyGeneration, oneadminPasswordGeneration, serveradminGeneration, databasePasswordGenerations, backupPasswordGenerations, formerBackupPassword, furtherSshPublicKeys, furtherHostPublicKeys. Empty: one key of each kind."
+    description: "Rotates keys in two steps: first add a key as valid, then switch to it. Members: sshKeyGenerations, hostKeyGenerations, monitorKeyGeneration, oneadminPasswordGeneration, serveradminGeneration, fireedgeKeyGeneration, databasePasswordGenerations, backupPasswordGenerations, formerBackupPassword, furtherSshPublicKeys, furtherHostPublicKeys. Empty: one key of each kind."
     default: {}
   database:
     description: "MySQL or MariaDB database, external or bundled. Members: bundled, host, port, name, existingSecret, username, password, caCertificate, migrateFrom. Empty: SQLite on the data volume."

@@ -140,6 +140,7 @@ function buildAdditionalKeys(keys: pulumi.Output<string>[]): Data {
 function buildKeyEnv({ keyRotation, authenticateMonitoring }: KeySettings): EnvVar[] {
   const generations = {
     OPENNEBULA_SERVERADMIN_GENERATION: keyRotation.serveradminGeneration,
+    OPENNEBULA_FIREEDGE_KEY_GENERATION: keyRotation.fireedgeKeyGeneration,
     OPENNEBULA_MONITOR_KEY_GENERATION: keyRotation.monitorKeyGeneration,
   };
   return [

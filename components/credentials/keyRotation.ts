@@ -34,6 +34,11 @@ export interface KeyRotation {
    */
   serveradminGeneration?: number;
   /**
+   * Generation of FireEdge's key, which protects Sunstone's sessions and console tokens. Changing the number replaces the
+   * key and ends all sessions. All zones of a federation need the same number. Default: 1.
+   */
+  fireedgeKeyGeneration?: number;
+  /**
    * Generations of the `database.bundled` password. The first is in use, and the server accepts all of them. To rotate,
    * deploy [1], then [2, 1], then [2]. An update that removes the password in use is rejected. Default: [1].
    */
@@ -69,6 +74,7 @@ const defaults = {
   monitorKeyGeneration: 1,
   oneadminPasswordGeneration: 1,
   serveradminGeneration: 1,
+  fireedgeKeyGeneration: 1,
   furtherSshPublicKeys: [],
   furtherHostPublicKeys: [],
 };
@@ -93,6 +99,7 @@ export function resolveKeyRotation(
     monitorKeyGeneration: generationRule,
     oneadminPasswordGeneration: generationRule,
     serveradminGeneration: generationRule,
+    fireedgeKeyGeneration: generationRule,
     furtherSshPublicKeys: publicKeyRule,
     furtherHostPublicKeys: publicKeyRule,
     formerBackupPassword: () => undefined,

@@ -128,7 +128,12 @@ function defineApiServer<Name extends "oneflow" | "onegate" | "oneform" | "oneks
   port: Omit<DaemonPort, "name">,
   { fixed, keys }: Pick<DaemonConfiguration, "fixed" | "keys">,
 ) {
+  // OneForm and OneKS keep state in the home directory, and log in to hosts and VMs.
+  const isConfined = name === "oneflow" || name === "onegate";
   return {
+    ...(isConfined && {
+      confinement: { home: [`.one/${name}_auth`], etc: [`${name}-server.conf`] },
+    }),
     name,
     key: name,
     requests: { cpu: "25m", memory: "64Mi" },
@@ -166,6 +171,12 @@ const daemonTable = [
     name: "fireedge",
     key: "fireedge",
     requests: { cpu: "50m", memory: "384Mi" },
+    needs: ["broker", "probes", "uploads"],
+    confinement: {
+      // FireEdge starts as soon as it has its login.
+      home: [".opennebula-kubernetes/zone", ".one/fireedge_key", ".one/sunstone_auth"],
+      etc: ["cli", "fireedge", "fireedge-server.conf", "vmm_exec"],
+    },
     configuration: {
       file: "/etc/one/fireedge-server.conf",
       log: { path: "debug_level", max: 5 },
@@ -205,6 +216,7 @@ const daemonTable = [
     key: "guacd",
     requests: { cpu: "25m", memory: "32Mi" },
     needs: ["hosts"],
+    confinement: {},
     ports: [],
     probes: {},
   },

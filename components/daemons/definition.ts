@@ -47,9 +47,10 @@ export type Audience = "hypervisors" | "clients";
 export type Scheme = "http" | "https";
 
 /**
- * The extra volumes that a daemon mounts: the database credentials, the SSH host key, or the hypervisors' hosts file.
+ * The extra volumes that a daemon mounts: the key for the broker, the database credentials, the SSH host key, the
+ * hypervisors' hosts file, the probes' settings, or the uploaded images.
  */
-export type DaemonNeed = "database" | "hostKey" | "hosts";
+export type DaemonNeed = "broker" | "database" | "hostKey" | "hosts" | "probes" | "uploads";
 
 /** The packaged configuration file of a daemon. */
 export interface DaemonConfiguration {
@@ -67,6 +68,14 @@ export interface DaemonConfiguration {
  * other ("inThePod"), or it directs logs to stdout ("toOutput").
  */
 export type FixedKey = "served" | "inThePod" | "toOutput";
+
+/** Everything of the front-end's data and configuration that a confined daemon's container has. */
+export interface Confinement {
+  /** Files of oneadmin's home directory, as read-only copies. They appear in this order. */
+  readonly home?: readonly string[];
+  /** Files and directories of /etc/one, read-only. */
+  readonly etc?: readonly string[];
+}
 
 /**
  * Definition of a daemon. Inputs, containers, Services, outputs, settings and the architecture diagram derive from it.
@@ -94,6 +103,8 @@ export interface Daemon<Name extends string = string> {
   readonly requests?: { readonly cpu: string; readonly memory: string };
   readonly ports: readonly DaemonPort[];
   readonly needs?: readonly DaemonNeed[];
+  /** Set for a daemon that handles users' input. Without it, the container has all of oneadmin's files. */
+  readonly confinement?: Confinement;
   readonly configuration?: DaemonConfiguration;
   /** The container's probes. They must be cheap, because they run continuously. */
   readonly probes: Probes;

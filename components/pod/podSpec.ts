@@ -23,6 +23,7 @@ import {
   buildContainerSpec,
   type Runtime,
 } from "../workload";
+import { buildConfinedMounts, buildDaemonFilesVariable, buildPrepareCommand } from "./confinement";
 import { type ContainerPart, mergeContainerParts, mergeDisjoint, type PodPart } from "./parts";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -69,7 +70,7 @@ export function buildFrontEndPodSpec(
     hostAliases: network.hostname.apply(buildHostAliases),
     initContainers: applyContainerLimits(runtime, [
       ...parts.flatMap(({ initContainers = [] }) => initContainers),
-      buildPrepareContainer(core, parts),
+      buildPrepareContainer(core, listEnabledDaemons(settings), parts),
       ...daemons.filter(isSidecar),
       ...parts.flatMap((part) => part.sidecars ?? []),
     ]),
@@ -105,6 +106,7 @@ export function buildHostAliases(hostname: string): k8s.types.input.core.v1.Host
 /** Builds the init container that writes OpenNebula's configuration files. */
 function buildPrepareContainer(
   { runtime, volumes, database, configuration, network }: PodCore,
+  daemons: readonly Daemon[],
   parts: readonly PodPart[],
 ): Container {
   const { env, volumeMounts } = mergeContainerParts([
@@ -117,10 +119,14 @@ function buildPrepareContainer(
       ],
     },
     ...parts.map(({ prepare }) => prepare),
-    { env: [podNameVariable], volumeMounts: database.volumeMounts },
+    {
+      env: [podNameVariable, buildDaemonFilesVariable(daemons)],
+      volumeMounts: database.volumeMounts,
+    },
   ]);
   return {
     ...buildContainerSpec("prepare", runtime),
+    command: buildPrepareCommand(daemons),
     env,
     volumeMounts,
     resources: { requests: { cpu: "100m", memory: "128Mi" } },
@@ -133,15 +139,18 @@ function buildDaemonContainers(
   settings: PortSettings,
   parts: readonly PodPart[],
 ): Container[] {
-  return listEnabledDaemons(settings)
+  const daemons = listEnabledDaemons(settings);
+  return daemons
     .filter(({ within, runsWith }) => within === undefined && runsWith === undefined)
     .map((daemon) => {
-      const { name, needs = [], sidecar } = daemon;
+      const { name, needs = [], sidecar, confinement } = daemon;
       const container = buildDaemonContainer(daemon, core.runtime, settings, [
-        { volumeMounts: core.volumes.daemonMounts },
+        { volumeMounts: confinement ? buildConfinedMounts(daemon) : core.volumes.daemonMounts },
         ...needs.map((need) => getPartForNeed(need, core)),
         ...(sidecar ? [] : parts.map((part) => part.daemons)),
-        ...(name === "oned" ? parts.map(({ oned }) => oned) : []),
+        ...(name === "oned"
+          ? [...parts.map(({ oned }) => oned), { env: [buildDaemonFilesVariable(daemons)] }]
+          : []),
         ...(name === "sshd" ? parts.map(({ sshd }) => sshd) : []),
       ]);
       return sidecar ? { ...container, restartPolicy: "Always" } : container;
@@ -155,6 +164,26 @@ function getPartForNeed(need: DaemonNeed, { database, configuration }: PodCore):
         env: [...database.env, ...configuration.env, podNameVariable],
         volumeMounts: [credentialsMount, ...database.volumeMounts],
       };
+    case "broker":
+      return {
+        volumeMounts: [
+          { name: runMount.name, mountPath: "/run/broker", subPath: "broker", readOnly: true },
+        ],
+      };
+    case "probes":
+      // Sunstone lists the directory to learn the kinds of hosts.
+      return {
+        volumeMounts: [
+          {
+            name: "remotes",
+            mountPath: "/var/lib/one/remotes/etc/im",
+            subPath: "etc/im",
+            readOnly: true,
+          },
+        ],
+      };
+    case "uploads":
+      return { volumeMounts: [{ name: "var-tmp", mountPath: "/var/tmp", subPath: "uploads" }] };
     case "hostKey":
       return { volumeMounts: [hostKeyMount] };
     case "hosts":

@@ -8,6 +8,7 @@ const minApiVersions: Readonly<Record<string, number>> = {
   "backup.copy": 2,
   "database.caCertificate": 5,
   "hypervisors.sshPort": 2,
+  "keyRotation.fireedgeKeyGeneration": 6,
   packageLogin: 4,
   recovery: 2,
   "recovery.lease": 3,

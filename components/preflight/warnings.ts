@@ -8,6 +8,8 @@ const appArmorVersion = 4;
 
 /** The first image API version that authenticates monitoring, and encrypts replication and the bundled database's connections. */
 const encryptionVersion = 5;
+/** First image version that confines the daemons and guards Sunstone. */
+const confinementVersion = 6;
 
 /** Returns warnings about what the front-end image does differently because it is from an earlier release. */
 export function listImageWarnings(
@@ -30,6 +32,8 @@ export function listImageWarnings(
     version < encryptionVersion &&
       traffic.length > 0 &&
       `is from an earlier release, and doesn't encrypt ${traffic.join(", or ")}.`,
+    version < confinementVersion &&
+      "is from an earlier release, in which any user of Sunstone can act as oneadmin, and clients without a login can block the API.",
   ]
     .filter((violation) => violation !== false)
     .map((violation) => formatViolation("image.reference", image, `${violation} ${remedy}`));

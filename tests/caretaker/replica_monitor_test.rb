@@ -46,7 +46,7 @@ class ReplicaMonitorTest < Minitest::Test
   end
 
   def setup
-    FileUtils.mkdir_p(File.dirname(Raft::RolloutHold::FILE))
+    FileUtils.mkdir_p([Raft::RolloutHold::FILE, Raft::LeaderLabel::FILE].map { |file| File.dirname(file) })
     teardown
     start(own: 2)
   end

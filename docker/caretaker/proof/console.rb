@@ -1,7 +1,7 @@
 require_relative '../runtime/command'
 
 module Proof
-  # Reaches a VM's VNC server as Sunstone's console does (library/console/tunnel.js): through SSH, at the host's loopback.
+  # Reaches a VM's VNC server as Sunstone's console does (library/console/tunnel.rb): through SSH, at the host's loopback.
   module Console
     SECONDS = 30
     GREETING = /\ARFB \d{3}\.\d{3}\n/

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Changes to OpenNebula's configuration, one line each for onecfg. The user's come last, so that they win.
 
-load runtime/replicas database/connection storage/volume
+load runtime/replicas database/connection storage/uploads storage/volume
 
 readonly ONED_CONF=/etc/one/oned.conf
 readonly MONITORD_CONF=/etc/one/monitord.conf
@@ -64,6 +64,16 @@ packaged_addresses() {
   [[ $address == 0.0.0.0 ]] || setting /etc/one/fireedge-server.conf host text "$address"
 }
 
+sunstone_settings() {
+  local file=fireedge/sunstone/sunstone-server.conf views=fireedge/sunstone/views
+  [[ ! -e $PRISTINE/etc/$file ]] || setting "/etc/one/$file" tmpdir text "$UPLOADS"
+  # The packages show a VM's Logs tab only to administrators.
+  grep -qs '^ *logs:' "$PRISTINE/etc/$views/admin/vm-tab.yaml" || return 0
+  for file in "$views"/{cloud,groupadmin,user}/vm-tab.yaml; do
+    [[ ! -e $PRISTINE/etc/$file ]] || setting "/etc/one/$file" info-tabs/logs json '{"enabled":true}'
+  done
+}
+
 # role_settings: settings that the roles need for their packages, if the image has them
 role_settings() {
   local file key value
@@ -78,6 +88,7 @@ pod_settings() {
   setting "$ONED_CONF" IM_MAD/EXECUTABLE quoted /usr/bin/ruby
   setting "$ONED_CONF" IM_MAD/ARGUMENTS quoted "$LIBRARY/monitoring/proxy.rb"
   role_settings
+  sunstone_settings
   server_addresses
   packaged_addresses
   # The packaged address is for IPv6. Without IPv6, onemonitord would end, and oned with it.

@@ -40,14 +40,3 @@ announce_account() {
     rm -f "$next"
   fi
 }
-
-# share_console_key HOME: FireEdge opens the console of another zone's machine through the FireEdge there, which must have the same
-# key. All zones have one password of oneadmin, so each makes the key of it; with much work, because a user could try passwords on
-# what it encrypts.
-share_console_key() {
-  [[ -n ${OPENNEBULA_FEDERATION:-} ]] || return 0
-  # shellcheck disable=SC2016
-  declared_password | ruby -ropenssl -e '
-    key = OpenSSL::KDF.scrypt($stdin.read, salt: "fireedge_key", N: 2**15, r: 8, p: 1, length: 16)
-    print key.unpack1("H*").upcase' | write_secret "$1/.one/fireedge_key"
-}

@@ -57,7 +57,8 @@ use_copy() {
   # An incomplete copy isn't worth keeping.
   [[ $(marker) == copying* ]] || set_aside
   write_marker copying - || return
-  rsync -a --exclude /one.db --exclude /.one/one_endpoint "$JOINING/" "$HOME/" || stop "failed to install the database copy, for the reason above."
+  rsync -a --exclude /one.db --exclude /.one/one_endpoint --exclude /.one/fireedge_key "$JOINING/" "$HOME/" ||
+    stop "failed to install the database copy, for the reason above."
   put_copy
   # A new password of serveradmin is in the copy, or will be changed in all databases. An upgrade or a move was that of the former one.
   rm -rf "$JOINING" "$HOME/.opennebula-kubernetes"/{serveradmin.next,upgrading,moved,given} "$IN_USE"

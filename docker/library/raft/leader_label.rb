@@ -7,7 +7,8 @@ module Raft
   class LeaderLabel
     include Clock
 
-    FILE = '/run/one/leader'.freeze
+    # /run/one/leader links to it. The containers of the daemons mount only its directory.
+    FILE = '/run/one/public/leader'.freeze
     # Seconds for which a leader may be without an answer of the majority, or of its own oned.
     PATIENCE = 3
     REPEAT = 5

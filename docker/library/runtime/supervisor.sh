@@ -2,7 +2,7 @@
 # Runs oned, and tells a slow node from a broken driver. oned exits with 255 in both cases, and the lines that it logs while it
 # shuts down push the cause out of the container's status.
 
-load runtime/hanging runtime/waiting
+load runtime/hanging runtime/waiting storage/vm-logs
 
 # The line with which oned gives up on a driver, and its reason after the fixed 10 s: DriverManager.h and Driver.h.
 readonly DRIVER_FAILURE='^[^[]*\[Z[0-9]*\]\[DrM\]\[E\]: Unable to start driver ' DRIVER_TIMEOUT='Driver initialization time out'
@@ -11,7 +11,7 @@ readonly DRIVER_FAILURE='^[^[]*\[Z[0-9]*\]\[DrM\]\[E\]: Unable to start driver '
 # if a driver timed out, so that `up` waits for the container's next start.
 supervise_oned() {
   local log copier oned guard tries code=0 failure=$TMPDIR/driver-failure
-  exec {log}> >(LC_ALL=C exec stdbuf -oL sed "/$DRIVER_FAILURE/w $failure" >&2)
+  exec {log}> >(LC_ALL=C exec stdbuf -oL sed -e "/$DRIVER_FAILURE/w $failure" -e "/$VM_LINE/w /dev/stderr" >&2 2> >(spool_vm_lines))
   copier=$!
   "$@" 2>&"$log" {log}>&- &
   oned=$!
@@ -28,6 +28,8 @@ supervise_oned() {
     kill -0 "$copier" 2>/dev/null || break
     pause 0.05
   done
+  # The next pod doesn't have this one's spool.
+  [[ ! -s $VM_LOG_SPOOL ]] || pause 1.5
   ((code == 0)) || [[ ! -s $failure ]] || report_driver_failure "$(head -n 1 "$failure" || true)"
   exit "$code"
 }

@@ -101,9 +101,7 @@ include() {
 
 # write_first_auth: only if there is none, since the role database changes passwords
 write_first_auth() {
-  local auth=$VOLUME/home/.one password key
+  local auth=$VOLUME/home/.one password
   password=$(declared_password)
   [[ -s $auth/one_auth ]] || write_secret "$auth/one_auth" <<<"oneadmin:$password"
-  key=$(random_hex 16)
-  [[ -s $auth/fireedge_key ]] || printf %s "${key^^}" | write_secret "$auth/fireedge_key"
 }

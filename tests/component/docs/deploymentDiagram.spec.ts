@@ -60,7 +60,12 @@ describe("the deployment diagram", () => {
       const volumeMounts = mounts.filter((mount) => mount.name === name);
       const expected =
         secret === undefined ? volumeMounts.map(({ mountPath }) => mountPath) : [name];
-      const shown = expected.filter((text) => !/^\/(data|datastores)$/.test(text));
+      // Confined daemons mount parts of the volumes, below the paths that are shown.
+      const shown = expected.filter(
+        (text) =>
+          !/^\/(data|datastores)$/.test(text) &&
+          !expected.some((parent) => text.startsWith(`${parent}/`)),
+      );
       expect(labels, name).to.include.members(shown);
     }
   });

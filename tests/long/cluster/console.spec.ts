@@ -17,7 +17,14 @@ import { requireInitialized } from "../../support/mocha/requireInitialized";
 import { skipBecause } from "../../support/mocha/skip";
 import { projectRoot } from "../../support/projectFiles";
 import { Browser, getBrowserSkipReason } from "../../support/servers/browser";
-import { logIn, measureColor } from "../../support/servers/sunstone";
+import {
+  instantiateTemplate,
+  logIn,
+  measureColor,
+  saveAsTemplate,
+  selectObject,
+  uploadImage,
+} from "../../support/servers/sunstone";
 import type { KvmHost } from "./faults/kvmHost";
 import { requireRealHosts, startRealCloud } from "./faults/realCloud";
 
@@ -34,6 +41,8 @@ describe("A VM's console in Sunstone", function () {
   let server: KvmHost;
   let browser: Browser;
   let origin: string;
+  /** The guest's boot sector, in Base64. */
+  let guest: string;
 
   before(async function () {
     await requireRealHosts(this);
@@ -61,7 +70,7 @@ describe("A VM's console in Sunstone", function () {
   async function startVms(): Promise<void> {
     const source = readFileSync(join(projectRoot, "tests/outside-host/screen-guest.asm"), "utf8");
     const assemble = 'printf %s "$1" >/tmp/guest.asm && nasm -o /tmp/guest /tmp/guest.asm';
-    const guest = await server.exec("bash", "-c", `${assemble} && base64 /tmp/guest`, "-", source);
+    guest = await server.exec("bash", "-c", `${assemble} && base64 /tmp/guest`, "-", source);
     await frontEnd.run(`set -e
       base64 -d <<<'${guest}' >/var/tmp/guest && truncate -s 1M /var/tmp/guest
       oneimage create -d default --name guest --path /var/tmp/guest --type OS --format raw --prefix vd
@@ -170,7 +179,7 @@ describe("A VM's console in Sunstone", function () {
     await options("no-port-forwarding ");
     try {
       const page = await openConsole(openVm);
-      const failure = new RegExp(`SSH tunnel to ${server.host.name}.*administratively prohibited`);
+      const failure = new RegExp(`tunnel to VM ${openVm}: .*administratively prohibited`);
       const isLogged = async () => failure.test(await frontEnd.readLog("fireedge"));
       await eventually("FireEdge logs the cause", isLogged, 120, 1000);
       expect(await measureColor(page, colors.top)).to.be.below(0.01);
@@ -191,6 +200,36 @@ describe("A VM's console in Sunstone", function () {
     const hasTriedLogin = async () =>
       /authentication failed/i.test(await frontEnd.readLog("guacd"));
     await eventually("guacd has tried to log in", hasTriedLogin, 120, 1000);
+    await page.close();
+  });
+
+  it("lets a tenant upload an image, start a VM, open its console and log, and save it", async () => {
+    const waitUntil = (test: string) =>
+      frontEnd.run(`timeout 300 sh -c 'until ${test}; do sleep 1; done'`);
+    const page = await browser.open(`${origin}/fireedge/sunstone/image/create`);
+    await uploadImage(page, "uploaded", Buffer.concat([Buffer.from(guest, "base64")], 1 << 20));
+    await waitUntil('oneimage list | grep -q "alice.*uploaded.*rdy"');
+    await frontEnd.run(`set -e
+      printf '%s\\n' NAME=tenant CPU=0.05 MEMORY=32 'DISK=[IMAGE=uploaded,IMAGE_UNAME=alice,DEV_PREFIX=vd]' \\
+        'OS=[ARCH=x86_64,MACHINE=pc]' 'GRAPHICS=[TYPE=VNC,LISTEN=127.0.0.1]' | onetemplate create
+      onetemplate chown tenant alice users`);
+    await instantiateTemplate(page, "tenant", "own");
+    await waitUntil('onevm list | grep -q "alice.* own .*runn"');
+    const screen = await openConsole(
+      Number(await frontEnd.run("onevm list -f NAME=own -l ID --no-header")),
+    );
+    await useConsole(screen, 2);
+    await screen.close();
+
+    await selectObject(page, "vm", "own");
+    await page.click("[data-cy=tab-logs]");
+    await page.getByText("New LCM state is RUNNING").waitFor();
+    await frontEnd.run("onevm poweroff --hard own");
+    await waitUntil('onevm list | grep -q " own .*poff"');
+    await saveAsTemplate(page, "own", "saved");
+    await waitUntil(
+      'onetemplate list | grep -q "alice.*saved" && oneimage list | grep -q "alice.*saved.*rdy"',
+    );
     await page.close();
   });
 

@@ -86,9 +86,9 @@ describe("image build verification", () => {
 
   it("fails if FireEdge would connect to a host's VNC port directly", async function () {
     if (image.isStub) skipBecause(this, "the stub FireEdge has no consoles");
-    const damage = `sed -i 's/defaults.ssh.isDirect/defaults.vnc.isDirect/' ${library}/console/tunnel.js`;
+    const damage = `sed -i '/^  replaceConsoleServer/d' ${library}/fireedge/guard.js`;
     const { code, stderr } = await verifyAfter("startup", damage);
-    expect(stderr).to.contain("verify: ERROR: console/tunnel.js doesn't tunnel");
+    expect(stderr).to.contain("verify: ERROR: fireedge/guard.js doesn't take effect");
     expect(code).to.equal(1);
   });
 

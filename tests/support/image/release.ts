@@ -3,7 +3,10 @@ import { runForOutput } from "../util/runCommand";
 import { createTempDir } from "../util/tempDir";
 
 /** The commit of the previous release. Upgrade tests start from it, and benchmarks compare with it. */
-export const previousRelease = "efa39d4c";
+export const previousRelease = "7ddab446";
+
+/** The last release that authenticates no monitoring, and encrypts neither replication nor database connections. */
+export const releaseWithoutTls = "efa39d4c";
 
 /** Extracts paths of a commit, or its whole tree, into a temporary directory. Throws if the clone lacks the commit. */
 export async function extractCommit(commit: string, ...paths: readonly string[]): Promise<string> {

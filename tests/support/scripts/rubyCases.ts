@@ -19,7 +19,7 @@ export function itRunsRuby(
   before(async () => {
     const loads = files.map((file) => `-r ${raftDir}/${file}.rb`).join(" ");
     const { stdout, stderr } = await scripts.script(`
-mkdir -p /run/one/raft /var/lib/one/.opennebula-kubernetes
+mkdir -p /run/one/{raft,public} /var/lib/one/.opennebula-kubernetes
 HOME=/var/lib/one OPENNEBULA_POD_UID=an-identity ruby -r json -r fileutils ${loads} - <<'RUBY'
 include Raft
 ${setup}

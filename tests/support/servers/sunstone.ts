@@ -16,6 +16,56 @@ export async function logIn(
   return page;
 }
 
+const clickButton = (page: Page, name: string) => page.getByRole("button", { name }).click();
+
+/** Opens the list of a kind of object, such as "vm", and selects one by its name. */
+export async function selectObject(page: Page, kind: string, name: string): Promise<void> {
+  await page.goto(new URL(`/fireedge/sunstone/${kind}`, page.url()).href);
+  await page.getByText(name, { exact: true }).first().click();
+}
+
+/** Fills in the page "Create Image" with an upload to the default datastore. */
+export async function uploadImage(page: Page, name: string, buffer: Buffer): Promise<void> {
+  await page.getByPlaceholder("Enter Name").fill(name);
+  await clickButton(page, "UPLOAD");
+  await page.setInputFiles("input[type=file]", {
+    name,
+    mimeType: "application/octet-stream",
+    buffer,
+  });
+  await clickButton(page, "Next");
+  await page.getByText("default", { exact: true }).first().click();
+  for (const button of ["Next", "Next", "Finish"]) await clickButton(page, button);
+  await page.waitForURL(/image$/);
+}
+
+/** Starts a VM from a template. */
+export async function instantiateTemplate(
+  page: Page,
+  template: string,
+  name: string,
+): Promise<void> {
+  await selectObject(page, "vm-template", template);
+  await page.getByLabel("Instantiate").click();
+  await page.getByPlaceholder("Enter VM name").fill(name);
+  for (const button of ["Next", "Finish"]) await clickButton(page, button);
+  await page.waitForURL(/vm$/);
+}
+
+/** Saves a powered-off VM. Of a tenant's views, only "cloud" has that action. */
+export async function saveAsTemplate(page: Page, vm: string, name: string): Promise<void> {
+  await page.goto(new URL("/fireedge/sunstone/vm", page.url()).href);
+  await page.getByText(vm, { exact: true }).first().waitFor();
+  await page.click("[data-cy=header-view-button]");
+  await page.getByText("View used by cloud users").click();
+  // A click beside the menu closes it.
+  await page.mouse.click(640, 22);
+  await page.getByText(vm, { exact: true }).first().click();
+  await page.getByLabel("Save as Template").click();
+  await page.getByPlaceholder("Enter Template name").fill(name);
+  await clickButton(page, "Continue");
+}
+
 /** Returns the share of a screenshot's pixels that have an RGB color, within the tolerance of lossy compression. */
 export async function measureColor(page: Page, color: readonly number[]): Promise<number> {
   const png = (await page.screenshot()).toString("base64");

@@ -7,7 +7,7 @@ import {
   type ImageInputs,
   extractImageInputs,
 } from "../../../support/image/imageContract";
-import { extractCommit, previousRelease } from "../../../support/image/release";
+import { extractCommit, previousRelease, releaseWithoutTls } from "../../../support/image/release";
 import { skipBecause } from "../../../support/mocha/skip";
 import { useTools } from "../../../support/mocha/tools";
 import { projectRoot } from "../../../support/projectFiles";
@@ -26,6 +26,7 @@ const releases = {
   bf21d9d: "leases",
   "76ec1bd": "format 1",
   ed02ef8: "every required entry of format 1",
+  [releaseWithoutTls]: "the last release without TLS",
   [previousRelease]: "the previous release",
 };
 
@@ -34,6 +35,14 @@ const readers = new Map([
   ["hypervisors.json", "enrolment/plan"],
   ["settings.json", "vm-backup/plan"],
 ]);
+
+/** Confined daemons have only the parts of these that they read. tests/long/engine/confinement.spec.ts runs an earlier image with them. */
+const withdrawnMounts: Readonly<Record<string, string>> = {
+  fireedge: "/etc/one /run /var/lib/one/remotes /var/lib/one/datastores",
+  guacd: "/etc/one /run /var/lib/one /var/lib/one/remotes /var/lib/one/datastores /var/tmp",
+  oneflow: "/etc/one /run /var/lib/one/remotes /var/lib/one/datastores /var/tmp",
+  onegate: "/etc/one /run /var/lib/one/remotes /var/lib/one/datastores /var/tmp",
+};
 
 const splitNames = (text = ""): string[] => text.split(" ").filter((name) => name !== "");
 
@@ -57,6 +66,7 @@ describe("the image of a previous release", () => {
         return Object.entries(roles).flatMap(([role, names]) =>
           splitNames(names)
             .filter((name) => !splitNames(given[role]).includes(name))
+            .filter((name) => !splitNames(withdrawnMounts[role]).includes(name))
             .map((name) => `${deployment}: ${role}: ${name}`),
         );
       });

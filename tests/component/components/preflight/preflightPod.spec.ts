@@ -137,44 +137,43 @@ describe("the preflight pod", () => {
     expect(checkImage(lease)).to.equal(undefined);
   });
 
+  /** Returns the warnings for an image with this interface version, or for one that hasn't reported it yet. */
+  function warn(version: number | undefined, args: object = {}, overrides: object = {}): string {
+    const terminated = version ? { exitCode: 0, message: `interface ${version}\n` } : undefined;
+    const status = { containerStatuses: [{ name: "front-end", state: { terminated } }] };
+    const settings = { ...resolveSettings("one", { ...minimal, ...args }), ...overrides };
+    return listImageWarnings({ spec, status }, settings).join("\n");
+  }
+
+  it("warns if the image would let users act as oneadmin", () => {
+    expect(warn(5)).to.contain(`image.reference: "${image}"`).and.to.contain("act as oneadmin");
+    expect(warn(6)).to.equal("");
+    expect(warn(undefined)).to.equal("");
+  });
+
   it("warns if the image would skip VM backups on hosts with AppArmor", () => {
-    const warn = (args: object, message?: string): string | undefined => {
-      const terminated = message === undefined ? undefined : { exitCode: 0, message };
-      const containerStatuses = [{ name: "front-end", state: { terminated } }];
-      const settings = resolveSettings("one", { ...minimal, ...args });
-      return listImageWarnings({ spec, status: { containerStatuses } }, settings)[0];
-    };
-    expect(warn({ vmBackup: {} }, "interface 3\n")).to.contain(`image.reference: "${image}"`);
-    expect(warn({ vmBackup: {} }, "interface 4\n")).to.equal(undefined);
-    expect(warn({ vmBackup: {} })).to.equal(undefined);
-    expect(warn({}, "interface 3\n")).to.equal(undefined);
+    expect(warn(3, { vmBackup: {} })).to.contain("AppArmor");
+    expect(warn(4, { vmBackup: {} }) + warn(3)).not.to.contain("AppArmor");
   });
 
   it("warns if the image would leave replication or the bundled database unencrypted", () => {
-    const warn = (version: number, replicas: number, database?: object): string | undefined => {
-      const terminated = { exitCode: 0, message: `interface ${version}\n` };
-      const status = { containerStatuses: [{ name: "front-end", state: { terminated } }] };
-      const settings = { ...resolveSettings("one", minimal), replicas, database };
-      return listImageWarnings({ spec, status }, settings)[0];
-    };
-    expect(warn(4, 3)).to.contain("replication").and.not.to.contain("database");
-    expect(warn(4, 1, { bundled: {} }))
+    const database = { bundled: {} };
+    expect(warn(4, {}, { replicas: 3 }))
+      .to.contain("replication")
+      .and.not.to.contain("database");
+    expect(warn(4, {}, { database }))
       .to.contain("bundled database")
       .and.not.to.contain("replication");
-    expect(warn(4, 1, { host: "db.example.net" })).to.equal(undefined);
-    expect(warn(5, 3, { bundled: {} })).to.equal(undefined);
+    expect(warn(4, {}, { database: { host: "db.example.net" } })).not.to.contain("encrypt");
+    expect(warn(5, {}, { replicas: 3, database })).not.to.contain("encrypt");
   });
 
   it("warns if the image would accept forged monitoring data on a published port", () => {
-    const warn = (version: number, type: "LoadBalancer" | "ClusterIP"): string | undefined => {
-      const terminated = { exitCode: 0, message: `interface ${version}\n` };
-      const status = { containerStatuses: [{ name: "front-end", state: { terminated } }] };
-      const settings = resolveSettings("one", { ...minimal, expose: { type } });
-      return listImageWarnings({ spec, status }, settings)[0];
-    };
-    expect(warn(4, "LoadBalancer")).to.contain("Anyone who reaches port 4124");
-    expect(warn(4, "ClusterIP")).to.equal(undefined);
-    expect(warn(5, "LoadBalancer")).to.equal(undefined);
+    const [published, internal] = ["LoadBalancer", "ClusterIP"].map((type) => ({
+      expose: { type },
+    }));
+    expect(warn(4, published)).to.contain("Anyone who reaches port 4124");
+    expect(warn(4, internal) + warn(5, published)).not.to.contain("4124");
   });
 
   it("rejects `database.caCertificate` for an image that would connect without verification", () => {

@@ -102,7 +102,7 @@ describe("the front-end pod", () => {
     );
     const { prepare = 0, ...others } = Object.fromEntries(counts.filter(([, count]) => count > 0));
     expect(prepare).to.be.above(5);
-    expect(others).to.deep.equal({ oned: 6, onegate: 1 });
+    expect(others).to.deep.equal({ oned: 7, onegate: 1 });
     expect(JSON.stringify(fullPod)).not.to.contain("canary");
   });
 
@@ -126,7 +126,7 @@ describe("the front-end pod", () => {
     });
   });
 
-  it("mounts the volume roots in `prepare`, and OpenNebula's paths in each daemon", async () => {
+  it("mounts the volume roots in `prepare`, and OpenNebula's paths in the daemons that act as oneadmin", async () => {
     const pod = await deployPodSpec({ storage: { datastores: {} } });
     const home = [
       "data /var/lib/one home",
@@ -138,18 +138,41 @@ describe("the front-end pod", () => {
       "tmp /tmp",
       "var-tmp /var/tmp",
     ];
-    for (const { name, volumeMounts = [] } of listPodContainers(pod)) {
-      const mounts = volumeMounts.map((mount) =>
+    const listMounts = (name: string): string[] =>
+      (getPodContainer(pod, name).volumeMounts ?? []).map((mount) =>
         [mount.name, mount.mountPath, mount.subPath].join(" ").trim(),
       );
-      const data = mounts.filter((mount) => mount.startsWith("data"));
-      if (name === "prepare") expect(data).to.deep.equal(["data /data", "datastores /datastores"]);
-      else expect(mounts, name).to.include.members(home);
-      if (name !== "prepare") expect(data, name).to.have.length(3);
+    expect(listMounts("prepare").filter((mount) => mount.startsWith("data"))).to.deep.equal([
+      "data /data",
+      "datastores /datastores",
+    ]);
+    for (const name of ["oned", "sshd", "hem"]) {
+      expect(listMounts(name), name).to.include.members(home);
     }
     // Earlier images add hypervisor names while guacd is running.
     const hosts = { name: "run", subPath: "one/hosts", mountPath: "/etc/hosts", readOnly: true };
     expect(getPodContainer(pod, "guacd").volumeMounts).to.deep.include(hosts);
+  });
+
+  it("gives the daemons that users reach no whole volume, and nothing shared to write but the uploads", async () => {
+    const pod = await deployPodSpec({ storage: { datastores: {} } });
+    const listBroadMounts = (name: string): unknown[] =>
+      (getPodContainer(pod, name).volumeMounts ?? [])
+        .filter(({ subPath, readOnly }) =>
+          readOnly
+            ? [undefined, "home", "one"].includes(subPath)
+            : !subPath?.startsWith(`private/${name}`),
+        )
+        .map(({ mountPath }) => mountPath);
+    expect(["guacd", "oneflow", "onegate"].flatMap((name) => listBroadMounts(name))).to.deep.equal(
+      [],
+    );
+    expect(listBroadMounts("fireedge")).to.deep.equal(["/var/tmp"]);
+    expect(getPodContainer(pod, "fireedge").volumeMounts).to.deep.include({
+      name: "var-tmp",
+      mountPath: "/var/tmp",
+      subPath: "uploads",
+    });
   });
 });
 

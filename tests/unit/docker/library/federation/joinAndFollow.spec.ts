@@ -157,22 +157,6 @@ describe("A zone that joins a federation", () => {
     ]);
   });
 
-  it("derives the same console key as all zones with the same password", async () => {
-    const key = (password: string): string =>
-      `OPENNEBULA_FEDERATION=master; declared_password() { printf %s '${password}'; }
-      share_console_key ~; cat ~/.one/fireedge_key; echo`;
-    const { stdout, stderr } = await follow(
-      `${key("a&b")}; ${key("a&b")}; ${key("c")}`,
-      builtInUsers,
-    );
-    const keys = stdout.trim().split("\n");
-    expect(keys, stderr).to.have.length(3);
-    expect(new Set(keys).size).to.equal(2);
-    expect(keys[0])
-      .to.match(/^[0-9A-F]{32}$/)
-      .and.to.equal(keys[1]);
-  });
-
   it("tolerates an unreachable master, copies the tables again after a restore, and can leave the federation", async () => {
     const { stdout, stderr } = await follow(
       `follow_master

@@ -1,0 +1,57 @@
+"use strict";
+
+// A console token names a user and a VM, and nothing about the connection.
+const { parseId } = require("./actions");
+const { buildParameters } = require("./console_parameters");
+const { Refusal, getZoneId, impersonate, ownZone, readObject } = require("./oned");
+const { seal, unseal } = require("./seal");
+const { findCaller } = require("./session");
+
+const lifetimeMs = 60_000;
+
+async function readConnection(caller, zone, vmId, type) {
+  const [user, vm] = await Promise.all([
+    readObject(caller, zone, "user", -1),
+    readObject(caller, zone, "vm", vmId),
+  ]);
+  return { user, parameters: buildParameters(type, vm, user) };
+}
+
+async function issueConsoleToken({ params, query }, caller) {
+  const [vmId, zone, type] = [parseId(params.id), getZoneId(query), params.type.toLowerCase()];
+  const { user } = await readConnection(caller, zone, vmId, type);
+  return seal("console", {
+    userId: Number(user.ID),
+    name: user.NAME,
+    vmId,
+    zone,
+    type,
+    expiry: Date.now() + lifetimeMs,
+  });
+}
+
+function readToken(token) {
+  try {
+    return unseal("console", token);
+  } catch {
+    throw new Refusal(401, "The console token is invalid. Open the console again.");
+  }
+}
+
+/** Asks oned whether a token's user still has access, and returns the user's ID, the VM's ID and guacd's settings. */
+async function redeemConsoleToken(token, headers) {
+  const { userId, name, vmId, zone, type, expiry } = readToken(token);
+  // Sunstone's Reconnect button sends the old token. The user's session could get a new one anyway.
+  if (Date.now() > expiry && findCaller(headers)?.id !== userId) {
+    throw new Refusal(401, "The console token has expired. Open the console again.");
+  }
+  if (zone !== ownZone) throw new Refusal(403, `The console token is for zone ${zone}.`);
+  const { user, parameters } = await readConnection(impersonate(name), zone, vmId, type);
+  // oned lets serveradmin act as a disabled user, and another user may have taken the name.
+  if (Number(user.ID) !== userId || user.ENABLED !== "1") {
+    throw new Refusal(403, `User ${userId} is deleted or disabled.`);
+  }
+  return { userId, vmId, type, parameters };
+}
+
+module.exports = { issueConsoleToken, redeemConsoleToken };

@@ -1,0 +1,21 @@
+"use strict";
+
+// Preloaded into FireEdge, so that each request gets only what oned allows its user. See README.md.
+const { denyCommands } = require("./commands");
+const { replaceConsoleServer } = require("./console_server");
+const { filterEvents } = require("./events");
+const { actAsCaller } = require("./oned");
+const { guardRoutes } = require("./routes");
+const { sealSessions } = require("./session");
+const { limitStrangers } = require("./strangers");
+
+// FireEdge starts a process for each API call, with this file too. That process only passes the call on to oned.
+if (process.send === undefined) {
+  sealSessions();
+  limitStrangers();
+  guardRoutes();
+  actAsCaller();
+  denyCommands();
+  filterEvents();
+  replaceConsoleServer();
+}

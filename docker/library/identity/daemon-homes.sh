@@ -1,0 +1,53 @@
+# shellcheck shell=bash
+# The homes of the daemons that users reach. Each has copies of only the files that OPENNEBULA_DAEMON_FILES lists for it, as
+# DAEMON/PATH. Its container mounts that home read-only, and /run/one/public as its /run/one.
+
+load identity/credentials runtime/waiting
+
+# make_daemon_homes HOME: empty, with the directories at which FireEdge's container has further mounts
+make_daemon_homes() {
+  local entry
+  mkdir -p "$1/.daemons"
+  # Under an earlier image, the homes are links to the whole home.
+  find "$1/.daemons" ! -type d -delete
+  mkdir -p "$1/.daemons/fireedge/remotes/etc/im"
+  for entry in ${OPENNEBULA_DAEMON_FILES:-}; do mkdir -p "$1/.daemons/${entry%/*}"; done
+}
+
+# make_public_run: the files that tell a daemon whether its pod leads, and whether its clients must use TLS
+make_public_run() {
+  mkdir -p /run/one/public
+  rm -f /run/one/public/members
+  [[ ! -e /run/one/members ]] || cp /run/one/members /run/one/public/
+  echo "${OPENNEBULA_HIDDEN_ROLES:-}" >/run/one/public/hidden-roles
+  # Each file then has the same path in all containers.
+  ln -sf public/leader public/hidden-roles /run/one/
+}
+
+# make_broker_key HOME: a key for FireEdge, with which it can only run the command `broker`
+make_broker_key() {
+  mkdir -p /run/broker
+  rm -f /run/broker/key{,.pub}
+  ssh-keygen -q -t ed25519 -N '' -C fireedge -f /run/broker/key
+  echo "restrict,from=\"127.0.0.1\",command=\"/usr/local/bin/entrypoint broker\" $(</run/broker/key.pub)" |
+    write_secret "$1/.ssh/authorized_keys.broker"
+}
+
+# share_daemon_files: copies the files that have changed, in their order. Starts no process if none has.
+share_daemon_files() {
+  local entry source copy
+  # A daemon waits for its login, and must not get one that is about to be replaced.
+  [[ ! -e $HOME/.opennebula-kubernetes/serveradmin.next ]] || return 0
+  for entry in ${OPENNEBULA_DAEMON_FILES:-}; do
+    source=$HOME/${entry#*/} copy=$HOME/.daemons/$entry
+    [[ ! -s $source || (-e $copy && $(<"$source") == "$(<"$copy")") ]] || write_secret "$copy" <"$source" || return
+  done
+}
+
+# keep_daemon_files: never returns. oned writes the logins on its first start, and a replica gets them when it joins.
+keep_daemon_files() {
+  while true; do
+    share_daemon_files || say_once "failed to give the services their credentials, for the reason above"
+    pause 0.2
+  done
+}
