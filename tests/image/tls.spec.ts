@@ -140,7 +140,7 @@ describe("TLS termination", () => {
       "Connection: Upgrade",
       "Upgrade: websocket",
       "Sec-WebSocket-Version: 13",
-      "Sec-WebSocket-Key: dGVzdA==",
+      `Sec-WebSocket-Key: ${btoa("sixteen bytes...")}`,
     ];
     await exchange([...upgrade, "", ""].join("\r\n"), "101 Switching Protocols");
     await exchange("after", "after");

@@ -23,45 +23,21 @@ as_lines() {
     | "\($file) set \($key) \(.)\n"'
 }
 
-# is_hidden ROLE: true if clients reach it only through TLS, which runs in the same pod
-is_hidden() {
-  [[ " ${OPENNEBULA_HIDDEN_ROLES:-} " == *" $1 "* ]]
-}
-
-# listen_address ROLE: with IPv6 where the cluster finds its pods by that, as it does with its own API
-listen_address() {
-  if is_hidden "$1"; then
-    echo 127.0.0.1
-  elif [[ ${KUBERNETES_SERVICE_HOST:-} == *:* ]]; then
-    echo ::
-  else
-    echo 0.0.0.0
-  fi
-}
-
-# server_addresses: of OpenNebula's servers in Ruby, whose packages have them listen on the loopback
-server_addresses() {
+# listen_addresses: each daemon listens on the loopback, and its gate on the other addresses.
+listen_addresses() {
   local file name
+  setting "$ONED_CONF" LISTEN_ADDRESS quoted 127.0.0.1
+  ! grep -q '^ *GRPC_PORT' "$PRISTINE/etc/oned.conf" || setting "$ONED_CONF" GRPC_LISTEN_ADDRESS quoted 127.0.0.1
+  setting /etc/one/fireedge-server.conf host text 127.0.0.1
   for file in "$PRISTINE"/etc/one*-server.conf; do
-    name=$(basename "$file")
+    name=${file##*/}
     # Some files have the newer name of the key, and some servers don't listen.
     if grep -q '^:server:' "$file"; then
-      setting "/etc/one/$name" :server/:bind text "$(listen_address "${name%-server.conf}")"
+      setting "/etc/one/$name" :server/:bind text 127.0.0.1
     elif grep -q '^:host:' "$file"; then
-      setting "/etc/one/$name" :host text "$(listen_address "${name%-server.conf}")"
+      setting "/etc/one/$name" :host text 127.0.0.1
     fi
   done
-}
-
-# packaged_addresses: oned and FireEdge listen on all addresses of IPv4 by themselves, and gRPC on those of IPv6 too
-packaged_addresses() {
-  local address
-  address=$(listen_address oned)
-  [[ $address == 0.0.0.0 ]] || setting "$ONED_CONF" LISTEN_ADDRESS quoted "$address"
-  ! is_hidden oned || ! grep -q '^ *GRPC_PORT' "$PRISTINE/etc/oned.conf" ||
-    setting "$ONED_CONF" GRPC_LISTEN_ADDRESS quoted 127.0.0.1
-  address=$(listen_address fireedge)
-  [[ $address == 0.0.0.0 ]] || setting /etc/one/fireedge-server.conf host text "$address"
 }
 
 sunstone_settings() {
@@ -89,8 +65,10 @@ pod_settings() {
   setting "$ONED_CONF" IM_MAD/ARGUMENTS quoted "$LIBRARY/monitoring/proxy.rb"
   role_settings
   sunstone_settings
-  server_addresses
-  packaged_addresses
+  listen_addresses
+  # The gates pass on fewer requests than this, and the rest is for probes, drivers, replication and commands in the pod.
+  setting "$ONED_CONF" MAX_CONN text 400
+  setting "$ONED_CONF" MAX_CONN_BACKLOG text 400
   # The packaged address is for IPv6. Without IPv6, onemonitord would end, and oned with it.
   [[ -s /proc/net/if_inet6 ]] || setting "$MONITORD_CONF" NETWORK/ADDRESS quoted 0.0.0.0
 }
@@ -114,8 +92,6 @@ raft_settings() {
   setting "$ONED_CONF" RAFT/XMLRPC_TIMEOUT_MS text "$patience"
   # At a higher level, oned logs two lines for each question about its state.
   setting "$ONED_CONF" LOG/DEBUG_LEVEL text 2
-  # Without a majority, clients' calls wait and keep their connections, and the other pods need connections too.
-  setting "$ONED_CONF" MAX_CONN text 100
 }
 
 address_settings() {

@@ -11,6 +11,12 @@ correct_drivers() {
   touch -d @0 "$2/saml_groups_1.yaml"
 }
 
+# limit_logins ETC: oned's authentication driver exports the variables of this file
+limit_logins() {
+  mkdir -p "$1/auth"
+  printf '\nRUBYOPT=-r%s\n' "$LIBRARY/login/limit.rb" >>"$1/auth/authrc"
+}
+
 # ignore_case_of_users: the LDAP driver makes users in small letters, and SQLite would not find them by capitals, as MariaDB does.
 # That needs oned's tables, so it waits for them.
 ignore_case_of_users() {

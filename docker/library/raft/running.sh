@@ -2,7 +2,7 @@
 # Runs the oned of one of several pods. oned has the lock of the volume, and this file never gives it away: between two starts of
 # oned the pod joins the zone again.
 
-load raft/age raft/members runtime/supervisor runtime/waiting storage/datastores storage/reserve
+load edge/gate raft/age raft/members runtime/supervisor runtime/waiting storage/datastores storage/reserve
 
 # The role raft writes UNFIT if oned has to end, and LEFT when this pod may stop.
 # shellcheck disable=SC2034
@@ -37,7 +37,7 @@ join_zone() {
 # restarts the container; it only does so if oned can't start.
 run_member() {
   local child code since tries asked=
-  # Drivers are in the process group of oned, and end with it.
+  # Drivers and the gate are in the process group of oned, and end with it.
   set -m
   while true; do
     trap 'asked=yes && kill -TERM "$child" 2>/dev/null || true' TERM INT
@@ -45,7 +45,10 @@ run_member() {
     : >"$RAFT_RUN/started"
     # No election before oned can hear a leader. The raft container removes this file.
     : >"$RAFT_RUN/election-hold"
-    supervise_oned env LD_PRELOAD="${PRELOADS[*]}" /usr/bin/oned -f &
+    {
+      keep_oned_gate &
+      supervise_oned env LD_PRELOAD="${PRELOADS[*]}" /usr/bin/oned -f
+    } &
     child=$!
     wait "$child" || code=$?
     while kill -0 "$child" 2>/dev/null; do code=0 && { wait "$child" || code=$?; }; done

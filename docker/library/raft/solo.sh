@@ -1,14 +1,14 @@
 # shellcheck shell=bash
-# Runs oned in solo mode for a moment, to set the zone's servers or to make the first tables. Only this pod can reach it then.
+# Runs oned in solo mode for a moment, to set the zone's servers or to make the first tables. Only this pod can reach it then,
+# because it has no gate.
 
 load raft/status runtime/ports runtime/supervisor runtime/waiting
 
 readonly CONFIGURATION=/etc/one/oned.conf
 
-# solo_configuration: the pod's own, with another server ID and address.
+# solo_configuration: the pod's own, with another server ID.
 solo_configuration() {
   sed -E -e 's/^([[:space:]]*SERVER_ID[[:space:]]*=[[:space:]]*)"?-?[0-9]+"?/\1-1/' \
-    -e 's/^([[:space:]]*LISTEN_ADDRESS[[:space:]]*=[[:space:]]*)"[^"]*"/\1"127.0.0.1"/' \
     -e "s/^([[:space:]]*MODE[[:space:]]*=[[:space:]]*)\"${without_mode:-none}\"/\1\"STANDALONE\"/" "$CONFIGURATION.member"
 }
 

@@ -4,11 +4,13 @@
 # With several replicas, the daemon runs only beside the leader. With OPENNEBULA_ON_FAILURE=warn, it may fail: it starts again in
 # its container, and so the pod goes on.
 
-load runtime/replicas runtime/waiting runtime/logs
+load edge/gate runtime/replicas runtime/waiting runtime/logs
 
 # Seconds after which a daemon has run well. It is then restarted after one second.
 readonly STEADY_SECONDS=${OPENNEBULA_STEADY_SECONDS:-300}
 readonly LONGEST_DELAY=60
+# The protocol of the daemon's gate, and its limit for requests with a known credential. Empty if only the pod reaches it.
+gate=rest/64
 child=
 
 # start: replaces this process by the daemon
@@ -16,7 +18,13 @@ start() {
   start_server
 }
 
-# start_server: OpenNebula's server with the name of the role
+# start_behind_gate PORT: a daemon that is paused or has crashed refuses connections, because its gate is in its process group
+start_behind_gate() {
+  [[ -z $gate ]] || keep_gate "$1/$gate" &
+  start
+}
+
+# start_server [PROGRAM]: OpenNebula's server with the name of the role
 start_server() {
   [[ -e /usr/lib/one/$ROLE/$ROLE-server.rb ]] ||
     stop "the image doesn't include the package for this service. Build the image with --build-arg OPENNEBULA_ROLES=$ROLE."
@@ -24,7 +32,9 @@ start_server() {
   wait_for_auth_file "${ROLE}_auth"
   # In development, Sinatra refuses every host name but localhost.
   export APP_ENV=production
-  exec /usr/bin/ruby "/usr/lib/one/$ROLE/$ROLE-server.rb"
+  # Puma's 5 threads could all wait for logins.
+  export PUMA_MAX_THREADS=$UNKNOWN_REQUESTS
+  exec /usr/bin/ruby "${1:-/usr/lib/one/$ROLE/$ROLE-server.rb}"
 }
 
 # answers PORT: true if the daemon works; by default, if it answers HTTP. OpenNebula's servers log each call, so this
@@ -41,9 +51,9 @@ daemon() {
   if [[ ${2:-} == check ]]; then
     check "$1"
   elif has_members || is_restarted_here; then
-    keep_running
+    keep_running "$1"
   else
-    start
+    start_behind_gate "$1"
   fi
 }
 
@@ -57,13 +67,14 @@ check() {
     return 1
   fi
   answers "$1" || { echo "$ROLE isn't responding on port $1${ended:+; $ended}" && return 1; }
+  [[ -z $gate ]] || is_gate_open "$1" || { echo "the gate of $ROLE isn't listening on port $1. See the container's log" && return 1; }
 }
 
 is_restarted_here() {
   [[ ${OPENNEBULA_ON_FAILURE:-} == warn ]]
 }
 
-# The files `running` and `ended` are for `check`.
+# keep_running PORT: the files `running` and `ended` are for `check`.
 keep_running() {
   local code paused since count text delay=1 times=0
   # Each start gets its own process group, so that all of its processes end.
@@ -73,7 +84,7 @@ keep_running() {
   while true; do
     until is_leader; do pause 0.3; done
     since=$SECONDS
-    run_child
+    run_child "$1"
     if [[ -n $paused ]] || ! is_leader; then
       say "this pod is no longer the leader: the service is paused until the pod is reelected"
       continue
@@ -91,7 +102,7 @@ keep_running() {
   done
 }
 
-# run_child: until the daemon ends or the pod no longer leads; sets code and paused. The last errors are kept as the reason.
+# run_child PORT: until the daemon ends or the pod no longer leads; sets code and paused. The last errors are kept as the reason.
 run_child() {
   local errors log
   exec {errors}> >(
@@ -99,7 +110,7 @@ run_child() {
     wait
   )
   log=$!
-  start 2>&"$errors" {errors}>&- &
+  start_behind_gate "$1" 2>&"$errors" {errors}>&- &
   child=$!
   exec {errors}>&-
   : >"$TMPDIR/running"

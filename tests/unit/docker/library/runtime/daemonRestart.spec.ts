@@ -11,7 +11,7 @@ describe("A sidecar service that keeps exiting", () => {
   async function collectDelays(steadySeconds: number): Promise<string[]> {
     const { code, stdout, stderr } = await scripts.script(
       `
-      sed -i 's/^daemon /start() { echo "no such file" >\\&2; exit 3; }; &/' $LIBRARY/roles/oneflow
+      sed -i 's/^daemon /gate=; start() { echo "no such file" >\\&2; exit 3; }; &/' $LIBRARY/roles/oneflow
       sleep() {
         echo "$1" >>/tmp/pauses
         [[ $1 == 60 || $(wc -l </tmp/pauses) == 4 && $OPENNEBULA_STEADY_SECONDS == 0 ]] || return 0
@@ -57,7 +57,7 @@ describe("A sidecar service of a replica", () => {
         sleep 60 & wait
       }
       export -f serve
-      sed -i 's/^daemon /start() { serve; }; &/' $LIBRARY/roles/oneflow
+      sed -i 's/^daemon /gate=; start() { serve; }; &/' $LIBRARY/roles/oneflow
       bash $LIBRARY/roles/oneflow`,
       "",
       { ROLE: "oneflow", OPENNEBULA_REPLICAS: "3" },

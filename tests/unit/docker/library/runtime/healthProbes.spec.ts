@@ -61,12 +61,16 @@ describe("The health probes", () => {
   });
 
   it("call no oned method, which oned would log, and fail without an HTTP response", async () => {
+    const noGate = ": no gate";
     const expectOnedProbe = async (port: number, expected: number, setUp = ""): Promise<void> => {
+      const gate = createServer();
+      if (setUp !== noGate) await once(gate.listen(port, "127.0.0.2"), "listening");
       const { code, stderr } = await scripts.script(
         `sed -i "s/^readonly ONED_PORT=.*/readonly ONED_PORT=${port}/" /usr/local/lib/opennebula-kubernetes/runtime/ports.sh
         ${setUp}
         bash /usr/local/bin/healthy oned`,
       );
+      gate.close();
       expect(code === 0, stderr).to.equal(expected === 0);
     };
     const request = await captureRequest(
@@ -78,10 +82,12 @@ describe("The health probes", () => {
       () => "SSH-2.0-other\r\n",
       (port) => expectOnedProbe(port, 1),
     );
-    await expectOnedProbe(1, 1);
-    await captureRequest(
-      () => "HTTP/1.1 405 Method Not Allowed\r\nConnection: close\r\n\r\n",
-      (port) => expectOnedProbe(port, 1, "mkdir -p /etc/one && : >/etc/one/oned.conf.member"),
-    );
+    await expectOnedProbe(1, 1, noGate);
+    for (const setUp of [noGate, "mkdir -p /etc/one && : >/etc/one/oned.conf.member"]) {
+      await captureRequest(
+        () => "HTTP/1.1 405 Method Not Allowed\r\nConnection: close\r\n\r\n",
+        (port) => expectOnedProbe(port, 1, setUp),
+      );
+    }
   });
 });
