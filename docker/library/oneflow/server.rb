@@ -1,0 +1,77 @@
+# Runs OneFlow so that it does only what oned allows its caller, or in the background the service's owner. A service is a document
+# that its owner can rewrite, so the IDs in it can be those of anyone's VMs.
+module Oneflow
+  SERVER = '/usr/lib/one/oneflow/oneflow-server.rb'.freeze
+
+  # OneFlow's background work names no user, which means serveradmin.
+  module Pool
+    def get(id, user = nil, &block)
+      return super if user || block.nil?
+
+      owner = get(id).uname
+      owner ? super(id, owner, &block) : OpenNebula::Error.new("Failed to read service #{id}", OpenNebula::Error::ENO_EXISTS)
+    end
+  end
+
+  # Any VM can name a service in its template, and OneFlow would take its state for that of a role.
+  module Events
+    def initialize(*)
+      OpenNebula::ServicePool.prepend(Pool)
+      ServiceAutoScaler.prepend(Scaling)
+      super
+    end
+
+    private
+
+    %i[error_wd_cb running_wd_cb].each do |callback|
+      define_method(callback) do |user, id, role, node|
+        service = @srv_pool.get(id)
+        super(user, id, role, node) if node == [] || (service.uname && service.roles[role]&.nodes_ids&.include?(node))
+      end
+    end
+  end
+
+  # The autoscaler has every VM's attributes, and writes those that a policy names into the service.
+  module Scaling
+    private
+
+    def apply_scaling_policies(service, *)
+      owner = @cloud_auth.client(service.uname)
+      nodes = service.roles.values.reject { |role| Array(role.elasticity_policies).empty? }.flat_map(&:nodes_ids)
+      refusal = nodes.lazy.map { |id| owner.call('vm.info', id.to_i) }.find { |result| OpenNebula.is_error?(result) }
+      refusal ? Log.error('AE', "Skipping the policies of service #{service.id}: #{refusal.message}") : super
+    end
+  end
+
+  # OneFlow answers 204 to these actions even if oned has refused them.
+  module Templates
+    %i[chown chmod_octet rename update update_raw].each do |action|
+      define_method(action) do |*arguments|
+        result = super(*arguments)
+        throw :halt, [result.errno == OpenNebula::Error::EAUTHORIZATION ? 401 : 500, result.message] if OpenNebula.is_error?(result)
+        result
+      end
+    end
+  end
+
+  # The server adds the rest, and starts its threads while it loads.
+  class ::ServiceLCM
+    prepend Events
+  end
+end
+
+# Sinatra starts at the exit of the program that has defined the routes.
+$PROGRAM_NAME = Oneflow::SERVER
+load Oneflow::SERVER
+
+if defined?(Sinatra)
+  OpenNebula::ServiceTemplate.prepend(Oneflow::Templates)
+
+  # OneFlow scales and recovers a service as its owner for anyone who may use it. A chmod that changes nothing needs MANAGE.
+  before %r{/service/([^/]+)(?:/.*)?} do |id|
+    next if request.get? || request.head?
+
+    result = settings.cloud_auth.client(@username).call('document.chmod', id.to_i, *[-1] * 9)
+    halt one_error_to_http(result.errno), result.message if OpenNebula.is_error?(result)
+  end
+end
