@@ -6,13 +6,14 @@ import { vmsPerHost } from "../outside-host/monitorMessages";
 import type { TestFrontEnd } from "../support/cluster/testFrontEnd";
 import { ExternalHost } from "../support/hosts/externalHost";
 import { type SimulationSettings, simulateMonitoring } from "../support/hosts/monitoringSimulation";
+import { releaseWithoutTls } from "../support/image/release";
 import { buildImageOfCommit } from "../support/image/testImage";
 import { formatFigure, repeat, type Series } from "./figure";
 import { measureLoad } from "./load";
 import type { Benchmark } from "./run";
 import { deploySimulatedCloud, query, registerHosts, writeSshKey } from "./simulatedHosts";
 
-/** Authenticated monitoring of many hosts, beside the previous release's image, and during a flood. */
+/** Authenticated monitoring of many hosts, beside an image without it, and during a flood. */
 export const part: Benchmark = { runs: 3, measure };
 
 const hosts = 1000;
@@ -22,7 +23,7 @@ const seconds = 155;
 type Sample = Awaited<ReturnType<typeof sample>>;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const previous = await buildImageOfCommit();
+  const previous = await buildImageOfCommit(releaseWithoutTls);
   const frontEnd = await deploySimulatedCloud();
   const host = await ExternalHost.add(false);
   try {

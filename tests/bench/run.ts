@@ -18,6 +18,7 @@ const benchmarks = [
   "failover",
   "sizes",
   "api",
+  "strangers",
   "copies",
   "check",
   "siteRestore",

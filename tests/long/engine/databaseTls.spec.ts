@@ -2,6 +2,7 @@ import { expect } from "chai";
 import { captureFailure } from "../../support/engine/engineProject";
 import { UpgradedCloud } from "../../support/engine/upgradedCloud";
 import { pushDatabaseImage } from "../../support/image/auxiliaryImages";
+import { releaseWithoutTls } from "../../support/image/release";
 import { execInPod, kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
 import { TestCa } from "../../support/util/testCa";
 import { startExternalDatabase } from "../cluster/faults/externalDatabase";
@@ -14,12 +15,12 @@ async function query(name: string, statements: string): Promise<string> {
   return (await execInPod(container, client, statements)).trim();
 }
 
-describe("TLS to an external database of a cloud of the previous release", function () {
+describe("TLS to an external database of a cloud of a release without TLS", function () {
   this.timeout(1_200_000);
   const name = "external-tls";
   const ca = new TestCa();
   const host = `mariadb.${name}.svc`;
-  const cloud = UpgradedCloud.forSuite(name, async () => {
+  const cloud = UpgradedCloud.forSuite(name, releaseWithoutTls, async () => {
     await kubectl(["create", "namespace", name]);
     await startExternalDatabase(name, await ca.issue([host]));
     await kubectl(["label", "-n", name, "pod/mariadb", "app=mariadb"]);
@@ -64,10 +65,10 @@ describe("TLS to an external database of a cloud of the previous release", funct
   });
 });
 
-describe("TLS to the bundled database of three replicas of the previous release", function () {
+describe("TLS to the bundled database of three replicas of a release without TLS", function () {
   this.timeout(1_200_000);
   const name = "bundled-tls";
-  const cloud = UpgradedCloud.forSuite(name, async () => ({
+  const cloud = UpgradedCloud.forSuite(name, releaseWithoutTls, async () => ({
     replicas: "3",
     "database.bundled.reference": await pushDatabaseImage(),
   }));

@@ -4,7 +4,7 @@ import type { OnedAccess } from "../../image/support/xmlRpc";
 import { coreServices, lowCpuServices, quickStart, slowProbes } from "../cluster/replicaSettings";
 import { Writers } from "../cluster/writers";
 import { getConfiguredRepository } from "../image/packageRepository";
-import { compileCommit, previousRelease } from "../image/release";
+import { compileCommit } from "../image/release";
 import { buildImageOfCommit } from "../image/testImage";
 import { requireInitialized } from "../mocha/requireInitialized";
 import { skipBecause } from "../mocha/skip";
@@ -13,18 +13,27 @@ import { readLoadBalancerIp } from "./planEffects";
 
 type Config = Readonly<Record<string, string>>;
 
-/** A real OpenNebula that plain Pulumi deploys with the previous release's component and image, and then updates. */
+/** A real OpenNebula that plain Pulumi deploys with an earlier release's component and image, and then updates. */
 export class UpgradedCloud {
   readonly password = "A-password-of-the-upgraded-cloud";
   private deployed: EngineProject | undefined;
   private previousImage = "";
   private readonly writers: Writers[] = [];
 
-  private constructor(private readonly name: string) {}
+  private constructor(
+    private readonly name: string,
+    private readonly release: string,
+    private readonly services: object,
+  ) {}
 
   /** Deploys the cloud for a suite, in the namespace `name`. */
-  static forSuite(name: string, config: Config | (() => Promise<Config>)): UpgradedCloud {
-    const cloud = new UpgradedCloud(name);
+  static forSuite(
+    name: string,
+    release: string,
+    config: Config | (() => Promise<Config>),
+    services: object = coreServices,
+  ): UpgradedCloud {
+    const cloud = new UpgradedCloud(name, release, services);
     before(async function () {
       if (getConfiguredRepository() === undefined) {
         skipBecause(this, "the stub oned neither replicates nor uses a database client library");
@@ -45,7 +54,7 @@ export class UpgradedCloud {
     await this.project.configure(await getTestImageConfig());
   }
 
-  /** Selects the previous release's image for the next update. */
+  /** Selects the earlier release's image for the next update. */
   usePreviousImage(): Promise<void> {
     return this.project.configure({ "image.reference": this.previousImage });
   }
@@ -75,14 +84,14 @@ export class UpgradedCloud {
   }
 
   private async deploy(config: Config): Promise<void> {
-    this.previousImage = (await buildImageOfCommit()).reference;
+    this.previousImage = (await buildImageOfCommit(this.release)).reference;
     const image = { "image.reference": this.previousImage };
     const project = await EngineProject.withFrontEnd(this.name, image);
     this.deployed = project;
-    project.installSources(await compileCommit(previousRelease));
+    project.installSources(await compileCommit(this.release));
     await project.configureSecret("credentials.oneadminPassword", this.password);
     await project.configure({ "storage.datastores.accessMode": "ReadWriteMany", ...config });
-    project.setInput("services", { ...lowCpuServices, ...coreServices });
+    project.setInput("services", { ...lowCpuServices, ...this.services });
     project.setInput("settings", [...quickStart, ...slowProbes(60, "STATE_VM", "EXEC_VM")]);
     await project.stack.up();
   }

@@ -9,6 +9,7 @@ import { UpgradedCloud } from "../../../support/engine/upgradedCloud";
 import { MonitoringProxy } from "../../../support/hosts/monitoringProxy";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import { eventually } from "../../../support/image/docker";
+import { releaseWithoutTls } from "../../../support/image/release";
 import { execInPod, forceDeletePod, kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { useTools } from "../../../support/mocha/tools";
@@ -26,7 +27,7 @@ const name = "release-upgrade";
 const maxPauseSeconds = 15;
 
 // The tests share one deployment and run in order.
-describe("An upgrade of three replicas and their hosts from the previous release", function () {
+describe("An upgrade of three replicas and their hosts from a release without TLS", function () {
   this.timeout(1_800_000);
   useTools("tcpdump");
   const traffic = new ReplicationTraffic(name);
@@ -48,7 +49,10 @@ describe("An upgrade of three replicas and their hosts from the previous release
     absent = await addServer(remains, 2, createDatastoreDirectory());
   });
 
-  const cloud = UpgradedCloud.forSuite(name, { replicas: "3", encryptMonitoring: "true" });
+  const cloud = UpgradedCloud.forSuite(name, releaseWithoutTls, {
+    replicas: "3",
+    encryptMonitoring: "true",
+  });
 
   before(async () => {
     const [first, second, third] = listServers() as [KvmHost, KvmHost, KvmHost];

@@ -1,0 +1,117 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { median, quantile } from "simple-statistics";
+import { lowCpuServices } from "../support/cluster/replicaSettings";
+import { type PortName, portNames, RealClient, Strangers } from "../support/cluster/strangers";
+import { TestFrontEnd } from "../support/cluster/testFrontEnd";
+import { buildImageOfCommit } from "../support/image/testImage";
+import { Cleanup } from "../support/mocha/cleanup";
+import { formatFigure, measureRounds, measureSeconds, repeat } from "./figure";
+import { measureLoad } from "./load";
+import type { Benchmark } from "./run";
+
+/** What the gates cost beside the previous release's image, and real clients' latency while strangers hold connections. */
+export const part: Benchmark = { runs: 3, measure };
+
+const strangersPerPort = 2000;
+/** Outlasts the strangers' first timeouts, so that it includes their reconnections. */
+const sampleSeconds = 45;
+
+type Latencies = Record<PortName, number>;
+
+async function measure(runs: number): Promise<readonly string[]> {
+  const remains = new Cleanup();
+  const deploy = async (image?: { reference: string }) => {
+    const frontEnd = await TestFrontEnd.deploy({
+      services: lowCpuServices,
+      ...(image && { image }),
+    });
+    remains.add(() => frontEnd.remove());
+    return frontEnd;
+  };
+  try {
+    const previous = await deploy({ reference: (await buildImageOfCommit()).reference });
+    const current = await deploy();
+    // FireEdge releases the memory of its start after about a minute.
+    await sleep(90_000);
+    const lines = await compareImages(runs, current, previous);
+    await previous.remove();
+    return [...lines, ...(await compareLoads(runs, current))];
+  } finally {
+    await remains.run();
+  }
+}
+
+async function measureCall(client: RealClient, name: PortName): Promise<number> {
+  return 1000 * (await measureSeconds(() => client.call(name)));
+}
+
+async function compareImages(
+  runs: number,
+  current: TestFrontEnd,
+  previous: TestFrontEnd,
+): Promise<string[]> {
+  const compare = async (
+    unit: string,
+    name: string,
+    sample: (frontEnd: TestFrontEnd) => Promise<number>,
+  ) => {
+    const { now, before } = await measureRounds(runs * 3, {
+      now: () => sample(current),
+      before: () => sample(previous),
+    });
+    return formatFigure(unit, [name, now], ["the previous release's image", before]);
+  };
+  const measureMedian = (name: PortName) => async (frontEnd: TestFrontEnd) => {
+    const client = new RealClient(frontEnd);
+    return median(await repeat(300, () => measureCall(client, name)));
+  };
+  return [
+    await compare("ms", "median of an XML-RPC call", measureMedian("oned")),
+    await compare("ms", "median of a gRPC call", measureMedian("grpc")),
+    await compare(
+      "MB",
+      "memory of the pod",
+      async ({ namespace, pod }) => (await measureLoad(namespace, pod, 3)).megabytes,
+    ),
+  ];
+}
+
+/** Calls the ports in turn, and returns the 95th percentile of each. */
+async function sampleLatencies(client: RealClient): Promise<Latencies> {
+  const durations = new Map(portNames.map((name) => [name, [] as number[]]));
+  const end = Date.now() + sampleSeconds * 1000;
+  while (Date.now() < end) {
+    for (const [name, values] of durations) {
+      // A login to SSH or Sunstone starts processes, and takes as long as many of the other calls.
+      values.push(
+        ...(await repeat(["ssh", "fireedge"].includes(name) ? 1 : 5, () =>
+          measureCall(client, name),
+        )),
+      );
+    }
+  }
+  return Object.fromEntries(
+    [...durations].map(([name, values]) => [name, quantile(values, 0.95)]),
+  ) as Latencies;
+}
+
+async function compareLoads(runs: number, frontEnd: TestFrontEnd): Promise<string[]> {
+  const client = new RealClient(frontEnd);
+  const rounds = await repeat(runs, async () => {
+    const quiet = await sampleLatencies(client);
+    const strangers = await Strangers.start(frontEnd.address ?? "", strangersPerPort, false);
+    const loaded = await sampleLatencies(client).finally(() => strangers.stop());
+    await sleep(15_000);
+    return { quiet, loaded };
+  });
+  return portNames.map((name) =>
+    formatFigure(
+      "ms",
+      [
+        `95th percentile of ${name}, with ${strangersPerPort} strangers on each port`,
+        rounds.map(({ loaded }) => loaded[name]),
+      ],
+      ["without strangers", rounds.map(({ quiet }) => quiet[name])],
+    ),
+  );
+}
