@@ -21,7 +21,8 @@ store_vm_lines() (
   [[ -e $VM_LOG_SPOOL.batch || ! -s $VM_LOG_SPOOL ]] || mv "$VM_LOG_SPOOL" "$VM_LOG_SPOOL.batch" || exit
   [[ -e $VM_LOG_SPOOL.batch ]] || exit 0
   mkdir -p "$VM_LOGS" && cd "$VM_LOGS" || exit
-  files=$(LC_ALL=C awk 'match($0, /\[VM [0-9]+\]/) {
+  # oned's threads log without a lock. A line with a second timestamp can contain a message about another user's object.
+  files=$(LC_ALL=C awk '!/:[0-9][0-9] 2[0-9][0-9][0-9].*:[0-9][0-9] 2[0-9][0-9][0-9]/ && match($0, /\[VM [0-9]+\]/) {
     file = substr($0, RSTART + 4, RLENGTH - 5) ".log"
     if (file != last) close(last)
     print substr($0, 1, 4096) >>(last = file)

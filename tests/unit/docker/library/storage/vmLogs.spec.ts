@@ -19,6 +19,13 @@ describe("The logs of VMs", () => {
     expect(await run("print_vm_log 7; print_vm_log 8", own + forged + own)).to.equal(own + own);
   });
 
+  it("omit a line into which another thread of oned has written", async () => {
+    const own = formatLine(7, "own");
+    expect(
+      await run("print_vm_log 7", own + formatLine(7, formatLine(8, "other").trim())),
+    ).to.equal(own);
+  });
+
   it("keep the newest whole lines within 128 KiB", async () => {
     const lines = Array.from({ length: 200 }, (_, number) =>
       formatLine(1, String(number).padEnd(1000, "x")),
