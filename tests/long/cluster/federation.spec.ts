@@ -1,14 +1,16 @@
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../index";
-import { coreServices, lowCpuServices } from "../../support/cluster/replicaSettings";
+import { lowCpuServices } from "../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import { eventually } from "../../support/image/docker";
 import { getTestImage } from "../../support/image/testImage";
 import { kubectl } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
 import { skipBecause } from "../../support/mocha/skip";
+import { buildConsoleScript } from "../../support/servers/sunstone";
 
-const services = { ...lowCpuServices, ...coreServices };
+const off = { enabled: false };
+const services = { ...lowCpuServices, hem: off, oneflow: off };
 const masterArgs: Partial<OpenNebulaArgs> = { services, federation: { mode: "master" } };
 
 const getUrl = ({ namespace }: TestFrontEnd) => `http://one.${namespace}.svc:2633/RPC2`;
@@ -71,6 +73,30 @@ describe("A federation of two zones", function () {
     await createUser(zone, "carol");
     expect(await listUsers(master)).to.include("carol");
     await waitForUser(zone, "carol");
+  });
+
+  it("opens the console of the zone's VM through the master's Sunstone", async () => {
+    // The zone's own SSH server plays the guest's.
+    await zone.run(`set -e
+      printf '%s\\n' NAME=guests VN_MAD=dummy BRIDGE=guests 'AR=[TYPE=IP4,IP=${zone.address},SIZE=1]' | onevnet create
+      timeout 60 sh -c 'until onevnet list | grep -q rdy; do sleep 1; done'
+      printf '%s\\n' CPU=1 MEMORY=32 'NIC=[NETWORK=guests,SSH=YES]' 'CONTEXT=[USERNAME=guest,PASSWORD=wrong]' | onevm create --hold
+      onevm chown 0 alice users`);
+    const runInSunstone = (script: string) => master.run(script, master.pod, "fireedge");
+    const requestToken = async (user: string) => {
+      const answer = await runInSunstone(`api=http://127.0.0.1:2616/fireedge/api
+        curl -fsS -o /dev/null -c /tmp/cookies -d user=${user} -d token=Password-of-${user} $api/auth
+        curl -sS -b /tmp/cookies "$api/vm/0/guacamole/ssh?zone=100"`);
+      return (JSON.parse(answer) as { data: string }).data;
+    };
+    expect(await requestToken("bob")).to.contain("Not authorized");
+    const query = `zone=100&token=${await requestToken("alice")}`;
+    expect(await runInSunstone(buildConsoleScript(`external-guacamole?${query}`))).to.match(
+      /^5\.ready/,
+    );
+    expect(await runInSunstone(buildConsoleScript(`guacamole?${query}`))).to.contain(
+      "is for zone 100",
+    );
   });
 
   it("starts the zone and accepts its users while the master is down", async () => {

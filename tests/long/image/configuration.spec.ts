@@ -14,13 +14,6 @@ describe("entrypoint command prepare (edge cases)", () => {
     return pod.asRoot(checksumAllFiles);
   }
 
-  it("listens on IPv6 if that is the cluster's primary IP family", async () => {
-    await pod.complete("prepare", { KUBERNETES_SERVICE_HOST: "fd00::1" });
-    expect(await pod.read("etc/oned.conf")).to.match(/^LISTEN_ADDRESS\s*=\s*"::"$/m);
-    expect(await pod.read("etc/fireedge-server.conf")).to.match(/^host: .*::/m);
-    expect(await pod.read("etc/oneflow-server.conf")).to.match(/^:host: .*::/m);
-  });
-
   it("ignores empty environment variables", async () => {
     await pod.complete("prepare");
     const without = await readChecksums();

@@ -17,7 +17,7 @@ describe("replica of a highly available front-end", () => {
     expect(
       configuration,
       "blocked client calls can't use up the connections that replicas need",
-    ).to.match(/^MAX_CONN\s*=\s*"?100"?$/m);
+    ).to.match(/^MAX_CONN\s*=\s*"?400"?$/m);
     await pod.complete("prepare", buildReplicaEnvironment(2));
     const thirdConfiguration = await pod.read("etc/oned.conf");
     expect(
@@ -51,11 +51,11 @@ describe("replica of a highly available front-end", () => {
     const guacd = await pod.start("guacd", second, "no");
     expect(await isHealthy(), "an idle service on a follower is healthy").to.equal(true);
     expect((await guacd.run("nc", "-z", "127.0.0.1", "4823")).code).not.to.equal(0);
-    await pod.asRoot(": >/pod/run/one/leader");
+    await pod.asRoot(": >/pod/run/one/public/leader");
     await eventually("guacd listens", async () => {
       return (await guacd.run("nc", "-z", "127.0.0.1", "4823")).code === 0;
     });
-    await pod.asRoot("rm /pod/run/one/leader");
+    await pod.asRoot("rm /pod/run/one/public/leader");
     await eventually("guacd has stopped", async () => {
       return (await guacd.run("nc", "-z", "127.0.0.1", "4823")).code !== 0;
     });

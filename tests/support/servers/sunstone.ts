@@ -16,6 +16,14 @@ export async function logIn(
   return page;
 }
 
+/** Builds a script for FireEdge's container that opens a console at a path below /fireedge, and prints the first message. */
+export function buildConsoleScript(path: string): string {
+  return `cd /usr/lib/one/fireedge && node -e '
+    const WebSocket = require(require.resolve("ws", { paths: [require.resolve("opennebula-guacamole")] }));
+    new WebSocket("ws://127.0.0.1:2616/fireedge/${path}", "guacamole")
+      .on("message", (message) => process.stdout.write(String(message), () => process.exit()));'`;
+}
+
 const clickButton = (page: Page, name: string) => page.getByRole("button", { name }).click();
 
 /** Opens the list of a kind of object, such as "vm", and selects one by its name. */

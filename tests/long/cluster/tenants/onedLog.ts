@@ -55,6 +55,11 @@ export class OnedLog {
   private parse(line: string): LoggedCall[] {
     const [, number, id, method, result] =
       /Req:(\d+) (?:UID:(\S*) )?(\S+)(?: result (\w+))?/.exec(line) ?? [];
+    // oned's threads log without a lock, and now and then mix two entries.
+    if (/Req:.*Req:|:\d\d 2\d{3}.*:\d\d 2\d{3}/.test(line)) {
+      this.lastCall = "";
+      return [];
+    }
     // The first entry spans several lines if a parameter does.
     if (method !== undefined) this.lastCall = `${number} ${method}`;
     if (line.includes(" session serveradmin:")) this.pending.add(this.lastCall);

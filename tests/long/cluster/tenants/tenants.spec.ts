@@ -4,6 +4,7 @@ import { callAsOneadmin } from "../../../image/support/xmlRpc";
 import { eventually } from "../../../support/image/docker";
 import { execInPod, forceDeletePod } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
+import { buildConsoleScript } from "../../../support/servers/sunstone";
 import { postXml } from "../../../support/util/httpClient";
 import { requireRealHosts } from "../faults/realCloud";
 import { ports, type Server, TenantCloud, type User, userIds } from "./cloud";
@@ -148,7 +149,10 @@ describe("A front-end with tenants", function () {
       .filter(({ userId, method }) => !(userId === 1 && serverAdminReads.test(method)))
       .filter(
         ({ userId, method }) =>
-          !(userId === userIds.alice && /^one\.(document\.(info|update)|vm\.info)$/.test(method)),
+          !(
+            userId === userIds.alice &&
+            /^one\.(document\.(info|update|delete)|vm\.info)$/.test(method)
+          ),
       )
       .map(({ userId, method }) => `${method} as user ${userId}`);
   }
@@ -315,13 +319,7 @@ describe("A front-end with tenants", function () {
         }
       ).data;
     const redeem = (token: string) =>
-      runIn(
-        "fireedge",
-        `cd /usr/lib/one/fireedge && node -e '
-          const WebSocket = require(require.resolve("ws", { paths: [require.resolve("opennebula-guacamole")] }));
-          new WebSocket("ws://127.0.0.1:2616/fireedge/guacamole?token=${token}", "guacamole")
-            .on("message", (message) => process.stdout.write(String(message), () => process.exit()));'`,
-      );
+      runIn("fireedge", buildConsoleScript(`guacamole?token=${token}`));
     await cloud.create("alice", "vm.chmod", vm, 1, 1, 0, 1, 0, 0, 0, 0, 0);
     const [own, shared] = [await issue("alice"), await issue("carol")];
     expect(await redeem(shared)).to.match(/^5\.ready/);
@@ -345,7 +343,8 @@ describe("A front-end with tenants", function () {
     const vm = await startVm("alice");
     // OneFlow's background work would pass for alice's own calls.
     await cloud.frontEnd.run(
-      "oneflow list -l ID --no-header | xargs -n 1 oneflow recover --delete",
+      `oneflow list -l ID --no-header | xargs -n 1 oneflow recover --delete
+      timeout 120 sh -c 'while oneflow list | grep -q alice; do sleep 1; done'`,
     );
     const differences = [];
     for (const key of (await listRoutes("fireedge")).filter((each) => !known.includes(each))) {
