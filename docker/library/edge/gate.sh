@@ -35,18 +35,20 @@ listen $1-relay
 RELAY
 }
 
-# print_credential_rules CREDENTIAL SUCCESS: a credential is known once the daemon has accepted it from the same address. The table
-# has only a hash.
+# print_credential_rules CREDENTIAL SUCCESS [BODY_BYTES]: a credential is known once the daemon has accepted it from the same
+# address. The table has only a hash.
 print_credential_rules() {
   cat <<RULES
   stick-table type binary len 32 size 20k expire 24h store gpt0
   http-request set-var(txn.secret) "$1"
   http-request set-var-fmt(txn.address) %ci
   http-request set-var(txn.credential) var(txn.secret),concat(@,txn.address),sha2 if { var(txn.secret),length gt 0 }
-  acl known var(txn.credential),table_gpt0 eq 1
+  http-request set-var(txn.known) var(txn.credential),table_gpt0
+  acl known var(txn.known) -m int eq 1
   acl success $2
-  http-response track-sc0 var(txn.credential) if success
-  http-response sc-set-gpt0(0) 1 if success
+  ${3:+http-response wait-for-body time 10s at-least $3 unless known}
+  http-response track-sc0 var(txn.credential) if !known success
+  http-response sc-set-gpt0(0) 1 if !known success
 RULES
 }
 
@@ -56,9 +58,8 @@ print_login_log() {
   log stdout format raw local0 notice
   no option dontlog-normal
   log-format "%fp %ts %ci logged in as %[var(txn.secret),field(1,:),bytes(0,128),json]"
-  http-request set-var(txn.new) int(1) unless known
   http-response set-log-level silent
-  http-response set-log-level notice if success { var(txn.new) -m found }
+  http-response set-log-level notice if !known success
 RULES
 }
 
@@ -78,15 +79,14 @@ print_gate() {
   case $protocol in
   xml-rpc)
     server=$TMPDIR/relay.sock
-    echo '  http-response wait-for-body time 10s at-least 256'
     # The session is the first value.
     print_credential_rules "req.body,bytes(0,2048),regsub('(?s)^.*?<value>[[:space:]]*(<string>)?',''),field(1,<)" \
-      'res.body,bytes(0,256) -m reg <params>\s*<param>\s*<value>\s*<array>\s*<data>\s*<value>\s*<boolean>1<'
+      'res.body,bytes(0,256) -m reg <params>\s*<param>\s*<value>\s*<array>\s*<data>\s*<value>\s*<boolean>1<' 256
     print_login_log
     # oned closes its connections after each call. Clients of the TLS proxy keep theirs, and so need only one handshake.
     echo '  option http-server-close'
     echo '  http-response set-header Keep-Alive timeout=25'
-    echo "  http-response set-header Connection close unless success { dst $GATE_ADDRESS }"
+    echo "  http-response set-header Connection close if !{ dst $GATE_ADDRESS } || !known !success"
     ;;
   grpc)
     # The session is the first field after the message's header. A failure has its status among the headers.
@@ -119,6 +119,8 @@ print_gate_configuration() {
   timeout queue 20s
   timeout server 1h
   retries 0
+  option tcp-smart-accept
+  option tcp-smart-connect
 CONFIGURATION
   for each; do
     IFS=/ read -r port protocol known <<<"$each"
