@@ -1,11 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { median, quantile } from "simple-statistics";
+import { callAsOneadmin, type RpcValue } from "../image/support/xmlRpc";
 import { lowCpuServices } from "../support/cluster/replicaSettings";
 import { type PortName, portNames, RealClient, Strangers } from "../support/cluster/strangers";
 import { TestFrontEnd } from "../support/cluster/testFrontEnd";
 import { buildImageOfCommit } from "../support/image/testImage";
 import { Cleanup } from "../support/mocha/cleanup";
-import { formatFigure, measureRounds, measureSeconds, repeat } from "./figure";
+import { requireInitialized } from "../support/mocha/requireInitialized";
+import { formatFigure, measureSeconds, repeat } from "./figure";
 import { measureLoad } from "./load";
 import type { Benchmark } from "./run";
 
@@ -33,7 +35,7 @@ async function measure(runs: number): Promise<readonly string[]> {
     const current = await deploy();
     // FireEdge releases the memory of its start after about a minute.
     await sleep(90_000);
-    const lines = await compareImages(runs, current, previous);
+    const lines = await compareImages(runs, [current, previous]);
     await previous.remove();
     return [...lines, ...(await compareLoads(runs, current))];
   } finally {
@@ -45,34 +47,47 @@ async function measureCall(client: RealClient, name: PortName): Promise<number> 
   return 1000 * (await measureSeconds(() => client.call(name)));
 }
 
-async function compareImages(
-  runs: number,
-  current: TestFrontEnd,
-  previous: TestFrontEnd,
-): Promise<string[]> {
+async function compareImages(runs: number, frontEnds: readonly TestFrontEnd[]): Promise<string[]> {
   const compare = async (
     unit: string,
     name: string,
-    sample: (frontEnd: TestFrontEnd) => Promise<number>,
+    samples: number,
+    sample: (index: number) => Promise<number>,
   ) => {
-    const { now, before } = await measureRounds(runs * 3, {
-      now: () => sample(current),
-      before: () => sample(previous),
+    const rounds = await repeat(runs * 3, async () => {
+      // The images alternate with every sample, because the server's speed drifts by more than their difference.
+      const pairs = await repeat(samples, async () => [await sample(0), await sample(1)] as const);
+      return [
+        median(pairs.map(([now]) => now)),
+        median(pairs.map(([, before]) => before)),
+      ] as const;
     });
-    return formatFigure(unit, [name, now], ["the previous release's image", before]);
+    return formatFigure(
+      unit,
+      [name, rounds.map(([now]) => now)],
+      ["the previous release's image", rounds.map(([, before]) => before)],
+    );
   };
-  const measureMedian = (name: PortName) => async (frontEnd: TestFrontEnd) => {
-    const client = new RealClient(frontEnd);
-    return median(await repeat(300, () => measureCall(client, name)));
+  const clients = frontEnds.map((frontEnd) => new RealClient(frontEnd));
+  const call = (name: PortName) => (index: number) =>
+    measureCall(requireInitialized(clients[index]), name);
+  const readMemory = async (index: number) => {
+    const { namespace, pod } = requireInitialized(frontEnds[index]);
+    return (await measureLoad(namespace, pod, 1)).megabytes;
   };
+  const callOned =
+    (method: string, ...values: RpcValue[]) =>
+    async (index: number) =>
+      1000 *
+      (await measureSeconds(() =>
+        callAsOneadmin(requireInitialized(frontEnds[index]), method, ...values),
+      ));
   return [
-    await compare("ms", "median of an XML-RPC call", measureMedian("oned")),
-    await compare("ms", "median of a gRPC call", measureMedian("grpc")),
-    await compare(
-      "MB",
-      "memory of the pod",
-      async ({ namespace, pod }) => (await measureLoad(namespace, pod, 3)).megabytes,
-    ),
+    await compare("MB", "memory of the pod", 1, readMemory),
+    await compare("ms", "show a user, by XML-RPC", 300, call("oned")),
+    await compare("ms", "show the version, by gRPC", 300, call("grpc")),
+    await compare("ms", "create a VM", 40, callOned("vm.allocate", "CPU=1\nMEMORY=64", true)),
+    await compare("ms", "list the newest 100 VMs", 100, callOned("vmpool.info", -2, 0, -100, -1)),
   ];
 }
 
