@@ -20,7 +20,8 @@ write_fireedge_key() {
   fi
   printf %s "${key^^}" | write_secret "$file"
   mkdir -p "${record%/*}"
-  write_secret "$record" <<<"$wanted $(sha256sum <"$file")"
+  hash=$(sha256sum <"$file")
+  write_secret "$record" <<<"$wanted $hash"
 }
 
 # derive_federation_key GENERATION: zones redeem each other's console tokens, and oneadmin's password is the secret that they share.

@@ -25,6 +25,7 @@ start_behind_gate() {
 }
 
 # start_server [PROGRAM]: OpenNebula's server with the name of the role
+# shellcheck disable=SC2120
 start_server() {
   [[ -e /usr/lib/one/$ROLE/$ROLE-server.rb ]] ||
     stop "the image doesn't include the package for this service. Build the image with --build-arg OPENNEBULA_ROLES=$ROLE."

@@ -2,6 +2,7 @@
 # The logs of VMs, for Sunstone. They are beside the datastores, which all replicas share. oned only appends to a local spool file,
 # so that an unresponsive volume can't block its logging.
 
+# shellcheck disable=SC2034
 readonly VM_LINE='^[^[]*\[VM [0-9]*\]\[Z[0-9]*\]' VM_LOG_SPOOL=/run/one/vm-lines VM_LOGS=$HOME/datastores/.vm-logs
 # A VM's log is cut to its newer half at the first size. Beyond the second, the logs that changed least recently are deleted.
 readonly VM_LOG_BYTES=131072 VM_LOGS_BYTES=${OPENNEBULA_VM_LOGS_BYTES:-268435456}

@@ -9,7 +9,13 @@ import {
   replicaTestArgs,
   waitForLeaderPod,
 } from "../../support/cluster/replicaSettings";
-import { portNames, publishedPorts, RealClient, Strangers } from "../../support/cluster/strangers";
+import {
+  portNames,
+  publishedPorts,
+  RealClient,
+  Strangers,
+  takesTls,
+} from "../../support/cluster/strangers";
 import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import { getWorkstationAddress } from "../../support/hosts/testbed";
 import { eventually } from "../../support/image/docker";
