@@ -8,7 +8,7 @@ readonly GATE_ADDRESS=127.0.0.2
 # Per port. Further clients wait in the kernel's queue.
 readonly GATE_CONNECTIONS=8192
 
-# print_common_configuration THREADS [GLOBAL_LINE...]: ends in the section `defaults`. An upgraded connection may be silent for a
+# print_common_configuration THREADS [GLOBAL_LINE...]: its last section is `defaults`. An upgraded connection may be idle for a
 # day, and TCP finds lost clients within two minutes. The exporter gets a datagram for each failed connection: metrics/refusals.rb.
 print_common_configuration() {
   printf 'global\n  nbthread %s\n' "$1"

@@ -23,7 +23,7 @@ export interface Route {
   readonly needs?: Call;
   /** It answers without a login. */
   readonly isPublic?: boolean;
-  /** It succeeds for nobody in this cloud, for the reason in the table. */
+  /** It fails for every user in this cloud, for the reason in the table. */
   readonly fails?: boolean;
   /** It would call a server outside the test, or end the session, so it is only called without a login. */
   readonly isSkipped?: boolean;

@@ -169,7 +169,9 @@ describe("A front-end with tenants", function () {
       if (status < 300 !== (isAllowed && !route.fails)) {
         problems.push(`status ${status}, ${text.slice(0, 200)}`);
       }
-      differences.push(...problems.map((problem) => `${key} as ${user ?? "nobody"}: ${problem}`));
+      differences.push(
+        ...problems.map((problem) => `${key} as ${user ?? "anonymous"}: ${problem}`),
+      );
     }
     if (route.deletes) await renewService();
     else if (route.id === objects.service || key.includes("/role/")) {
@@ -359,7 +361,8 @@ describe("A front-end with tenants", function () {
           ({ method, userId, ok }) =>
             ok && method === findMethod(key) && user !== undefined && userId === userIds[user],
         );
-        if (status < 300 !== isAllowed) problems.push(`status ${status} for ${user ?? "nobody"}`);
+        if (status < 300 !== isAllowed)
+          problems.push(`status ${status} for ${user ?? "anonymous"}`);
       }
       differences.push(...problems.map((problem) => `${key}: ${problem}`));
     }
