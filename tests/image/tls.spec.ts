@@ -150,15 +150,20 @@ describe("TLS termination", () => {
   it("reloads a renewed certificate without dropping connections", async () => {
     const previous = await readSerial();
     const socket = await handshake(12474);
+    const sendRequest = async (): Promise<string> => {
+      socket.write("HEAD / HTTP/1.1\r\nHost: localhost\r\n\r\n");
+      return String(await once(socket, "data"));
+    };
+    // The gate waits 10 seconds for the first request, and 30 for the next.
+    await sendRequest();
     await issueCertificate();
     const hasChanged = async (): Promise<boolean> => !["", previous].includes(await readSerial());
     await eventually("the new certificate is served", hasChanged, 10);
     const isLogged = async (): Promise<boolean> =>
       (await tls.log()).includes("reloaded the certificate: serial=");
     await eventually("the reload is logged", isLogged, 10);
-    socket.write("GET / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
-    const [response] = (await once(socket, "data")) as [Buffer];
-    expect(response.toString()).to.match(/^HTTP\/1\.1 401/);
+    expect(await sendRequest()).to.match(/^HTTP\/1\.1 401/);
+    socket.destroy();
   });
 
   it("keeps the previous certificate if the new key doesn't match", async () => {

@@ -361,8 +361,7 @@ describe("A front-end with tenants", function () {
           ({ method, userId, ok }) =>
             ok && method === findMethod(key) && user !== undefined && userId === userIds[user],
         );
-        if (status < 300 !== isAllowed)
-          problems.push(`status ${status} for ${user ?? "anonymous"}`);
+        if (status < 300 !== isAllowed) problems.push(`${user ?? "anonymous"} got ${status}`);
       }
       differences.push(...problems.map((problem) => `${key}: ${problem}`));
     }
