@@ -18,6 +18,7 @@ export class OnedLog {
   private readonly lines: string[] = [];
   private readonly pending = new Set<string>();
   private lastCall = "";
+  private mixedLines = 0;
   private marker = 900_000;
 
   constructor(private readonly frontEnd: TestFrontEnd) {
@@ -33,6 +34,15 @@ export class OnedLog {
     await this.drain();
     const result = await work();
     return [result, await this.drain()];
+  }
+
+  /** Like `record`, but repeats `work` while oned has mixed entries of its log, which hides their calls. */
+  async recordLegibly<T>(work: () => Promise<T>): Promise<[T, LoggedCall[]]> {
+    for (let attempt = 1; ; attempt++) {
+      const before = this.mixedLines;
+      const recorded = await this.record(work);
+      if (this.mixedLines === before || attempt === 5) return recorded;
+    }
   }
 
   async stop(): Promise<void> {
@@ -58,6 +68,7 @@ export class OnedLog {
     // oned's threads log without a lock, and now and then mix two entries.
     if (/Req:.*Req:|:\d\d 2\d{3}.*:\d\d 2\d{3}/.test(line)) {
       this.lastCall = "";
+      this.mixedLines += 1;
       return [];
     }
     // The first entry spans several lines if a parameter does.

@@ -351,7 +351,7 @@ describe("A front-end with tenants", function () {
     const differences = [];
     for (const key of (await listRoutes("fireedge")).filter((each) => !known.includes(each))) {
       const id = key.includes(" /vm/") ? vm : 0;
-      const [answers, calls] = await log.record(() =>
+      const [answers, calls] = await log.recordLegibly(() =>
         Promise.all(users.map((user) => send(user, "fireedge", key, { id }))),
       );
       const problems = listForeignCalls(calls, ...users);
