@@ -113,9 +113,11 @@ function pickDeclared(live: Json | undefined, declared: Json | undefined): Json 
   }
   if (!Array.isArray(live) || !Array.isArray(declared)) return live;
   return live.map((item, i) => {
-    const name = asObject(item)["name"];
+    // A container can mount one volume several times.
+    const key = "mountPath" in asObject(item) ? "mountPath" : "name";
+    const id = asObject(item)[key];
     const other =
-      name === undefined ? declared[i] : declared.find((entry) => asObject(entry)["name"] === name);
+      id === undefined ? declared[i] : declared.find((entry) => asObject(entry)[key] === id);
     return other === undefined ? item : (pickDeclared(item, other) ?? null);
   });
 }
