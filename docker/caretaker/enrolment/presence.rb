@@ -1,4 +1,5 @@
 require_relative '../runtime/command'
+require_relative 'architecture'
 require_relative 'confinement'
 require_relative 'former_keys'
 require_relative 'numbers'
@@ -92,6 +93,11 @@ module Enrolment
       @answers.select { |_, answer| answer.success? }.transform_values { |answer| Confinement.find_gap(answer.out) }.compact
     end
 
+    # Returns, by host name, what doesn't work on that host because of its CPU architecture.
+    def architecture_mismatches
+      @answers.select { |_, answer| answer.success? }.transform_values { |answer| Architecture.find_mismatch(answer.out) }.compact
+    end
+
     # Version such as 7.4.0; nil if the package isn't installed.
     def version(name)
       answer = @answers[name]
@@ -113,7 +119,7 @@ module Enrolment
     # One that was away while the front-end's key changed gets the present one by a former one.
     def ask(name, tries)
       # `echo` ends the line with the package version, because the other facts must each start a line.
-      look = -> { Command.ssh(name, "#{VERSION}; echo; #{PackageSource::PROBE}; #{LEASE}; #{Numbers::LOOK}; #{Confinement::PROBE}", tries: tries) }
+      look = -> { Command.ssh(name, "#{VERSION}; echo; #{PackageSource::PROBE}; #{LEASE}; #{Numbers::LOOK}; #{Architecture::PROBE}; #{Confinement::PROBE}", tries: tries) }
       answer = look.call
       answer.refused? && FormerKeys.bring(name) ? look.call : answer
     end

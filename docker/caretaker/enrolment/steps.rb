@@ -30,7 +30,7 @@ module Enrolment
 
     # Advice for new hosts that don't let oneadmin in, and reasons why others get their changes later, by name.
     def_delegators :@presence, :waiting, :missed
-    def_delegator :@presence, :confinement_gaps
+    def_delegators :@presence, :confinement_gaps, :architecture_mismatches
 
     def initialize(plan)
       @plan, @presence = plan, Presence.new(plan)

@@ -65,7 +65,7 @@ module Enrolment
       end
       remember(steps.away)
       steps.waiting.except(*steps.failures.keys).each { |name, reason| Report.waiting(name, reason) }
-      steps.confinement_gaps.each { |name, gap| Report.warn(name, gap) }
+      [*steps.confinement_gaps, *steps.architecture_mismatches].each { |name, text| Report.warn(name, text) }
       [report(steps.missed.except(*steps.failures.keys), @plan.strict?), report(steps.failures, !@plan.warn_only?)].all?
     end
 
