@@ -97,8 +97,11 @@ config:
   settings:
     description: "Additional changes to OpenNebula's configuration files, applied in order after the component's changes. Members: file, path, value, action, secret."
     default: []
+  configFiles:
+    description: "Files and directories to add to /etc/one, such as a Sunstone view. `settings` can then edit them. Members: path, content, directory, secret, existingConfigMap, existingSecret, key, executable. Empty: only the packaged files."
+    default: []
   remotes:
-    description: 'Custom drivers, hooks and probes, or overrides of packaged ones such as "tm/shared/clone". Members: path, content, secret, existingConfigMap, existingSecret, key, executable. Empty: only the packaged files.'
+    description: 'Custom drivers, hooks and probes with their configuration files, or overrides of packaged ones such as "tm/shared/clone". Members: path, content, directory, secret, existingConfigMap, existingSecret, key, executable. Empty: only the packaged files.'
     default: []
   enrolment:
     description: "How `up` sets up and enrolls `hypervisors`. Members: onFailure, timeoutSeconds, preflight, login, updatesAtOnce, packageRepository, packageKey. Empty: `up` fails if a host isn't monitored within 300 seconds."
@@ -111,6 +114,9 @@ config:
     default: false
   containerLimits:
     description: "Resource limits for every container that doesn't set its own, including Jobs and the bundled database. Empty: none."
+    default: {}
+  pod:
+    description: "Additional volumes, variables, sidecars and annotations of the front-end's pods. Members: volumes, env, sidecars, annotations. Empty: none."
     default: {}
   scheduling:
     description: "Scheduling constraints for the pods. Members: nodeSelector, tolerations, affinity, priorityClassName. Empty: any node."

@@ -27,6 +27,14 @@ export {
   type Services,
 } from "./components/daemons";
 export type { BundledDatabase, Database } from "./components/database";
+export type {
+  ExtraVariable,
+  ExtraVolume,
+  NfsExport,
+  PodExtras,
+  Sidecar,
+  SidecarMount,
+} from "./components/extras";
 export { type Federation, FederationMode } from "./components/federation";
 export type {
   Enrolment,

@@ -4,6 +4,7 @@ import type { Setting } from "./configuration";
 import type { Credentials, KeyRotation } from "./credentials";
 import type { Services } from "./daemons";
 import type { Database } from "./database";
+import type { PodExtras } from "./extras";
 import type { Federation } from "./federation";
 import type { Enrolment, Hypervisor, Recovery } from "./hypervisors";
 import type { Image, PackageLogin } from "./image";
@@ -192,8 +193,13 @@ export interface OpenNebulaArgs {
    */
   settings?: Setting[];
   /**
-   * Custom drivers, hooks and probes, or overrides of packaged ones such as "tm/shared/clone". Default: only the
-   * packaged files. @group VMs and hosts
+   * Files and directories to add to /etc/one, such as a Sunstone view. `settings` can then edit them. Default: only the
+   * packaged files. @group OpenNebula services
+   */
+  configFiles?: RemotesFile[];
+  /**
+   * Custom drivers, hooks and probes with their configuration files, or overrides of packaged ones such as
+   * "tm/shared/clone". They are synced to the hosts. Default: only the packaged files. @group VMs and hosts
    */
   remotes?: RemotesFile[];
   /**
@@ -231,6 +237,8 @@ export interface OpenNebulaArgs {
    * request becomes its limit. Required in a namespace with a ResourceQuota on limits. Default: none. @group Kubernetes
    */
   containerLimits?: Record<string, string>;
+  /** Additional volumes, variables, sidecars and annotations of the front-end's pods. Default: none. @group Kubernetes */
+  pod?: PodExtras;
   /** Scheduling constraints for the pods. Default: any node. @group Kubernetes */
   scheduling?: Scheduling;
   /** Additional labels for all Kubernetes objects and pods. @group Kubernetes */

@@ -14,6 +14,7 @@ import {
   createWorkload,
 } from "./phases";
 import { showProgress } from "./progress";
+import { requireProviders } from "./providers";
 import { resolveSettings } from "./resolve";
 import { markSecretArgs } from "./secretArgs";
 import { Guards } from "./updateGuards";
@@ -79,6 +80,7 @@ export class OpenNebula extends pulumi.ComponentResource {
     const settings = resolveSettings(name, args);
     const guards = new Guards(settings);
     super(componentType, name, markSecretArgs(args), guards.addToOptions(opts));
+    requireProviders(this, settings);
     for (const warning of collectWarnings(settings)) void pulumi.log.warn(warning, this);
     showProgress(this);
 
@@ -86,7 +88,7 @@ export class OpenNebula extends pulumi.ComponentResource {
     const core = createCore(preflight);
     const identity = createIdentity(base, core);
     const restore = createRestoreSource(preflight, identity);
-    const features = createFeatures(base, identity, restore);
+    const features = createFeatures(base, preflight, identity, restore);
     const { ready, workload } = createWorkload(preflight, features);
     const frontEnd = createMaintenanceJobs(ready, workload);
     guards.finish(base.scope, workload.start);

@@ -14,21 +14,29 @@ import {
   withRetainedPasswords,
 } from "./backup";
 import { createReplicationResult } from "./backupReplication";
-import { createConfiguration } from "./configuration";
+import { createConfiguration, createPatch, listLogSettings } from "./configuration";
 import { createCredentials } from "./credentials";
 import { createDatabase, createDatabaseCheck, reportMigration } from "./database";
 import { listExternalServers } from "./externalServers";
+import {
+  buildDatastoreAccess,
+  buildExtrasPart,
+  buildPreflightExtras,
+  createDatastoreCheck,
+  guardDatastoreRemoval,
+  guardVolumeSources,
+} from "./extras";
 import { createFederation } from "./federation";
 import { createRecovery, enrollHypervisors, listFencingRoles } from "./hypervisors";
 import { createMigratorsLogin } from "./image";
 import { createInternetProxy } from "./internetProxy";
-import { createScope, labelNamespace, type Scope, withDependencies } from "./kubernetes";
-import { createLogin } from "./login";
+import { createScope, labelNamespace, type Scope, withDependencies, withHooks } from "./kubernetes";
+import { createLdapCaVolume, listLoginChanges } from "./login";
 import { createMetrics } from "./metrics";
 import { createNetwork } from "./network";
 import { buildTimeZonePart, createStartJob, createStatefulSet } from "./pod";
-import { createPreflight } from "./preflight";
-import { createRemotes } from "./remotes";
+import { createPreflight, preflightComponent } from "./preflight";
+import { createFiles } from "./remotes";
 import { createReplicas } from "./replicas";
 import type { Settings } from "./resolve";
 import { buildCostChanges, createShowback } from "./showback";
@@ -78,9 +86,34 @@ export function createBase(
 ): { base: BaseContext; preflight: PreflightContext } {
   const scope = guards.attach(component, createScope(component, settings, guards.cluster));
   const runtime = createRuntime(scope, settings, listFencingRoles(settings));
-  const afterPreflight = createPreflight(scope, runtime, settings, args);
-  const context = { settings, guards, runtime, volumes: createVolumes(scope, settings) };
+  const parts = [
+    ...Object.values(createConfigurationFiles(scope, settings, preflightComponent)),
+    buildTimeZonePart(settings),
+    buildPreflightExtras(settings.pod, runtime),
+  ];
+  const hooks = guardVolumeSources(scope, settings);
+  const afterPreflight = createPreflight(scope, runtime, settings, { args, parts, hooks });
+  const volumes = createVolumes(scope, settings, buildDatastoreAccess(settings.pod).volumeMounts);
+  const context = { settings, guards, runtime, volumes };
   return { base: { ...context, scope }, preflight: { ...context, afterPreflight } };
+}
+
+/**
+ * Creates the objects with OpenNebula's settings and files. The preflight pod tests copies, so that the front-end's own
+ * objects never change in a failed update, and reverting the input restarts nothing.
+ */
+function createConfigurationFiles(scope: Scope, settings: Settings, component?: string) {
+  const changes = [
+    ...listLoginChanges(settings.login),
+    ...buildCostChanges(settings.showback.costs),
+    ...settings.configurationChanges,
+    ...listLogSettings(settings),
+  ];
+  return {
+    patch: createPatch(scope, changes, component),
+    remotes: createFiles(scope, "remotes", settings.remotes, component),
+    configFiles: createFiles(scope, "configFiles", settings.configFiles, component),
+  };
 }
 
 /** Creates the database and the Services. */
@@ -106,32 +139,37 @@ export function createRestoreSource(context: PreflightContext, identity: Identit
 }
 
 /** Creates the credentials, the configuration and the optional features. A disabled feature adds nothing to the pod. */
-export function createFeatures(context: BaseContext, identity: Identity, restore: RestoreSource) {
-  const { scope, settings, guards, runtime, volumes } = context;
+export function createFeatures(
+  { scope, settings, guards, runtime, volumes }: BaseContext,
+  { afterPreflight }: PreflightContext,
+  identity: Identity,
+  restore: RestoreSource,
+) {
   const { network, replicas } = identity;
   const credentials = createCredentials(scope, settings, restore.credentials);
-  const login = createLogin(scope, settings.login);
-  const changes = [...login.changes, ...buildCostChanges(settings.showback.costs)];
-  const configuration = createConfiguration(scope, settings, credentials, changes);
-  const remotes = createRemotes(scope, settings.remotes);
+  const configuration = createConfiguration(scope, settings, credentials);
+  const { patch, remotes, configFiles } = createConfigurationFiles(afterPreflight, settings);
   const tls = createTls(scope, runtime, settings, network);
   const backupResult = createBackupResult(scope, settings.backup);
   const copyResult = createReplicationResult(scope, settings);
   const migratorsLogin = createMigratorsLogin(scope, settings);
   // This order determines the order of containers and volumes, so changing it restarts the pods.
   const podParts = [
+    patch,
     tls,
     remotes,
+    configFiles,
     replicas,
     restore,
     createInternetProxy(settings, network),
     createFederation(settings, network),
     createMetrics(scope, runtime, settings, { volumes, tls, backupResult, copyResult }),
-    login,
+    createLdapCaVolume(scope, settings.login),
     createVmBackupVolume(scope, settings),
     buildTimeZonePart(settings),
     buildStartedMarkerPart(settings),
     migratorsLogin.podPart,
+    buildExtrasPart(settings.pod, runtime),
   ];
   createSunstoneRouting(scope, settings);
   const prerequisites = [
@@ -149,9 +187,11 @@ export function createWorkload(preflight: PreflightContext, features: Features) 
   const { afterPreflight, ...context } = preflight;
   const { settings, guards, runtime } = context;
   const databaseCheck = createDatabaseCheck(afterPreflight, runtime, settings, features.database);
-  const afterChecks = withDependencies(afterPreflight, ...features.prerequisites, databaseCheck);
+  const checks = [databaseCheck, createDatastoreCheck(afterPreflight, runtime, settings, features)];
+  const afterChecks = withDependencies(afterPreflight, ...features.prerequisites, ...checks);
+  const guarded = withHooks(afterChecks, guardDatastoreRemoval(afterChecks));
   const pods = createStatefulSet(
-    guards.guardStatefulSet(afterChecks, features.network.headlessService),
+    guards.guardStatefulSet(guarded, features.network.headlessService),
     features,
     settings,
     features.podParts,

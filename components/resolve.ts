@@ -5,6 +5,7 @@ import { checkLogLevels, findDeclaredDrivers, resolveSettingList } from "./confi
 import { resolveCredentialArgs } from "./credentials";
 import { checkDaemonVersions, resolveDaemons } from "./daemons";
 import { resolveDatabase } from "./database";
+import { checkExtras, resolveExtras } from "./extras";
 import { checkFederation, resolveFederation } from "./federation";
 import { resolveEnrollment, resolveHypervisors, resolveRecovery } from "./hypervisors";
 import { resolveImage, resolvePackageLogin, versionRule } from "./image";
@@ -20,7 +21,7 @@ import {
   resolveNetworkArgs,
 } from "./network";
 import { resolvePodArgs } from "./pod";
-import { resolveRemotes } from "./remotes";
+import { resolveFiles } from "./remotes";
 import { checkReplicas, resolveReplicaArgs } from "./replicas";
 import { checkShowbackCosts, resolveShowback } from "./showback";
 import { resolveStorage } from "./storage";
@@ -56,6 +57,7 @@ export function resolveSettings(name: string, rawArgs: OpenNebulaArgs): Settings
   checkDaemonVersions(problems, settings);
   checkLogin(problems, settings);
   checkShowbackCosts(problems, settings);
+  checkExtras(problems, settings);
   problems.throwIfAny(name, args);
   return settings;
 }
@@ -79,7 +81,12 @@ function resolveArguments(problems: Problems, name: string, args: OpenNebulaArgs
     database: resolveDatabase(problems, args.database, args.expose?.hostNetwork),
     ...resolveCredentialArgs(problems, args),
     configurationChanges: resolveSettingList(problems, args.settings, hasReplicas),
-    remotes: [...resolveRemotes(problems, args.remotes), ...buildVmBackupCaFiles(vmBackup)],
+    configFiles: resolveFiles(problems, "configFiles", args.configFiles),
+    pod: resolveExtras(problems, args.pod),
+    remotes: [
+      ...resolveFiles(problems, "remotes", args.remotes),
+      ...buildVmBackupCaFiles(vmBackup),
+    ],
     hypervisors: resolveHypervisors(problems, args.hypervisors, findDeclaredDrivers(args.settings)),
     enrolment: resolveEnrollment(problems, args.enrolment, image.build, packageLogin),
     recovery: resolveRecovery(problems, args.recovery),

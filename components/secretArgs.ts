@@ -9,11 +9,14 @@ import { validateSchema, isDeferred, mapInput, Problems, secretInputPaths } from
 export function markSecretArgs(rawArgs: OpenNebulaArgs): OpenNebulaArgs {
   const paths = secretInputPaths.map((property) => property.split("."));
   const args = paths.reduce(withSecret, validateSchema(new Problems(), rawArgs));
-  const { settings, remotes, login, hypervisors } = args;
+  const { settings, remotes, configFiles, login, hypervisors } = args;
   return {
     ...args,
     ...(settings && { settings: settings.map((setting) => withSecretIfFlagged(setting, "value")) }),
     ...(remotes && { remotes: remotes.map((file) => withSecretIfFlagged(file, "content")) }),
+    ...(configFiles && {
+      configFiles: configFiles.map((file) => withSecretIfFlagged(file, "content")),
+    }),
     ...(hypervisors && {
       hypervisors: mapInput(hypervisors, (list) => list.map(withSecretPowerControl)),
     }),

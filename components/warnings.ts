@@ -1,8 +1,9 @@
 import { getExposedBackupsWarning } from "./backupReplication";
-import { warnAboutUnknownSettings } from "./configuration";
+import { warnAboutExpansions, warnAboutUnknownSettings } from "./configuration";
 import { getDaemonSettings, listEnabledDaemons } from "./daemons";
 import { getRecoveryWarnings } from "./hypervisors";
 import { isLoginFor, splitNameAndTag, warnAboutUntestedVersion } from "./image";
+import { listIneffectiveInputs } from "./ineffectiveInputs";
 import { getDuplicateIssuerWarnings } from "./login";
 import {
   checkFrontEndReachable,
@@ -14,7 +15,7 @@ import {
   listCertificateNameWarnings,
   listGkeAddressWarnings,
 } from "./network";
-import { getUnknownRemotesWarnings } from "./remotes";
+import { fileRoots, getUnknownRemotesWarnings } from "./remotes";
 import type { Settings } from "./resolve";
 import { formatViolation, getIfKnown } from "./validation";
 
@@ -27,14 +28,14 @@ export function collectWarnings(settings: Settings): string[] {
     listGkeAddressWarnings(settings.expose),
     checkOnegateScheme(settings),
     checkHostNetworkHostname(settings),
-    warnAboutUnknownSettings(settings.version, settings.configurationChanges, settings),
+    listSettingWarnings(settings),
+    listIneffectiveInputs(settings),
     checkFrontEndReachable(settings),
     checkAcmeIssuer(settings),
     listCertificateNameWarnings(settings),
     checkIngressControllerAccess(settings),
     checkPublicUrlPort(settings),
     getUnknownRemotesWarnings(settings.remotes),
-    checkSshAgentResources(settings),
     checkRestoreVolume(settings),
     getExposedBackupsWarning(settings),
     listDaemonWarnings(settings),
@@ -45,6 +46,17 @@ export function collectWarnings(settings: Settings): string[] {
     warnAboutUntestedVersion(settings.version),
     getDuplicateIssuerWarnings(settings.login?.saml),
   ].flatMap((warnings) => warnings ?? []);
+}
+
+function listSettingWarnings(settings: Settings): string[] {
+  const { version, configurationChanges } = settings;
+  const addedFiles = (["remotes", "configFiles"] as const).flatMap((input) =>
+    settings[input].map(({ path }) => `${fileRoots[input]}/${path}`),
+  );
+  return [
+    ...warnAboutUnknownSettings(version, configurationChanges, settings, addedFiles),
+    ...warnAboutExpansions(configurationChanges),
+  ];
 }
 
 function checkMonitoringAuthentication({
@@ -157,12 +169,6 @@ function checkPublicUrlPort(settings: Settings): string | undefined {
     publicUrl,
     `points to a port on which the front-end doesn't listen. Use "${origin.replace(/^https?/, scheme)}:2616" or add \`ingress\`, unless your own proxy forwards that port.`,
   );
-}
-
-function checkSshAgentResources({ services }: Settings): string | undefined {
-  const resources = services.sshAgent?.resources;
-  if (resources === undefined || Object.keys(resources).length === 0) return undefined;
-  return "services.sshAgent.resources has no effect, because the SSH agent runs in the sshd container. Set `services.sshd.resources` for both.";
 }
 
 // Warns that all replicas must be able to mount the restore PVC, whose access mode isn't known here.

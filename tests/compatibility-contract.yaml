@@ -48,6 +48,7 @@ resources:
   kubernetes:core/v1:ConfigMap one-hypervisors-result: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:ConfigMap one-raft: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:ConfigMap one-settings: opennebula-kubernetes:index:OpenNebula one
+  kubernetes:core/v1:ConfigMap one-trial-settings: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:Namespace one-namespace: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:NamespacePatch one-namespace: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:NamespacePatch one-namespace-exists: opennebula-kubernetes:index:OpenNebula one
@@ -76,6 +77,8 @@ resources:
   kubernetes:core/v1:Secret one-secret-remotes: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:Secret one-secret-settings: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:Secret one-tls: opennebula-kubernetes:index:OpenNebula one
+  kubernetes:core/v1:Secret one-trial-secret-remotes: opennebula-kubernetes:index:OpenNebula one
+  kubernetes:core/v1:Secret one-trial-secret-settings: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:Secret one-vm-backup: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:Secret one-vm-backup-copy: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:SecretPatch one-backup-passwords: opennebula-kubernetes:index:OpenNebula one
@@ -169,6 +172,7 @@ objects:
   kubernetes:core/v1:ConfigMap one-hypervisors-result: auto-named by Pulumi
   kubernetes:core/v1:ConfigMap one-raft: one-raft
   kubernetes:core/v1:ConfigMap one-settings: auto-named by Pulumi
+  kubernetes:core/v1:ConfigMap one-trial-settings: auto-named by Pulumi
   kubernetes:core/v1:Namespace one-namespace: one
   kubernetes:core/v1:NamespacePatch one-namespace: one
   kubernetes:core/v1:NamespacePatch one-namespace-exists: one
@@ -197,6 +201,8 @@ objects:
   kubernetes:core/v1:Secret one-secret-remotes: auto-named by Pulumi
   kubernetes:core/v1:Secret one-secret-settings: auto-named by Pulumi
   kubernetes:core/v1:Secret one-tls: one-tls
+  kubernetes:core/v1:Secret one-trial-secret-remotes: auto-named by Pulumi
+  kubernetes:core/v1:Secret one-trial-secret-settings: auto-named by Pulumi
   kubernetes:core/v1:Secret one-vm-backup: auto-named by Pulumi
   kubernetes:core/v1:Secret one-vm-backup-copy: auto-named by Pulumi
   kubernetes:core/v1:SecretPatch one-backup-passwords: one-backup-passwords

@@ -21,11 +21,12 @@ const addedFiles: readonly (readonly [file: string, since: string])[] = [
   ["/etc/one/auth/saml_auth.conf", "7.2"],
   ["/var/lib/one/remotes/etc/im/lxc-probes.d/pci.conf", "7.2"],
   ["/var/lib/one/remotes/etc/im/qemu-probes.d/forecast.conf", "7.2"],
+  ["/var/lib/one/remotes/etc/onebex/onebex-server.conf", "7.4"],
 ];
 
-// Directories whose file names vary between versions, so any file in them is accepted.
+// Directories whose file names vary between versions, so any file in them is accepted, except in a custom view.
 const variableDirectories =
-  /^\/etc\/one\/(cli|fireedge\/sunstone)\/|^\/var\/lib\/one\/remotes\/etc\/vmm\/lxc\/profiles\//;
+  /^\/etc\/one\/(cli|fireedge\/sunstone(?!\/views\/(?!(admin|cloud|groupadmin|user)\/).*\/))\/|^\/var\/lib\/one\/remotes\/etc\/vmm\/lxc\/profiles\//;
 
 /** Maps each of OpenNebula's configuration files to the keys that it sets or documents in versions 7.0 to 7.4. */
 const knownKeys: ReadonlyMap<string, ReadonlySet<string>> = new Map(
@@ -106,9 +107,14 @@ export function checkPackagedFile(
   additionalFiles: readonly string[] = [],
 ): Violation | undefined {
   const files = listPackagedFiles(version)?.concat(additionalFiles);
-  return files === undefined || files.includes(file) || variableDirectories.test(file)
-    ? undefined
-    : `is not a file of OpenNebula ${version}, and a missing file stops the pod from starting. ${suggestFullPath(file) === file ? "Check the name" : `Use "${suggestFullPath(file)}"`}.`;
+  if (files === undefined || files.includes(file) || variableDirectories.test(file)) {
+    return undefined;
+  }
+  const suggestion = suggestFullPath(file);
+  const hint = files.includes(suggestion)
+    ? `Use "${suggestion}"`
+    : "Check the name, or add the file with `configFiles` or `remotes`";
+  return `is not a file of OpenNebula ${version}, so \`up\` will fail. ${hint}.`;
 }
 
 /** Returns an error message for a key that the default configuration file lacks. OpenNebula ignores such keys. */

@@ -71,6 +71,11 @@ export function checkReservedKey(
   return undefined;
 }
 
+/** Returns true if the component sets keys in this file, or relies on their packaged values. */
+export function hasReservedKeys(file: string): boolean {
+  return reservedKeys.some((key) => key.file === file);
+}
+
 function listDaemonKeys({ configuration }: Daemon): ReservedKey[] {
   const { file = "", fixed: keys = {} } = configuration ?? {};
   return (["served", "inThePod", "toOutput"] as const).flatMap((reason) =>

@@ -1,19 +1,20 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import {
   type DaemonSettings,
   getDaemonSettings,
   listEnabledDaemons,
   listOptInDaemons,
 } from "../daemons";
-import { CodedError, tryParseJson } from "../util";
 import {
-  formatSecretViolation,
+  checkInput,
   formatViolation,
-  isDeferred,
+  getIfKnown,
   packagedDrivers,
   type Problems,
+  rejectSecret,
   type Rule,
 } from "../validation";
+import { createValueRule, getSyntax, isExpanded } from "./encoding";
 import { isKeyWithin, onecfgKeyRule, parseOnecfgKey } from "./keyPath";
 import { checkPackagedFile, checkPackagedKey, suggestFullPath } from "./packagedFiles";
 import { checkReservedKey } from "./reservedKeys";
@@ -39,8 +40,9 @@ export interface Setting {
    */
   path: string;
   /**
-   * New value. Numbers, booleans, and JSON arrays and objects keep their type. Anything else is a string. With action
-   * "rm", this is the list element to remove, such as one VM_RESTRICTED_ATTR. Omit it to remove the key.
+   * New value, without the file's quotes or escapes. Numbers and booleans keep their type, as do JSON arrays and objects
+   * in YAML files. Anything else is a string. With action "rm", this is the list element to remove, such as one
+   * VM_RESTRICTED_ATTR. Omit it to remove the key.
    */
   value?: pulumi.Input<string>;
   /** "set" changes an existing key, "ins" adds a key, and "rm" removes one. Default: "set". */
@@ -51,7 +53,14 @@ export interface Setting {
 
 export interface ResolvedSetting extends Setting {
   readonly action: SettingAction;
+  /** Whether the line goes into the Secret, because its value is secret or it must follow such a line. */
   readonly secret: boolean;
+  /** Path of the input that the setting comes from, such as "settings[2]". */
+  readonly input: string;
+  /** The Secret's key for the plain value. Set only if the value is secret. */
+  readonly secretKey?: string | undefined;
+  /** Whether the value is always a string, or always JSON. Default: its text decides. */
+  readonly format?: "text" | "json";
 }
 
 const fileRule: Rule<string> = (value) =>
@@ -67,17 +76,40 @@ export function resolveSettingList(
   settings: readonly Setting[] = [],
   hasReplicas = false,
 ): ResolvedSetting[] {
+  const secretKeys: string[] = [];
   const resolved = settings.map((setting, index) => {
-    const property = `settings[${index}]`;
-    checkKey(problems, property, setting, hasReplicas);
+    const input = `settings[${index}]`;
+    checkKey(problems, input, setting, hasReplicas);
     const { action = SettingAction.Set, secret = false } = setting;
-    if (setting.value === undefined && action !== SettingAction.Remove) {
+    if (setting.value === undefined) {
       const violation = "requires `value`. Set it, or use `action: rm`.";
-      problems.add(`${property}.action`, action, violation, "Required");
+      if (action !== SettingAction.Remove) {
+        problems.add(`${input}.action`, action, violation, "Required");
+      }
+      return { ...setting, action, secret, input };
     }
-    return { ...setting, action, secret };
+    const rule = { rule: createValueRule(setting.file), isSecret: secret };
+    const value = checkInput(problems, `${input}.value`, setting.value, rule);
+    if (!secret) {
+      const advice = "would be stored in a ConfigMap. Set `secret: true` on the setting.";
+      const property = `settings: ${setting.file} ${setting.path}`;
+      return { ...setting, action, secret, input, value: rejectSecret(property, value, advice) };
+    }
+    const key = getSecretKey(setting);
+    const count = secretKeys.filter((other) => other === key).length;
+    secretKeys.push(key);
+    const secretKey = count === 0 ? key : `${key}.${count + 1}`;
+    return { ...setting, action, secret, input, value, secretKey };
   });
   return propagateSecrecy(resolved);
+}
+
+/** Returns the Secret's key for a setting's value, such as "oneflow-server.conf.log.level". */
+export function getSecretKey({ file, path }: Pick<Setting, "file" | "path">): string {
+  const levels = parseOnecfgKey(path).levels.map((level) =>
+    level.replaceAll(/^:|"/g, "").replaceAll(/[^\w-]/g, "_"),
+  );
+  return [file.split("/").at(-1), ...levels].join(".").slice(0, 240);
 }
 
 /**
@@ -104,12 +136,12 @@ export function warnAboutUnknownSettings(
   version: string,
   settings: readonly ResolvedSetting[],
   daemons: DaemonSettings,
+  addedFiles: readonly string[] = [],
 ): readonly string[] {
-  const additionalFiles = listOptInDaemons(daemons).flatMap(
-    ({ configuration }) => configuration?.file ?? [],
-  );
-  return settings.flatMap(({ file, path }, index) => {
-    const property = `settings[${index}]`;
+  const additionalFiles = listOptInDaemons(daemons)
+    .flatMap(({ configuration }) => configuration?.file ?? [])
+    .concat(addedFiles);
+  return settings.flatMap(({ file, path, input: property }) => {
     const fileViolation = checkPackagedFile(version, file, additionalFiles);
     if (fileViolation !== undefined) {
       return [formatViolation(`${property}.file`, file, fileViolation)];
@@ -119,6 +151,19 @@ export function warnAboutUnknownSettings(
       ? []
       : [formatViolation(`${property}.path`, path, keyViolation)];
   });
+}
+
+/** Returns warnings about values in which the shell replaces a variable. */
+export function warnAboutExpansions(settings: readonly ResolvedSetting[]): string[] {
+  return settings.flatMap(({ file, input, value = "" }) =>
+    isExpanded(file, getIfKnown(value) ?? "")
+      ? formatViolation(
+          `${input}.value`,
+          value,
+          "is expanded by the shell. Enclose it in single quotes to store the text.",
+        )
+      : [],
+  );
 }
 
 /** Returns which kinds of custom drivers the user's settings declare. */
@@ -171,21 +216,6 @@ export function rejectConflictingSettings(
   }
 }
 
-/** Formats the input for `onecfg patch`. The result is secret if any setting is. */
-export function formatSettings(settings: readonly ResolvedSetting[]): pulumi.Output<string> {
-  const lines = settings.map((setting) =>
-    resolveValue(setting).apply((value) => formatSetting(setting, value)),
-  );
-  return pulumi.all(lines).apply((all) => all.map((line) => `${line}\n`).join(""));
-}
-
-/** Formats one setting in the line format of `onecfg patch`. */
-export function formatSetting(setting: ResolvedSetting, value: string | undefined): string {
-  const { file, action, path } = setting;
-  const line = `${file} ${action} ${parseOnecfgKey(path).token}`;
-  return value === undefined ? line : `${line} ${formatValue(file, value)}`;
-}
-
 function checkKey(
   problems: Problems,
   property: string,
@@ -193,65 +223,22 @@ function checkKey(
   hasReplicas: boolean,
 ): void {
   problems.check(`${property}.file`, file, fileRule);
-  problems.check(`${property}.path`, path, onecfgKeyRule(quotedFiles.test(file)));
+  problems.check(`${property}.path`, path, onecfgKeyRule(getSyntax(file) === "oned"));
   problems.check(`${property}.path`, path, (key) => checkReservedKey(file, key, hasReplicas));
-}
-
-// More users can read a ConfigMap than a Secret, so reject a secret value unless the setting is marked `secret`.
-function resolveValue({
-  file,
-  path,
-  secret,
-  value,
-}: ResolvedSetting): pulumi.Output<string | undefined> {
-  if (secret) return pulumi.secret(value);
-  const output = pulumi.output(value);
-  if (!isDeferred(value)) return output;
-  return pulumi.all([output, pulumi.output(pulumi.isSecret(output))]).apply(([text, isSecret]) => {
-    if (!isSecret) return text;
-    const violation =
-      "is a Pulumi secret and would be stored in a ConfigMap. Set `secret: true` on the setting.";
-    throw new CodedError(
-      "InvalidInput",
-      formatSecretViolation(`settings: ${file} ${path}`, violation),
-    );
-  });
-}
-
-// Files in oned.conf syntax, where strings are quoted. The quotes must be part of the JSON string passed to onecfg.
-const quotedFiles =
-  /^\/etc\/one\/(oned|monitord|schedulers\/rank|vmm_exec\/vmm_exec_[a-z]+)\.conf$/;
-
-function formatValue(file: string, value: string): string {
-  const parsed = tryParseJson(value);
-  // Keep a number's original text, because parsing it in JavaScript would alter "1.10" and large integers.
-  if (typeof parsed === "number") return value.trim();
-  if (parsed !== undefined && typeof parsed !== "string") return JSON.stringify(parsed);
-  const text = parsed ?? value;
-  return JSON.stringify(quotedFiles.test(file) ? `"${text}"` : text);
 }
 
 export interface LogSettings extends DaemonSettings {
   readonly configurationChanges: readonly ResolvedSetting[];
 }
 
-/** Lists the settings for the ConfigMap: the user's non-secret settings, followed by the daemons' log levels. */
-export function listPublicSettings({
-  configurationChanges,
-  ...daemons
-}: LogSettings): ResolvedSetting[] {
-  // Put the user's settings first, because the container reports a rejected setting only by its line number.
-  return [...configurationChanges.filter(({ secret }) => !secret), ...listLogSettings(daemons)];
-}
-
-function listLogSettings(settings: DaemonSettings): ResolvedSetting[] {
-  return listEnabledDaemons(settings).flatMap(({ name, configuration }) => {
+/** Lists the settings for the daemons' log levels. */
+export function listLogSettings(settings: DaemonSettings): ResolvedSetting[] {
+  return listEnabledDaemons(settings).flatMap(({ name, key, configuration }) => {
     const { logLevel } = getDaemonSettings(settings.services, name);
     if (configuration?.log === undefined || logLevel === undefined) return [];
     const { file, log } = configuration;
-    return [
-      { file, path: log.path, value: String(logLevel), action: SettingAction.Set, secret: false },
-    ];
+    const setting = { file, path: log.path, value: String(logLevel), action: SettingAction.Set };
+    return [{ ...setting, secret: false, input: `services.${key}.logLevel` }];
   });
 }
 

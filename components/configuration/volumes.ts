@@ -1,27 +1,14 @@
-import * as k8s from "@pulumi/kubernetes";
+import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { FrontEndSecrets, KeyRotationSettings } from "../credentials";
-import {
-  buildAutonamedMetadata,
-  buildMount,
-  buildSecretVolume,
-  createSecret,
-  type Scope,
-} from "../kubernetes";
-import {
-  formatSettings,
-  listPublicSettings,
-  type LogSettings,
-  propagateSecrecy,
-  type ResolvedSetting,
-} from "./settings";
+import { buildMount, buildSecretVolume, createSecret, type Scope } from "../kubernetes";
 
 type Data = Record<string, pulumi.Input<string>>;
 type EnvVar = k8s.types.input.core.v1.EnvVar;
 type Volume = k8s.types.input.core.v1.Volume;
 type VolumeMount = k8s.types.input.core.v1.VolumeMount;
 
-/** The Secrets and ConfigMap that configure OpenNebula. They are auto-named, so new content gets a new name. */
+/** The Secrets with OpenNebula's credentials and keys. They are auto-named, so new content gets a new name. */
 export interface Configuration {
   /** Name of the Secret with the password and the SSH key of oneadmin. */
   readonly credentials: pulumi.Output<string>;
@@ -46,15 +33,11 @@ export const credentialsMount = buildMount("credentials");
 
 export const hostKeyMount = buildMount("host-key", "hostkey");
 
-/**
- * Creates the Secrets and the ConfigMap with the credentials, the host key and the configuration changes. The user's
- * `settings` are applied after `changes`, which derive from other inputs.
- */
+/** Creates the Secrets with the credentials, the host key and the monitoring key. */
 export function createConfiguration(
   scope: Scope,
-  settings: LogSettings & KeySettings,
+  settings: KeySettings,
   { oneadminPassword, ssh, host, monitor }: FrontEndSecrets,
-  changes: readonly ResolvedSetting[],
 ): Configuration {
   const credentials = createSecret(scope, `${scope.name}-credentials`, {
     "oneadmin-password": oneadminPassword,
@@ -66,8 +49,7 @@ export function createConfiguration(
     ssh_host_key: host.inUse.privateKey,
     "ssh_host_key.pub": host.inUse.publicKey,
   });
-  const configurationChanges = propagateSecrecy([...changes, ...settings.configurationChanges]);
-  const optional = createOptionalVolumes(scope, { ...settings, configurationChanges }, monitor);
+  const optional = monitor === undefined ? [] : [createMonitorKey(scope, monitor.privateKey)];
   return {
     credentials,
     hostKey,
@@ -75,9 +57,9 @@ export function createConfiguration(
     volumes: [
       buildSecretVolume(credentialsMount.name, credentials),
       buildSecretVolume(hostKeyMount.name, hostKey),
-      ...optional.values(),
+      ...optional,
     ],
-    volumeMounts: [credentialsMount, ...[...optional.keys()].map((name) => buildMount(name))],
+    volumeMounts: [credentialsMount, ...optional.map(({ name }) => buildMount(name))],
     env: buildKeyEnv(settings),
   };
 }
@@ -103,31 +85,9 @@ function createNextKeys(
     : createSecret(scope, `${scope.name}-next-keys`, data);
 }
 
-/** Creates the Secrets and the ConfigMap that only some inputs need, and returns their volumes by name. */
-function createOptionalVolumes(
-  scope: Scope,
-  settings: LogSettings,
-  monitor: FrontEndSecrets["monitor"],
-): ReadonlyMap<string, Volume> {
-  const volumes = new Map<string, Volume>();
-  const addSecret = (name: string, data: Data): void => {
-    volumes.set(name, buildSecretVolume(name, createSecret(scope, `${scope.name}-${name}`, data)));
-  };
-  if (monitor !== undefined) addSecret("monitor-key", { "private-key": monitor.privateKey });
-  const publicSettings = listPublicSettings(settings);
-  if (publicSettings.length > 0) {
-    const args = {
-      metadata: buildAutonamedMetadata(scope),
-      data: { settings: formatSettings(publicSettings) },
-    };
-    const { metadata } = new k8s.core.v1.ConfigMap(`${scope.name}-settings`, args, scope.opts);
-    volumes.set("settings", { name: "settings", configMap: { name: metadata.name } });
-  }
-  const secretSettings = settings.configurationChanges.filter(({ secret }) => secret);
-  if (secretSettings.length > 0) {
-    addSecret("secret-settings", { settings: formatSettings(secretSettings) });
-  }
-  return volumes;
+function createMonitorKey(scope: Scope, privateKey: pulumi.Input<string>) {
+  const secret = createSecret(scope, `${scope.name}-monitor-key`, { "private-key": privateKey });
+  return buildSecretVolume("monitor-key", secret);
 }
 
 // Builds the file with additional public keys. It is omitted if empty, because adding it would restart the pods.

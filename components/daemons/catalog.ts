@@ -19,7 +19,7 @@ const oned = {
   key: "oned",
   requests: { cpu: "250m", memory: "512Mi" },
   configuration: { file: "/etc/one/oned.conf", log: { path: "LOG/DEBUG_LEVEL", max: 5 } },
-  needs: ["database"],
+  needs: ["database", "uploads"],
   ports: [
     {
       name: "oned",
@@ -171,7 +171,7 @@ const daemonTable = [
     name: "fireedge",
     key: "fireedge",
     requests: { cpu: "50m", memory: "384Mi" },
-    needs: ["broker", "probes", "uploads"],
+    needs: ["broker", "probes", "legacyUploads", "uploads"],
     confinement: {
       // FireEdge starts as soon as it has its login.
       home: [".opennebula-kubernetes/zone", ".one/fireedge_key", ".one/sunstone_auth"],

@@ -40,6 +40,7 @@ const apiVersions = {
   PersistentVolume: "v1",
   PersistentVolumeClaim: "v1",
   Pod: "v1",
+  Secret: "v1",
   Service: "v1",
   ServiceAccount: "v1",
   StatefulSet: "apps/v1",

@@ -10,15 +10,20 @@ export function createFilesConfigMap(
   resource: string,
   metadata: k8s.types.input.meta.v1.ObjectMeta,
   data: pulumi.Input<Record<string, pulumi.Input<string>>>,
+  binaryData?: Record<string, string>,
 ): k8s.core.v1.ConfigMap {
   // A secret checksum would make all of `metadata` secret, including the name. The hash doesn't reveal the files.
   const checksum = pulumi
-    .unsecret(pulumi.jsonStringify(data))
+    .unsecret(pulumi.jsonStringify(binaryData ? [data, binaryData] : data))
     .apply((json) => createHash("sha256").update(json).digest("hex").slice(0, 16));
   // Without a visible difference, Pulumi prints the whole object, including the hidden fields.
   const args = {
     metadata: annotate(metadata, { "opennebula-kubernetes/checksum": checksum }),
     data,
+    ...(binaryData && { binaryData }),
   };
-  return new k8s.core.v1.ConfigMap(resource, args, { ...opts, hideDiffs: ["data"] });
+  return new k8s.core.v1.ConfigMap(resource, args, {
+    ...opts,
+    hideDiffs: binaryData ? ["data", "binaryData"] : ["data"],
+  });
 }

@@ -95,6 +95,11 @@ export function getUserAnnotations({
   return Object.keys(annotations).length === 0 ? {} : { annotations };
 }
 
+/** Returns the start of the names of a front-end's resources, or of those that belong to one of its components. */
+export function getResourcePrefix({ name }: Pick<Scope, "name">, component?: string): string {
+  return component === undefined ? name : `${name}-${component}`;
+}
+
 /** Returns the name of the headless Service, which provides the pods' DNS names. */
 export function getHeadlessName(name: string): string {
   return `${name}-headless`;

@@ -1,5 +1,5 @@
 // Authentication in addition to OpenNebula's local accounts: LDAP, SAML and two-factor authentication.
-export { createLogin } from "./drivers";
+export { createLdapCaVolume, listLoginChanges } from "./drivers";
 export { type LdapDirectory, LdapEncryption, listLdapServers } from "./ldap";
 export { checkLogin, type Login, LoginDriver, resolveLogin } from "./settings";
 export * from "./saml";

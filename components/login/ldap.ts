@@ -189,14 +189,14 @@ export function getLdapServerNames(
   return directories.map(({ hosts }) => hosts.map(() => `server ${(count += 1)}`));
 }
 
-/** Builds a server's entry for ldap_auth.conf, as JSON. */
+/** Builds a server's entry for ldap_auth.conf. */
 export function buildLdapServerEntry(
   directory: LdapSettings,
   host: pulumi.Input<string>,
   caFile: string | undefined,
-): pulumi.Output<string> {
+): object {
   const { encryption, groupField } = directory;
-  return pulumi.jsonStringify({
+  return {
     ":host": host,
     ":port": directory.port,
     ":timeout": directory.timeoutSeconds,
@@ -217,7 +217,7 @@ export function buildLdapServerEntry(
     ":user_group_field": directory.userGroupField,
     ":group_admin_group_dn": directory.adminGroup,
     ":mapping_default": directory.defaultGroup,
-  });
+  };
 }
 
 /** The value of Ruby's OpenSSL::SSL::VERIFY_PEER. */

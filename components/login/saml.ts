@@ -144,11 +144,9 @@ export function getDuplicateIssuerWarnings(saml: SamlSettings | undefined): stri
   );
 }
 
-/** Builds the `:identity_providers` value for saml_auth.conf, as JSON. */
-export function buildSamlProviderEntries(
-  providers: readonly IdentityProviderSettings[],
-): pulumi.Output<string> {
-  const entries = providers.map((provider, index) => [
+/** Builds the `:identity_providers` value for saml_auth.conf. */
+export function buildSamlProviderEntries(providers: readonly IdentityProviderSettings[]): object {
+  const entries = providers.map((provider, index): [string, object] => [
     `:provider_${index + 1}`,
     {
       ":issuer": provider.issuer,
@@ -161,7 +159,7 @@ export function buildSamlProviderEntries(
       ":mapping_default": provider.defaultGroup,
     },
   ]);
-  return pulumi.jsonStringify(Object.fromEntries(entries));
+  return Object.fromEntries(entries);
 }
 
 // Returns the certificate as one line of base64, without the PEM header and footer.

@@ -11,7 +11,10 @@ import { resolveSaml, type Saml, type SamlSettings } from "./saml";
 export const LoginDriver = { Ldap: "ldap", Saml: "saml" } as const;
 export type LoginDriver = (typeof LoginDriver)[keyof typeof LoginDriver];
 
-/** External authentication (LDAP and SAML single sign-on), and two-factor authentication. */
+/**
+ * External authentication (LDAP and SAML single sign-on), and two-factor authentication. Passwords and Outputs are stored
+ * in a Secret, and other values in a ConfigMap.
+ */
 export interface Login {
   /** LDAP directories, tried in order until one accepts the credentials. Default: none. */
   ldap?: LdapDirectory[];

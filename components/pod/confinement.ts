@@ -38,11 +38,13 @@ export function buildDaemonFilesVariable(
 /**
  * Returns the command of the init container `prepare`. An image of an earlier release doesn't fill the directories, and its
  * daemons need oneadmin's files, so the directories become links to those. The runtime has created the mount point
- * `remotes` as root, and FireEdge needs one inside it.
+ * `remotes` as root, and FireEdge needs one inside it. The kubelet would create `uploads` as root, too, which an NFS
+ * server may refuse. If the volume isn't writable, the entrypoint reports why.
  */
-export function buildPrepareCommand(daemons: readonly Daemon[]): string[] {
+export function buildPrepareCommand(daemons: readonly Daemon[], uploads: string): string[] {
   const names = daemons.filter(({ confinement }) => confinement?.home).map(({ name }) => name);
-  const script = `[ ! -e /usr/local/lib/opennebula-kubernetes/roles/broker ] || exec entrypoint "$0"
+  const script = `mkdir -p ${uploads} || true
+[ ! -e /usr/local/lib/opennebula-kubernetes/roles/broker ] || exec entrypoint "$0"
 set -e
 entrypoint "$0"
 rm -rf /data/${homes} /run/${publicRun} /var/tmp/uploads

@@ -1,5 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
+import type { Scope } from "../kubernetes";
 
 type Container = k8s.types.input.core.v1.Container;
 type LifecycleFields = Pick<
@@ -10,6 +11,7 @@ type LifecycleFields = Pick<
 /** What a feature adds to the front-end pod. Empty if the feature is disabled. */
 export interface PodPart {
   readonly labels?: Readonly<Record<string, string>>;
+  readonly annotations?: Readonly<Record<string, pulumi.Input<string>>>;
   /** Pod spec fields other than containers and volumes. */
   readonly spec?: Partial<k8s.types.input.core.v1.PodSpec>;
   readonly volumes?: readonly k8s.types.input.core.v1.Volume[];
@@ -27,6 +29,8 @@ export interface PodPart {
   readonly sshd?: ContainerPart;
   /** Additions to the containers of all daemons except sidecars. */
   readonly daemons?: ContainerPart;
+  /** Returns the additions to the container of any daemon. */
+  readonly byDaemon?: (name: string) => ContainerPart;
   /** Checks around a rollout. At most one feature may set this. */
   readonly rolloutGuard?: RolloutGuard;
 }
@@ -61,6 +65,12 @@ export function mergeDisjoint<T extends object>(first: T, ...others: readonly Pa
   const duplicate = keys.find((key, index) => keys.indexOf(key) < index);
   if (duplicate !== undefined) throw new Error(`Two features set the pod field ${duplicate}.`);
   return others.reduce<T>((merged, fields) => ({ ...merged, ...fields }), first);
+}
+
+/** Returns the user's annotations, overridden by those of the parts. */
+export function getPodAnnotations(scope: Pick<Scope, "annotations">, parts: readonly PodPart[]) {
+  const maps = [scope, ...parts].flatMap(({ annotations = {} }) => Object.entries(annotations));
+  return Object.fromEntries(maps);
 }
 
 /** Sets the time zone that OpenNebula's daemons use for day and month boundaries. Default: UTC. */

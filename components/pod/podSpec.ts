@@ -126,7 +126,7 @@ function buildPrepareContainer(
   ]);
   return {
     ...buildContainerSpec("prepare", runtime),
-    command: buildPrepareCommand(daemons),
+    command: buildPrepareCommand(daemons, volumes.uploads.directory),
     env,
     volumeMounts,
     resources: { requests: { cpu: "100m", memory: "128Mi" } },
@@ -152,12 +152,16 @@ function buildDaemonContainers(
           ? [...parts.map(({ oned }) => oned), { env: [buildDaemonFilesVariable(daemons)] }]
           : []),
         ...(name === "sshd" ? parts.map(({ sshd }) => sshd) : []),
+        ...parts.map(({ byDaemon }) => byDaemon?.(name)),
       ]);
       return sidecar ? { ...container, restartPolicy: "Always" } : container;
     });
 }
 
-function getPartForNeed(need: DaemonNeed, { database, configuration }: PodCore): ContainerPart {
+function getPartForNeed(
+  need: DaemonNeed,
+  { database, configuration, volumes }: PodCore,
+): ContainerPart {
   switch (need) {
     case "database":
       return {
@@ -183,6 +187,9 @@ function getPartForNeed(need: DaemonNeed, { database, configuration }: PodCore):
         ],
       };
     case "uploads":
+      return { volumeMounts: [volumes.uploads.mount] };
+    case "legacyUploads":
+      // Earlier images keep uploads on the node's disk.
       return { volumeMounts: [{ name: "var-tmp", mountPath: "/var/tmp", subPath: "uploads" }] };
     case "hostKey":
       return { volumeMounts: [hostKeyMount] };

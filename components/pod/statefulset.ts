@@ -14,7 +14,7 @@ import {
   waitForExistence,
 } from "../kubernetes";
 import { mergeHooks } from "../validation";
-import { mergeDisjoint, type PodPart, type RolloutGuard } from "./parts";
+import { getPodAnnotations, mergeDisjoint, type PodPart, type RolloutGuard } from "./parts";
 import { type PodCore, type PodSettings, buildFrontEndPodSpec } from "./podSpec";
 
 const claimOptions: pulumi.CustomResourceOptions = {
@@ -44,7 +44,7 @@ export function createStatefulSet(
   const { replicas } = settings;
   const labels = mergeDisjoint(getCommonLabels(scope), ...parts.map((part) => part.labels ?? {}));
   const template = {
-    metadata: { labels, ...getUserAnnotations(scope) },
+    metadata: { labels, ...getUserAnnotations({ annotations: getPodAnnotations(scope, parts) }) },
     spec: buildFrontEndPodSpec(core, settings, parts),
   };
   const spec = {

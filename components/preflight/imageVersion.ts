@@ -6,10 +6,12 @@ import * as pulumi from "@pulumi/pulumi";
  */
 const minApiVersions: Readonly<Record<string, number>> = {
   "backup.copy": 2,
+  configFiles: 7,
   "database.caCertificate": 5,
   "hypervisors.sshPort": 2,
   "keyRotation.fireedgeKeyGeneration": 6,
   packageLogin: 4,
+  "pod.volumes": 7,
   recovery: 2,
   "recovery.lease": 3,
   "restore.asOf": 2,

@@ -1,11 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import {
-  getUserAnnotations,
-  buildAutonamedMetadata,
-  getCommonLabels,
-  type Scope,
-} from "../kubernetes";
+import { buildAutonamedMetadata, getCommonLabels, type Scope } from "../kubernetes";
 import { mergeHooks, onFailure } from "../validation";
 import { noSidecarLabels, type Runtime } from "../workload";
 import { legacyImageApiVersions, imageApiVersionFile, listUnsupportedInputs } from "./imageVersion";
@@ -14,7 +9,8 @@ import {
   type PreflightPodSettings,
   buildPreflightPodSpec,
   preflightExitCode,
-  buildObjectCheck,
+  preflightComponent,
+  type ObjectCheck,
 } from "./podSpec";
 
 // Script that checks the image's interface version inside the pod, because Pulumi can't read a successful Job's output.
@@ -31,14 +27,14 @@ export function createPreflightJob(
   scope: Scope,
   runtime: Runtime,
   settings: PreflightPodSettings,
-  args: object,
+  { command, ...check }: ObjectCheck,
+  { args, annotations: podAnnotations }: { readonly args: object } & Pick<Scope, "annotations">,
 ): k8s.batch.v1.Job {
-  const { command, ...check } = buildObjectCheck(settings, runtime);
   const [shell = "", option = "", script = "", ...rest] = command;
   const spec = buildPreflightPodSpec(scope, runtime, settings, {
     ...check,
     command: [shell, option, versionScript + script, ...rest],
-    env: buildVersionVariables(runtime.image, args),
+    env: [...buildVersionVariables(runtime.image, args), ...check.env],
   });
   const seconds = settings.startTimeoutSeconds;
   const annotations = {
@@ -46,11 +42,11 @@ export function createPreflightJob(
     "pulumi.com/replaceUnready": "true",
     "pulumi.com/timeoutSeconds": String(seconds + 90),
   };
-  const labels = { ...noSidecarLabels, ...getCommonLabels(scope, "trial") };
-  const template = { metadata: { labels, ...getUserAnnotations(scope) }, spec };
-  const metadata = { ...buildAutonamedMetadata(scope, "trial"), annotations };
+  const labels = { ...noSidecarLabels, ...getCommonLabels(scope, preflightComponent) };
+  const template = { metadata: { labels, annotations: podAnnotations }, spec };
+  const metadata = { ...buildAutonamedMetadata(scope, preflightComponent), annotations };
   const jobSpec = { backoffLimit: 0, activeDeadlineSeconds: seconds + 60, template };
-  const opts = { ...scope.opts, hooks: createFailureHooks(scope, runtime) };
+  const opts = { ...scope.opts, hooks: createFailureHooks(scope, runtime, check) };
   return new k8s.batch.v1.Job(`${scope.name}-trial`, { metadata, spec: jobSpec }, opts);
 }
 
@@ -64,13 +60,19 @@ function buildVersionVariables(image: pulumi.Output<string>, args: object) {
 }
 
 /** Returns hooks that log why the check failed. The provider's error buries the reason behind the Job's state. */
-function createFailureHooks({ name, opts: { hooks } }: Scope, { image }: Runtime) {
+function createFailureHooks(
+  { name, opts: { hooks } }: Scope,
+  { image }: Runtime,
+  { sidecars = [] }: Pick<ObjectCheck, "sidecars">,
+) {
+  const otherImages =
+    sidecars.length === 0 ? undefined : "pod.sidecars or database.bundled.reference";
   let reference = "";
   image.apply((resolved) => {
     reference = resolved;
   });
   const explain = onFailure(`${name}-tells-why-its-test-failed`, ({ errors }) => {
-    const reason = findJobFailureReason(errors, reference);
+    const reason = findJobFailureReason(errors, reference, otherImages);
     if (reason !== undefined) void pulumi.log.error(reason);
   });
   return mergeHooks(hooks, explain);
@@ -80,14 +82,21 @@ const containerError =
   /\[Pod [^\]]+\]: (?:containers with unready status: \[[^\]]*\])?\[(\w+)\] ([^\n]+)/g;
 
 /** Extracts the reason of a container's failure from the provider's errors. Returns undefined if there is none. */
-export function findJobFailureReason(errors: readonly string[], image: string): string | undefined {
+export function findJobFailureReason(
+  errors: readonly string[],
+  image: string,
+  otherImages = "database.bundled.reference",
+): string | undefined {
   const matches = [...errors.join("\n").matchAll(containerError)];
   const [, state, text = ""] =
     matches.find(([, reason]) => reason !== "ContainerStatusUnknown") ?? [];
   if (state === undefined) return undefined;
   // Pass our own error messages on unchanged. They are recognized by the input path with which they start.
-  const isComplete = /^(tls\.certificateSecret|image\.reference|packageLogin|remotes): /.test(text);
+  const isComplete =
+    /^(tls\.certificateSecret|image\.reference|packageLogin|remotes|configFiles|preflight): /.test(
+      text,
+    );
   if (isComplete) return `${text.trim()} ${noPodStopped}`;
-  const property = text.includes(image) ? "image" : "database.bundled.reference";
+  const property = text.includes(image) ? "image" : otherImages;
   return `${property}: the image can't run in this cluster: ${text.trim().replace(/\.$/, "")}. ${noPodStopped}`;
 }

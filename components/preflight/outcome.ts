@@ -16,6 +16,7 @@ interface ContainerStatus {
     readonly waiting?: { readonly message?: string };
     readonly terminated?: TerminatedState;
   };
+  readonly lastState?: { readonly terminated?: TerminatedState };
 }
 
 /** The fields of the preflight pod that the checks read. */
@@ -27,6 +28,7 @@ export interface PreflightPodState {
     readonly phase?: string;
     readonly message?: string;
     readonly containerStatuses?: readonly ContainerStatus[];
+    readonly initContainerStatuses?: readonly ContainerStatus[];
   };
 }
 
@@ -61,10 +63,10 @@ export function isPermanentStartError(message: string): boolean {
  */
 export const waitForOutcome = waitFor(
   "the preflight check's result",
-  `$[?@.phase == "Succeeded" || @.phase == "Failed" || @.containerStatuses[?@.state.waiting.message && !search(@.state.waiting.message, "${transientErrors}")]]`,
+  `$[?@.phase == "Succeeded" || @.phase == "Failed" || @['containerStatuses','initContainerStatuses'][?@.state.waiting.message && !search(@.state.waiting.message, "${transientErrors}")]]`,
 );
 
-/** Returns an error message if the preflight container for one of `images` failed to run. */
+/** Returns an error message if the preflight has rejected an input, or its container for one of `images` failed to run. */
 export function findContainerFailure(
   images: readonly unknown[],
   { spec, status }: PreflightPodState,
@@ -72,10 +74,10 @@ export function findContainerFailure(
 ): string | undefined {
   for (const { name, image } of spec?.containers ?? []) {
     const { waiting, terminated } = getContainerState({ status }, name);
-    if (!images.includes(image)) continue;
     if (terminated?.exitCode === preflightExitCode) {
       return `${(terminated.message ?? "").trim()} ${noPodStopped}`;
     }
+    if (!images.includes(image)) continue;
     const reason =
       waiting?.message ??
       (terminated?.exitCode
@@ -86,6 +88,22 @@ export function findContainerFailure(
     if (reason === undefined) continue;
     const violation = `can't run in this cluster: ${reason.trim()}. ${noPodStopped}`;
     return formatViolation(inputPaths[name] ?? name, image, violation);
+  }
+  return undefined;
+}
+
+/** Returns an error message if a sidecar couldn't start, or exited while the preflight ran. */
+export function findSidecarFailure({ status }: PreflightPodState): string | undefined {
+  for (const [index, { name, state, lastState }] of (
+    status?.initContainerStatuses ?? []
+  ).entries()) {
+    const { exitCode, message = "" } = lastState?.terminated ?? {};
+    const lastLine = message.trim().split("\n").at(-1) ?? "";
+    const exit = `exited with code ${exitCode ?? ""}${lastLine && ": "}${lastLine}`;
+    const reason = exitCode === undefined ? state?.waiting?.message : exit;
+    if (reason === undefined) continue;
+    const violation = `can't run in this cluster: ${reason.replace(/\.$/, "")}. ${noPodStopped}`;
+    return formatViolation(`pod.sidecars[${index}]`, name, violation);
   }
   return undefined;
 }

@@ -10,31 +10,54 @@ import {
   withDependencies,
   withHooks,
 } from "../kubernetes";
+import { getPodAnnotations, type PodPart } from "../pod";
 import { GuardError } from "../util";
 import { beforeChange, mergeHooks, onFailure } from "../validation";
-import { noSidecarLabels, type Runtime } from "../workload";
+import { noEvictionAnnotations, noSidecarLabels, type Runtime } from "../workload";
+import { buildConfigurationCheck } from "./configuration";
 import { createPreflightJob } from "./job";
 import {
   findContainerFailure,
   findMigratorsFailure,
   findOutdatedImage,
+  findSidecarFailure,
   listWorkloadImages,
   type PreflightPodState,
   waitForOutcome,
 } from "./outcome";
-import { buildPreflightPodSpec, type PreflightPodSettings, buildObjectCheck } from "./podSpec";
+import {
+  buildPreflightPodSpec,
+  type PreflightPodSettings,
+  buildObjectCheck,
+  type ObjectCheck,
+  preflightComponent,
+} from "./podSpec";
 import { listImageWarnings } from "./warnings";
 
+/** What the preflight tests besides the resolved settings. */
+interface Subject {
+  /** The component's inputs, which the image must support. */
+  readonly args: object;
+  /** The parts of the front-end's pod that configure it. */
+  readonly parts: readonly PodPart[];
+  /** Hooks that run before the preflight pod starts. */
+  readonly hooks: pulumi.ResourceHookBinding;
+}
+
 /**
- * Runs a preflight pod that verifies the images and user-supplied objects before any running pod is stopped. Returns a
+ * Runs a preflight pod that verifies the images, the configuration and user-supplied objects before any running pod is stopped. Returns a
  * scope whose resources change only if the pod succeeded and the image supports all inputs.
  */
 export function createPreflight(
   scope: Scope,
   runtime: Runtime,
   settings: PreflightPodSettings,
-  args: object,
+  { args, parts, hooks }: Subject,
 ): Scope {
+  const configuration = buildConfigurationCheck(settings, parts);
+  const objectCheck = buildObjectCheck(settings, runtime, configuration);
+  const annotations = { ...noEvictionAnnotations, ...getPodAnnotations(scope, parts) };
+  const ownScope = withHooks(scope, hooks);
   const inputPaths = {
     "front-end": settings.image.build === undefined ? "image.reference" : "image.build",
     database: "database.bundled.reference",
@@ -44,13 +67,16 @@ export function createPreflight(
   let result: PreflightPodState = {};
   const steps = createBarePodOrJob(scope, (acceptsBarePods) => {
     if (!acceptsBarePods) {
-      const job = createPreflightJob(scope, runtime, settings, args);
+      const job = createPreflightJob(ownScope, runtime, settings, objectCheck, {
+        args,
+        annotations,
+      });
       return [job, ...readExistingObjects(scope, job, settings)];
     }
-    const pod = createPod(scope, runtime, settings);
+    const pod = createPod({ ...ownScope, annotations }, runtime, settings, objectCheck);
     pulumi.all([pod.spec, pod.status]).apply(([spec, status]) => {
       result = { spec, status };
-      for (const warning of listImageWarnings(result, settings)) {
+      for (const warning of listImageWarnings(result, settings, objectCheck.startsDaemons)) {
         void pulumi.log.warn(warning, scope.opts.parent);
       }
     });
@@ -60,6 +86,7 @@ export function createPreflight(
     const images = listWorkloadImages(newInputs);
     const violation =
       findContainerFailure(images, result, inputPaths) ??
+      findSidecarFailure(result) ??
       findOutdatedImage(images, result, args) ??
       findMigratorsFailure(result, oldInputs, newInputs);
     if (violation !== undefined) throw new GuardError("PreflightFailed", violation);
@@ -114,16 +141,17 @@ function createPod(
   scope: Scope,
   runtime: Runtime,
   settings: PreflightPodSettings,
+  check: ObjectCheck,
 ): k8s.core.v1.Pod {
-  const metadata = buildAutonamedMetadata(scope, "trial");
-  const labels = { ...noSidecarLabels, ...getCommonLabels(scope, "trial") };
+  const metadata = buildAutonamedMetadata(scope, preflightComponent);
+  const labels = { ...noSidecarLabels, ...getCommonLabels(scope, preflightComponent) };
   const { startTimeoutSeconds } = settings;
   const annotations = {
     ...scope.annotations,
     ...waitForOutcome,
     "pulumi.com/timeoutSeconds": String(startTimeoutSeconds),
   };
-  const spec = buildPreflightPodSpec(scope, runtime, settings, buildObjectCheck(settings, runtime));
+  const spec = buildPreflightPodSpec(scope, runtime, settings, check);
   const explain = onFailure(`${scope.name}-tells-of-quota`, ({ errors }) => {
     if (errors.some(isMissingLimitsError)) void pulumi.log.error(missingLimitsHint);
     if (errors.some(isBarePodRejection)) void pulumi.log.error(barePodHint);

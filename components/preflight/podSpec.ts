@@ -1,5 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import type { Services } from "../daemons";
 import { buildProxyVariables, packageLoginMount, type ProxySettings } from "../image";
 import {
   buildClaimVolume,
@@ -11,6 +12,7 @@ import {
 import type { ExposeSettings } from "../network";
 import type { S3Bucket } from "../repository";
 import { claimSuffix, type StorageSettings, type VolumeSettings } from "../storage";
+import { parseQuantity } from "../validation";
 import {
   applyContainerLimits,
   buildBasePodSpec,
@@ -18,13 +20,19 @@ import {
   buildFrontEndAffinity,
   type Runtime,
 } from "../workload";
+import type { ConfigurationCheck } from "./configuration";
 import { imageApiVersionFile } from "./imageVersion";
 
 type Container = k8s.types.input.core.v1.Container;
 type VolumeProjection = k8s.types.input.core.v1.VolumeProjection;
 
+/** Component label of the preflight pod, and of its copies of the configuration. */
+export const preflightComponent = "trial";
+
 /** Settings that determine what a new pod depends on. */
 export interface PreflightPodSettings extends RequiredObjectSettings {
+  readonly services: Services;
+  readonly pod: { readonly volumes: readonly Pick<VolumeSettings, "existingClaim">[] };
   /** Start timeout of the front-end. It also limits the preflight pod, which pulls the same image. */
   readonly startTimeoutSeconds: number;
   readonly replicas: number;
@@ -49,6 +57,7 @@ export function buildPreflightPodSpec(
   settings: PreflightPodSettings,
   check: ObjectCheck,
 ): k8s.types.input.core.v1.PodSpec {
+  const { sidecars = [] } = check;
   return {
     ...buildBasePodSpec(runtime),
     // Pulls the image on the node where the next front-end pod will need it.
@@ -56,6 +65,11 @@ export function buildPreflightPodSpec(
     activeDeadlineSeconds: settings.startTimeoutSeconds + 60,
     automountServiceAccountToken: false,
     restartPolicy: "Never",
+    ...(sidecars.length > 0 && {
+      initContainers: applyContainerLimits(runtime, sidecars),
+      // A sidecar that ignores SIGTERM would delay the result.
+      terminationGracePeriodSeconds: 1,
+    }),
     containers: buildContainers(runtime, settings, check),
     volumes: [...check.volumes, ...listSharedVolumes(scope, settings)],
   };
@@ -78,13 +92,18 @@ function listSharedVolumes(
 function buildContainers(
   runtime: Runtime,
   settings: PreflightPodSettings,
-  { command, args, env: extraEnv = [], volumeMounts }: ObjectCheck,
+  { command, args, env: extraEnv, volumeMounts, startsDaemons }: ObjectCheck,
 ): Container[] {
   // The preflight pod has resource limits only if the other pods do. A ResourceQuota that would reject those pods for
   // missing limits therefore rejects the preflight pod at once, and the API server reports the cause.
   const resources = { requests: { cpu: "10m", memory: "16Mi" } };
   const { database, storage, restore } = settings;
-  const volumes = [storage, storage.datastores, restore?.repository.volume];
+  const volumes = [
+    storage,
+    storage.datastores,
+    restore?.repository.volume,
+    ...settings.pod.volumes,
+  ];
   const claims = volumes.flatMap((volume) => volume?.existingClaim ?? []);
   // The front-end pod downloads the migrators through this proxy.
   const { internetProxy } = settings;
@@ -93,8 +112,15 @@ function buildContainers(
     ...(internetProxy && buildProxyVariables(internetProxy, "localhost,127.0.0.1")),
   };
   const env = [...toEnv(variables), ...extraEnv];
-  const containers = [
-    { ...buildContainerSpec("front-end", runtime), command, args, env, resources, volumeMounts },
+  const containers: Container[] = [
+    {
+      ...buildContainerSpec("front-end", runtime),
+      command,
+      args,
+      env,
+      resources: startsDaemons ? buildDaemonResources(runtime) : resources,
+      volumeMounts,
+    },
   ];
   if (database !== undefined && "bundled" in database) {
     const image = { ...runtime, image: pulumi.output(database.bundled.reference) };
@@ -109,7 +135,17 @@ function buildContainers(
   return applyContainerLimits(runtime, containers);
 }
 
-/** A `remotes` file, which may come from a user-supplied Secret or ConfigMap. */
+// One container runs all daemons for a few seconds, so a limit that suits each of them alone may be too low.
+function buildDaemonResources({ containerLimits: { memory } }: Runtime) {
+  const minLimit = "1Gi";
+  const isLow = memory !== undefined && parseQuantity(memory) < parseQuantity(minLimit);
+  return {
+    requests: { cpu: "50m", memory: "256Mi" },
+    ...(isLow && { limits: { memory: minLimit } }),
+  };
+}
+
+/** A file of `remotes` or `configFiles`, which may come from a user-supplied Secret or ConfigMap. */
 interface RemoteFile {
   readonly path: string;
   readonly key: string;
@@ -121,6 +157,7 @@ interface RemoteFile {
 export interface RequiredObjectSettings {
   readonly tls?: { readonly certificateSecret?: pulumi.Input<string> };
   readonly remotes: readonly RemoteFile[];
+  readonly configFiles: readonly RemoteFile[];
 }
 
 /** A key that a Secret or ConfigMap must have. Without it, the front-end pod would hang without an error. */
@@ -131,17 +168,21 @@ interface RequiredKey {
   readonly key: string;
 }
 
-function listRequiredKeys({ tls, remotes }: RequiredObjectSettings): RequiredKey[] {
+function listRequiredKeys({ tls, ...files }: RequiredObjectSettings): RequiredKey[] {
   const required: RequiredKey[] = [];
   const certificate = tls?.certificateSecret;
   if (certificate !== undefined) {
     const base = { argument: "tls.certificateSecret", kind: "Secret", name: certificate } as const;
     required.push({ ...base, key: "tls.crt" }, { ...base, key: "tls.key" });
   }
-  for (const { path, key, existingSecret: secret, existingConfigMap: configMap } of remotes) {
-    const base = { argument: `remotes: ${path}`, key };
-    if (secret !== undefined) required.push({ ...base, kind: "Secret", name: secret });
-    if (configMap !== undefined) required.push({ ...base, kind: "ConfigMap", name: configMap });
+  for (const input of ["remotes", "configFiles"] as const) {
+    for (const { path, key, existingSecret: secret, existingConfigMap: configMap } of files[
+      input
+    ]) {
+      const base = { argument: `${input}: ${path}`, key };
+      if (secret !== undefined) required.push({ ...base, kind: "Secret", name: secret });
+      if (configMap !== undefined) required.push({ ...base, kind: "ConfigMap", name: configMap });
+    }
   }
   return required;
 }
@@ -160,9 +201,13 @@ const loginCheck = `
 
 const mountPath = "/needs";
 
+/** Script that starts the daemons with the new configuration. Older images lack it, which `up` warns about. */
+const configurationScript = `
+[ ! -r /usr/local/lib/opennebula-kubernetes/roles/preflight ] || entrypoint preflight || exit ${preflightExitCode}`;
+
 // Script that waits up to 120 s for each required Secret or ConfigMap key, because this update may create it later and
 // the kubelet syncs volumes about once a minute.
-const script = `
+const keyScript = `
 number=0
 for need; do
   seconds=0
@@ -172,49 +217,59 @@ for need; do
     seconds=$((seconds + 1))
   done
   number=$((number + 1))
-done
+done`;
+
+const reportScript = `
 if [ -w /dev/termination-log ]; then
   [ ! -r ${imageApiVersionFile} ] || echo "interface $(cat ${imageApiVersionFile})" >/dev/termination-log
   [ ! -r ${migratorsScript} ] || bash ${migratorsScript} >>/dev/termination-log || true
 fi`;
 
-/** Command and volumes of the container that checks for required keys. */
-export interface ObjectCheck extends Omit<ContainerAccess, "env"> {
+/** Command and volumes of the preflight container, and the sidecars that run beside it. */
+export interface ObjectCheck extends ContainerAccess {
   readonly command: string[];
   readonly args: pulumi.Input<string>[];
-  readonly env?: ContainerAccess["env"];
+  readonly sidecars?: Container[] | undefined;
+  readonly startsDaemons: boolean;
 }
 
-/** Builds a check that fails with an error message if a required Secret or ConfigMap key is missing. */
-function buildKeyCheck(settings: RequiredObjectSettings): ObjectCheck {
+/** Builds the preflight container's checks: of `packageLogin`, of the required keys, and of the configuration. */
+export function buildObjectCheck(
+  settings: RequiredObjectSettings,
+  { packageLoginSecret: login }: Pick<Runtime, "packageLoginSecret">,
+  configuration: ConfigurationCheck | undefined,
+): ObjectCheck {
   const required = listRequiredKeys(settings);
-  const command = ["sh", "-c", script, "sh"];
-  if (required.length === 0) return { command, args: [], volumes: [], volumeMounts: [] };
+  const { env = [], volumes = [], volumeMounts = [], sidecars } = configuration ?? {};
+  const scripts = [
+    login && loginCheck,
+    keyScript,
+    configuration && configurationScript,
+    reportScript,
+  ];
+  const needs = {
+    name: "needs",
+    projected: { defaultMode: 0o440, sources: required.map(toProjection) },
+  };
   return {
-    command,
+    command: ["sh", "-c", scripts.join(""), "sh"],
     args: required.map(
       ({ argument, kind, name, key }) =>
         pulumi.interpolate`${argument}: the namespace has no ${kind} "${name}" with the key "${key}"; make it, or name another one.`,
     ),
+    env,
+    sidecars,
+    startsDaemons: configuration !== undefined,
     volumes: [
-      { name: "needs", projected: { defaultMode: 0o440, sources: required.map(toProjection) } },
+      ...(required.length === 0 ? [] : [needs]),
+      ...(login === undefined ? [] : [buildSecretVolume(packageLoginMount.name, login)]),
+      ...volumes,
     ],
-    volumeMounts: [{ name: "needs", mountPath, readOnly: true }],
-  };
-}
-
-/** Builds the preflight container's checks: of the required keys, and of `packageLogin` if that input is set. */
-export function buildObjectCheck(
-  settings: RequiredObjectSettings,
-  { packageLoginSecret }: Pick<Runtime, "packageLoginSecret">,
-): ObjectCheck {
-  const check = buildKeyCheck(settings);
-  if (packageLoginSecret === undefined) return check;
-  return {
-    ...check,
-    command: ["sh", "-c", loginCheck + script, "sh"],
-    volumes: [...check.volumes, buildSecretVolume(packageLoginMount.name, packageLoginSecret)],
-    volumeMounts: [...check.volumeMounts, packageLoginMount],
+    volumeMounts: [
+      ...(required.length === 0 ? [] : [{ name: needs.name, mountPath, readOnly: true }]),
+      ...(login === undefined ? [] : [packageLoginMount]),
+      ...volumeMounts,
+    ],
   };
 }
 

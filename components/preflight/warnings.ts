@@ -10,11 +10,14 @@ const appArmorVersion = 4;
 const encryptionVersion = 5;
 /** First image version that confines the daemons and guards Sunstone. */
 const confinementVersion = 6;
+/** First image version that tests the configuration in the preflight pod. */
+const configurationVersion = 7;
 
 /** Returns warnings about what the front-end image does differently because it is from an earlier release. */
 export function listImageWarnings(
   pod: PreflightPodState,
   { expose, monitorPort, replicas, database = {}, vmBackup }: PreflightPodSettings,
+  hasConfiguration = false,
 ): string[] {
   const { image, version = Infinity } = readFrontEndImage(pod);
   const traffic = [
@@ -34,6 +37,9 @@ export function listImageWarnings(
       `is from an earlier release, and doesn't encrypt ${traffic.join(", or ")}.`,
     version < confinementVersion &&
       "is from an earlier release, in which any user of Sunstone can act as oneadmin, and clients without a login can block the API.",
+    version < configurationVersion &&
+      hasConfiguration &&
+      "is from an earlier release, which can't test a configuration before the front-end stops.",
   ]
     .filter((violation) => violation !== false)
     .map((violation) => formatViolation("image.reference", image, `${violation} ${remedy}`));

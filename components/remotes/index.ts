@@ -1,3 +1,9 @@
-// Custom drivers, hooks and probes in OpenNebula's remotes directory.
-export { type RemotesFile, resolveRemotes, getUnknownRemotesWarnings } from "./settings";
-export { createRemotes } from "./volume";
+// Custom files in OpenNebula's remotes directory and in /etc/one.
+export {
+  fileRoots,
+  getUnknownRemotesWarnings,
+  type RemotesFile,
+  type RemotesFileSettings,
+  resolveFiles,
+} from "./settings";
+export { createFiles } from "./volume";

@@ -82,7 +82,8 @@ export function buildCostChanges(costs: ShowbackCosts = {}): ResolvedSetting[] {
     if (cost === undefined) return [];
     const value = formatDecimal(cost / divisor);
     const path = `DEFAULT_COST/${key}`;
-    return [{ file: onedFile, path, value, action: SettingAction.Set, secret: false }];
+    const input = `showback.costs.${name}`;
+    return [{ file: onedFile, path, value, action: SettingAction.Set, secret: false, input }];
   });
 }
 

@@ -28,6 +28,8 @@ export interface PodVolumes {
   readonly scratchMounts: readonly VolumeMount[];
   /** Mounts for OpenNebula's daemons, at the paths that its packages use. */
   readonly daemonMounts: VolumeMount[];
+  /** The mount for Sunstone's uploads, and their directory below `rootMounts`. */
+  readonly uploads: { readonly mount: VolumeMount; readonly directory: string };
 }
 
 const scratchVolumes: readonly Volume[] = [
@@ -46,10 +48,15 @@ const scratchMounts: readonly VolumeMount[] = [
   { name: "var-tmp", mountPath: "/var/tmp" },
 ];
 
-/** Creates the PVCs, and returns the pod's volumes and mounts. */
+// Uploads are on the volume for images, because they would count toward an eviction on the node's disk. With this prefix,
+// a new datastores volume still counts as empty.
+const uploadsDirectory = ".opennebula-kubernetes-uploads";
+
+/** Creates the PVCs, and returns the pod's volumes and mounts. `datastoreMounts` are those of single datastores. */
 export function createVolumes(
   scope: Scope,
   { storage, replicas }: { readonly storage: StorageSettings; readonly replicas: number },
+  datastoreMounts: readonly VolumeMount[],
 ): PodVolumes {
   const claim = createDataClaims(scope, storage, replicas);
   const resource = `${scope.name}${claimSuffix.datastores}`;
@@ -63,7 +70,12 @@ export function createVolumes(
   // No `subPath`: hypervisors mount the root of an NFS export, so the datastores must be at the root.
   const mountDatastores = (mountPath: string): VolumeMount[] =>
     datastores === undefined ? [] : [{ name: "datastores", mountPath }];
+  const imagesVolume = datastores === undefined ? dataVolume : "datastores";
   return {
+    uploads: {
+      mount: { name: imagesVolume, mountPath: "/var/tmp/sunstone", subPath: uploadsDirectory },
+      directory: `/${imagesVolume}/${uploadsDirectory}`,
+    },
     volumes: [
       // If the StatefulSet has a `volumeClaimTemplates` entry of the same name, each pod gets its own PVC instead.
       buildClaimVolume(dataVolume, claim),
@@ -74,7 +86,11 @@ export function createVolumes(
       storage.existingClaim === undefined
         ? [{ metadata: { name: dataVolume }, spec: buildClaimSpec(storage) }]
         : [],
-    rootMounts: [{ name: dataVolume, mountPath: "/data" }, ...mountDatastores("/datastores")],
+    rootMounts: [
+      { name: dataVolume, mountPath: "/data" },
+      ...mountDatastores("/datastores"),
+      ...datastoreMounts,
+    ],
     scratchMounts,
     daemonMounts: [
       { name: dataVolume, mountPath: "/var/lib/one", subPath: "home" },

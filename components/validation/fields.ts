@@ -59,6 +59,21 @@ export function checkDeferredInput(
   });
 }
 
+/** Makes an input fail if it is a Pulumi secret, for objects that more users can read than a Secret. */
+export function rejectSecret(
+  property: string,
+  input: pulumi.Input<string>,
+  violation: string,
+): pulumi.Input<string> {
+  if (!isDeferred(input)) return input;
+  const output = pulumi.output(input);
+  return pulumi.all([output, pulumi.isSecret(output)]).apply(([text, isSecret]) => {
+    if (!isSecret) return text;
+    const message = formatSecretViolation(property, `is a Pulumi secret, and ${violation}`);
+    throw new CodedError("InvalidInput", message);
+  });
+}
+
 /** Paths of the inputs that are always secret. They are encrypted in the Pulumi state and never appear in messages. */
 export const secretInputPaths: readonly string[] = [
   "credentials.oneadminPassword",

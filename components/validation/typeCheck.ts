@@ -6,14 +6,14 @@ import { getArgsSpec, type ObjectSpec, resolveTypeRef, type TypeSpec } from "./s
 
 /** Inputs for which "" is a value: the value of a setting, and the fields of Kubernetes types. */
 const allowsEmptyString =
-  /^(settings\[\d+\]\.value$|services\.\w+\.resources|scheduling\.(tolerations|affinity))/;
+  /^((settings|pod\..*env)\[\d+\]\.value$|pod\.sidecars\[\d+\]\.(args|resources)|services\.\w+\.resources|scheduling\.(tolerations|affinity))/;
 
 /** String inputs that also accept a number, as quantities do in Kubernetes manifests. */
 const allowsNumber =
   /^containerLimits\.|(storage|datastores|volume|bundled)\.size$|\.resources\.(requests|limits)\.|^tproxy\.entries\[\d+\]\.networks\[\d+\]$/;
 
 /** Inputs whose values may be templates for another program. */
-const allowsPlaceholder = /^(settings|remotes)\[|annotations\./;
+const allowsPlaceholder = /^(settings|remotes|configFiles|pod\.(env|sidecars))\[|annotations\./;
 
 /** A variable reference of a shell, Helm, Ansible or a CI system. */
 const placeholder = /^(\$\{.*\}|\$\(.*\)|\$[A-Z][A-Z\d_]+|%[A-Z_]+%|\{\{.*\}\}|<[\w -]+>)$/;

@@ -65,5 +65,7 @@ export function buildVmBackupCaFiles(
   vmBackup: { readonly repository: { readonly s3?: S3Bucket } } | undefined,
 ) {
   const content = vmBackup?.repository.s3?.caCertificate;
-  return content === undefined ? [] : [{ path, content, secret: true, key, executable: false }];
+  if (content === undefined) return [];
+  const input = "vmBackup.repository.s3.caCertificate";
+  return [{ path, content, secret: true, key, executable: false, input }];
 }

@@ -62,6 +62,12 @@ export function createJob(
 /** Disables Istio's sidecar, which would keep running and prevent the Job from completing. */
 export const noSidecarLabels = { "sidecar.istio.io/inject": "false" };
 
+/** Asks the Cluster Autoscaler and Karpenter not to evict a pod that wouldn't be repeated. */
+export const noEvictionAnnotations = {
+  "cluster-autoscaler.kubernetes.io/safe-to-evict": "false",
+  "karpenter.sh/do-not-disrupt": "true",
+};
+
 export function buildJobSpec(scope: Scope, runtime: Runtime, job: JobArgs): JobSpec {
   return {
     // Don't retry the Job: it would fail the same way, and Pulumi reports a failure only after the last retry.
@@ -71,7 +77,9 @@ export function buildJobSpec(scope: Scope, runtime: Runtime, job: JobArgs): JobS
     template: {
       metadata: {
         labels: { ...noSidecarLabels, ...getCommonLabels(scope, job.component) },
-        ...getUserAnnotations(scope),
+        ...getUserAnnotations({
+          annotations: { ...(!job.isLongRunning && noEvictionAnnotations), ...scope.annotations },
+        }),
       },
       spec: buildJobPodSpec(runtime, job),
     },

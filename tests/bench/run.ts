@@ -19,6 +19,7 @@ const benchmarks = [
   "sizes",
   "api",
   "strangers",
+  "settings",
   "copies",
   "check",
   "siteRestore",

@@ -119,6 +119,19 @@ class ImagesTest < Minitest::Test
     assert_equal %w[1], Dir.children("#{@home}/datastores")
   end
 
+  def test_a_datastore_with_its_own_volume_is_restored_there
+    run_task('send-images')
+    restored, volumes = Dir.mktmpdir('restored-', Image::ROOT), Dir.mktmpdir('volumes-', Image::ROOT)
+    Dir.mkdir("#{volumes}/1")
+    File.write("#{volumes}/1/a", 'written since')
+    ENV['DATASTORE_VOLUMES'] = volumes
+    run_task('restore-images', restored, run_task('find-images', restored, 'storage.size', '2030-01-01T00:00:00Z').strip)
+    assert_equal({ 'a' => 'written since', 'b' => 'b' }, Dir.children("#{volumes}/1").to_h { |name| [name, File.read("#{volumes}/1/#{name}")] })
+    assert_empty Dir.children(restored)
+  ensure
+    ENV.delete('DATASTORE_VOLUMES')
+  end
+
   def test_images_whose_volume_is_not_mounted_are_missed_and_old_backups_go_when_a_whole_one_is_made
     save_first
     # OpenNebula has it on another machine.

@@ -303,7 +303,12 @@ describe("the pages for Pulumi's Registry", () => {
 
 /** Validates a stack configuration file as the component does, and returns its inputs. */
 function resolveStack(yaml: string): object {
-  const { config } = load(yaml) as { config: Record<string, unknown> };
+  // A directory is in the user's project, so any existing one stands in for it.
+  const local = yaml.replaceAll(
+    /directory: [\w/]+/g,
+    `directory: ${JSON.stringify(join(projectRoot, "docker", "verify"))}`,
+  );
+  const { config } = load(local) as { config: Record<string, unknown> };
   const { name: _name, ...args } = Object.fromEntries(
     Object.entries(config).map(([key, value]) => [key.replace(`${packageName}:`, ""), value]),
   );

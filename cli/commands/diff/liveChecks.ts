@@ -70,7 +70,7 @@ export async function forecastFailover(
 }
 
 // Inputs for which an upgrade test is run, because changing them can break or prolong the front-end's start.
-const testedInputs = /^(version|image|settings|remotes|database)\b/;
+const testedInputs = /^(version|image|settings|remotes|configFiles|database)\b/;
 
 /** Runs the `twin` command if the plan changes an input that a clone can test. */
 export async function testUpgradeOnClone(

@@ -61,7 +61,8 @@ export function buildDrillArgs(args: JsonObject, source: string): JsonObject {
     },
     // A bundled database server replaces an external one, which must stay empty for a real failover.
     ...("database" in args && { database: { bundled: getObject(args, "database", "bundled") } }),
-    remotes: getObjects(args, "remotes").filter((file) => "content" in file),
+    remotes: getObjects(args, "remotes").filter(isSelfContained),
+    configFiles: getObjects(args, "configFiles").filter(isSelfContained),
     showback: { enabled: false },
   };
   const unknown = Object.entries(drillArgs).find(([, value]) => hasPlaceholder(value));
@@ -70,6 +71,10 @@ export function buildDrillArgs(args: JsonObject, source: string): JsonObject {
     "UnresolvedInput",
     `The drill can't determine \`${unknown[0]}\`, because it is encrypted or depends on another resource. Set it in the stack configuration, and provide the stack's passphrase.`,
   );
+}
+
+function isSelfContained(file: JsonObject): boolean {
+  return "content" in file || "directory" in file;
 }
 
 function checkSecondSite(args: JsonObject): void {

@@ -6,6 +6,7 @@ import { getName } from "../../lib/kubernetes/objects";
 import type { Log } from "../../lib/kubernetes/streams";
 import type { CommandContext, CommandResult } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/connection";
+import { resolveDirectories } from "../../lib/pulumi/localFiles";
 import {
   createStackCommand,
   jsonOption,
@@ -69,7 +70,7 @@ export const runDrillCommand = createStackCommand(spec, async (options, context)
     return { text: await deleteDrills(cluster.api, site, context.log, killed), code: 0 };
   }
   await rejectDeployedSite(cluster.api, site);
-  const declared = await readPlaintextArgs(options, await backend);
+  const declared = resolveDirectories(await readPlaintextArgs(options, await backend), options.cwd);
   const args = buildDrillArgs(declared, `${site.namespace}/${site.name}`);
   const namespace = new DrillNamespace(cluster.api, site);
   const { env } = context.execOptions;

@@ -10,6 +10,7 @@ import { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
 import type { CommandResult } from "../../lib/pulumi/commandContext";
 import { type ClusterConnection, openStack } from "../../lib/pulumi/connection";
 import type { DesiredState } from "../../lib/pulumi/desiredState";
+import { resolveDirectories } from "../../lib/pulumi/localFiles";
 import {
   jsonOption,
   type StackOptions,
@@ -52,7 +53,10 @@ export const runTwin = createStackCommand(spec, async (options, context) => {
   const { stack, backend, cluster } = await openStack(options, context);
   const { api } = cluster;
   if (options.delete) return { text: await deleteClones(api, stack), code: 0 };
-  const targets = await listUpgradeTargets(api, stack);
+  const targets = (await listUpgradeTargets(api, stack)).map((target) => ({
+    ...target,
+    args: resolveDirectories(target.args, options.cwd),
+  }));
   // Ignore a failure to list other clones: the user may be allowed to create namespaces but not to list them.
   const [other] = await findClones(api, stack).catch(() => []);
   if (other !== undefined) {

@@ -9,12 +9,17 @@ export interface PackagedDrivers {
   readonly digests: ReadonlyMap<string, string>;
 }
 
-/** Returns the `remotes` argument for the clone. Secret files are replaced with an empty script. */
-export async function readCustomDrivers(
+/** Returns `remotes` or `configFiles` for the clone. Secret files are replaced with an empty script, and secret directories are omitted. */
+export async function readCustomFiles(
   api: KubeApi,
   { args, namespace }: UpgradeTarget,
+  input: "remotes" | "configFiles",
 ): Promise<JsonObject[]> {
-  const files = getObjects(args, "remotes").map(async (file) => {
+  const entries = getObjects(args, input).filter(
+    (file) => !("directory" in file && file["secret"] === true),
+  );
+  const files = entries.map(async (file) => {
+    if ("directory" in file) return file;
     const { path = "", executable = false } = file;
     const content = file["secret"] === true ? undefined : await readContent(api, namespace, file);
     return { path, executable, content: content ?? "#!/bin/sh\n" };

@@ -237,6 +237,7 @@ export function buildUpgradedArgs(
   target: UpgradeTarget,
   identity: CloneIdentity,
   drivers: JsonObject[],
+  configFiles: JsonObject[] = [],
 ): JsonObject {
   const { args, declared } = target;
   const settings = getObjects(args, "settings").map(({ secret: _, ...setting }) => setting);
@@ -245,6 +246,7 @@ export function buildUpgradedArgs(
     services: { ...getObject(args, "services"), ...disabled },
     ...(settings.length === 0 ? {} : { settings }),
     ...(drivers.length === 0 ? {} : { remotes: drivers }),
+    ...(configFiles.length === 0 ? {} : { configFiles }),
   };
 }
 

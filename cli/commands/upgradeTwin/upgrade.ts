@@ -15,7 +15,7 @@ import { CloneStartError, FrontEndClone } from "./clone";
 import {
   buildDigestCommand,
   describeDriverChanges,
-  readCustomDrivers,
+  readCustomFiles,
   parseDriverDigests,
 } from "./drivers";
 import {
@@ -55,9 +55,10 @@ class UpgradeTest {
   async run(source: BackupSource, keep: boolean): Promise<UpgradeTestResult> {
     const { target, clone } = this;
     const { log } = clone.session;
-    const drivers = await readCustomDrivers(this.clone.api, target);
+    const drivers = await readCustomFiles(clone.api, target, "remotes");
+    const configFiles = await readCustomFiles(clone.api, target, "configFiles");
     const next = await this.buildManifests(
-      buildUpgradedArgs(target, this.identity, drivers),
+      buildUpgradedArgs(target, this.identity, drivers, configFiles),
       "after",
     );
     if (target.running === undefined) return this.testFirstStart(source, next);

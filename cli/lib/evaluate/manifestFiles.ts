@@ -61,7 +61,7 @@ function createFile(file: string, urn: string, manifest: Manifest): ManifestFile
 }
 
 /**
- * Omits the preflight pod and the pod that makes a load balancer assign an address. Only the Pulumi engine waits for
+ * Omits the preflight pod with its copies of the configuration, and the pod that makes a load balancer assign an address. Only the Pulumi engine waits for
  * their results, their specs are immutable, and some clusters reject pods without a controller.
  */
 export function omitEngineOnlyManifests(files: readonly ManifestFile[]): ManifestFile[] {
@@ -69,7 +69,7 @@ export function omitEngineOnlyManifests(files: readonly ManifestFile[]): Manifes
   const preflight = { ...labels, "app.kubernetes.io/component": "trial" };
   return files.filter(({ manifest: { content } }) => {
     const isEndpoint = getName(content)?.endsWith("-first-endpoint") === true;
-    const isPreflight = ["Pod", "Job"].includes(getKind(content)) && hasLabels(content, preflight);
+    const isPreflight = hasLabels(content, preflight);
     return !isPreflight && !(isEndpoint && hasLabels(content, labels));
   });
 }

@@ -1,5 +1,6 @@
 require 'fileutils'
 require_relative '../runtime/second_site'
+require_relative 'image_restore'
 require_relative 'making'
 require_relative 'snapshots'
 
@@ -104,46 +105,17 @@ module Backup
         id = @snapshots.images(time)
         next if id.empty?
 
-        size = @repository.must("failed to read snapshot #{id[0, 8]}", 'stats', '--json', '--mode', 'restore-size', id, lock: false)
-        need, room = size.json['total_size'], Command.must('df', '--output=avail', '-B1', folder).out.split.last.to_i
-        next puts(id) if need <= room
-
-        raise Problem, "the backup contains #{(need >> 20) + 1} MiB of images, but their volume only has space for #{room >> 20} MiB. Increase #{property}."
+        ImageRestore.plan(@snapshots, id, folder, property).each(&:require_room)
+        puts(id)
       end
     end
 
-    # What is there already stays: a running machine may write to it, and it is newer. So the backup's images come into a folder beside them first.
     def restore_images(folder, id)
-      new = "#{folder}/.restoring"
-      FileUtils.rm_rf(new)
-      there = Dir.glob('*/**/*', base: folder).reject { |path| File.directory?("#{folder}/#{path}") }
-      # To leave them out saves time. Linux limits a command's length.
-      without = there.first(Restic::Repository::NAMES).map { |path| "--exclude=#{Snapshots.pattern(path)}" }
-      reading do
-        @snapshots.restore(id, new, "failed to restore the images (the next start retries)", *without)
-        @snapshots.fill(id, new, there)
-      end
-      add(new, folder)
-      FileUtils.rm_rf(new)
-      Command.must('sync', '-f', folder)
-      Role.say("restored the images from snapshot #{id[0, 8]}#{"; existing images are unchanged" unless there.empty?}")
+      kept = reading { ImageRestore.plan(@snapshots, id, folder).map(&:run).any? }
+      Role.say("restored the images from snapshot #{id[0, 8]}#{'; existing images are unchanged' if kept}")
     end
 
     private
-
-    # Moves what the second folder lacks.
-    def add(from, folder)
-      return unless File.directory?(from)
-
-      Dir.each_child(from) do |name|
-        new, there = "#{from}/#{name}", "#{folder}/#{name}"
-        if !File.exist?(there) && !File.symlink?(there)
-          File.rename(new, there)
-        elsif File.directory?(there) && File.directory?(new) && !File.symlink?(new)
-          add(new, there)
-        end
-      end
-    end
 
     # A backup that lacks files is kept, and so are all older ones, which may have these.
     def complete(id, lacking)

@@ -55,11 +55,13 @@ module Backup
     def having(id, files)
       return [] if id.empty? || files.empty?
 
-      found = @repository.must("failed to read backup #{id[0, 8]}", 'ls', '--json', id, lock: false)
-      raise Problem, "failed to read backup #{id[0, 8]}: restic lists no files in it" if found.out.strip.empty?
-
-      paths = found.out.lines.to_set { |line| JSON.parse(line)['path'].to_s.delete_prefix('/') }
+      paths = nodes(id).to_set { |node| node['path'].to_s.delete_prefix('/') }
       files.select { |file| paths.include?(file) }
+    end
+
+    # The size of each file of a backup, by its path.
+    def sizes(id)
+      nodes(id).select { |node| node['path'] && node['type'] != 'dir' }.to_h { |node| [node['path'].delete_prefix('/'), node['size'].to_i] }
     end
 
     # Notes what a backup lacks.
@@ -110,12 +112,12 @@ module Backup
       raise Problem, "#{failure}: #{found.reason}" unless found.success?
     end
 
-    # Restores files that a backup lacks from the newest earlier one that has them, but for those that are THERE.
-    def fill(id, folder, there)
+    # Restores files that a backup lacks from the newest earlier one that has them, if the block selects them.
+    def fill(id, folder, &wanted)
       found = all('datastores')
-      lacking = found.find { |one| one['id'] == id }['tags'].to_a.filter_map { |tag| tag[/\A#{LACKS}(.+)/o, 1] } - [Gaps::UNKNOWN] - there
+      lacking = found.find { |one| one['id'] == id }['tags'].to_a.filter_map { |tag| tag[/\A#{LACKS}(.+)/o, 1] } - [Gaps::UNKNOWN]
       earlier = found.take_while { |one| one['id'] != id }.reverse
-      lacking.each do |file|
+      lacking.select(&wanted).each do |file|
         has = earlier.find do |one|
           restore(one['id'], folder, "failed to restore #{file}", "--include=#{Snapshots.pattern(file)}") unless one['tags'].include?("#{LACKS}#{file}")
           File.exist?("#{folder}/#{file}")
@@ -125,6 +127,13 @@ module Backup
     end
 
     private
+
+    def nodes(id)
+      found = @repository.must("failed to read backup #{id[0, 8]}", 'ls', '--json', id, lock: false)
+      raise Problem, "failed to read backup #{id[0, 8]}: restic lists no files in it" if found.out.strip.empty?
+
+      found.out.lines.map { |line| JSON.parse(line) }
+    end
 
     # Why restic would delete the wrong ones: it goes by the time of each.
     def ahead(tag)

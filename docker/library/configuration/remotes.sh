@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The user's drivers, hooks and probes, which are added to the packaged ones or replace them.
+# The user's drivers, hooks, probes and configuration files, which are added to the packaged ones or replace them.
 
 load storage/volume
 
@@ -47,9 +47,9 @@ link_scripts_remote_dir() {
     say "warning: can't link SCRIPTS_REMOTE_DIR $directory to the drivers, so VM backups to the front-end will fail. Use a directory below /var/tmp, or remove the setting."
 }
 
-# own_files: without the folders in which the kubelet keeps them, whose names begin with two dots
-own_files() {
-  find -L "$OWN_REMOTES" -mindepth 1 -name '..*' -prune -o -type f -printf '%P\n' | LC_ALL=C sort
+# list_own_files SOURCE [TEST...]: without the folders in which the kubelet keeps them, whose names begin with two dots
+list_own_files() {
+  find -L "$1" -mindepth 1 -name '..*' -prune -o -type f "${@:2}" -printf '%P\n' | LC_ALL=C sort
 }
 
 # is_executable FILE TARGET: like the file that it replaces; a new one if it is a script
@@ -58,27 +58,31 @@ is_executable() {
   if [[ -e $2 ]]; then [[ -x $2 ]]; else [[ $(head -c 2 "$1" | tr -d '\0') == '#!' ]]; fi
 }
 
-# copy_own_remotes FOLDER
-copy_own_remotes() {
-  local folder=$1 file files target mode version
-  rm -f "$REMOTES_DIGEST"
-  [[ -d $OWN_REMOTES ]] || return 0
+# copy_own_files INPUT SOURCE FOLDER [TEST...]: copies the files that pass the tests of find
+copy_own_files() {
+  local input=$1 source=$2 folder=$3 file files target mode version
+  [[ -d $source ]] || return 0
   version=$(<"$PRISTINE/remotes/VERSION")
-  files=$(own_files) || stop "remotes: failed to list the files, for the reason above."
+  files=$(list_own_files "$source" "${@:4}") || stop "$input: failed to list the files, for the reason above."
   while IFS= read -r file && [[ -n $file ]]; do
     target=$folder/$file mode=0640
     [[ ! -d $target ]] ||
-      stop "remotes: $file is a directory in OpenNebula $version. Specify a file in that directory, or another path."
+      stop "$input: $file is a directory in OpenNebula $version. Specify a file in that directory, or another path."
     if [[ -e $target ]]; then
-      say "remotes: $file replaces the file from OpenNebula $version"
+      say "$input: $file replaces the file from OpenNebula $version"
     else
-      say "remotes: $file is a new file that OpenNebula $version doesn't include"
+      say "$input: $file is a new file that OpenNebula $version doesn't include"
     fi
-    mkdir -p "${target%/*}" 2>/dev/null ||
-      stop "remotes: a parent of $file is a file in OpenNebula $version. Choose another path."
-    ! is_executable "$OWN_REMOTES/$file" "$target" || mode=0750
-    install -m "$mode" "$OWN_REMOTES/$file" "$target"
+    [[ -d ${target%/*} ]] || mkdir -p "${target%/*}" 2>/dev/null ||
+      stop "$input: a parent of $file is a file in OpenNebula $version. Choose another path."
+    ! is_executable "$source/$file" "$target" || mode=0750
+    install -m "$mode" "$source/$file" "$target"
   done <<<"$files"
-  # The digest covers names, modes and content.
-  (cd "$folder" && own_files | xargs -r -d '\n' tar -cf - --sort=name --mtime=@0) | sha256sum >"$REMOTES_DIGEST"
+}
+
+# write_remotes_digest FOLDER: the digest covers the names, modes and content of the user's files
+write_remotes_digest() {
+  rm -f "$REMOTES_DIGEST"
+  [[ -d $OWN_REMOTES ]] || return 0
+  (cd "$1" && list_own_files "$OWN_REMOTES" | xargs -r -d '\n' tar -cf - --sort=name --mtime=@0) | sha256sum >"$REMOTES_DIGEST"
 }

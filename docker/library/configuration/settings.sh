@@ -3,6 +3,7 @@
 
 load runtime/replicas database/connection storage/uploads storage/volume
 
+readonly SETTINGS=/etc/opennebula/settings SECRET_SETTINGS=/etc/opennebula/secret-settings
 readonly ONED_CONF=/etc/one/oned.conf
 readonly MONITORD_CONF=/etc/one/monitord.conf
 # The key with which hypervisors encrypt their measurements, if there is a Secret with it.
@@ -155,6 +156,27 @@ is_added() {
 # users_settings FILE: its lines, with a newline after the last one
 users_settings() {
   [[ ! -e $1 ]] || awk 1 "$1"
+}
+
+# list_secret_settings: the Secret's complete lines. For a handwritten Secret, the ConfigMap's lines with each @FORMAT:KEY replaced by
+# the value of that key.
+list_secret_settings() {
+  local line key
+  if [[ -e $SECRET_SETTINGS/settings ]]; then
+    users_settings "$SECRET_SETTINGS/settings"
+    return
+  fi
+  users_settings "$SETTINGS/secret-settings" | while IFS= read -r line; do
+    [[ $line =~ ^(.*)\ @([a-z]+):([-._A-Za-z0-9]+)$ ]] || { echo "$line" && continue; }
+    key=${BASH_REMATCH[3]}
+    [[ -e $SECRET_SETTINGS/$key ]] || stop "the Secret of the secret settings has no key $key. Add it."
+    printf '%s ' "${BASH_REMATCH[1]}"
+    # shellcheck disable=SC2016
+    secret "$SECRET_SETTINGS/$key" | jq -cRs --arg format "${BASH_REMATCH[2]}" '
+      if $format == "json" then fromjson elif $format == "shell" then @sh
+      elif $format == "oned" then "\"" + gsub("\""; "\\\"") + "\"" elif startswith(":") then error else . end' 2>/dev/null ||
+      stop "the key $key in the Secret of the secret settings isn't valid for its file. A YAML string can't begin with a colon."
+  done
 }
 
 encryption_settings() {

@@ -7,6 +7,7 @@ const { issueConsoleToken } = require("./console_token");
 const { patchModule } = require("./modules");
 const { Refusal } = require("./oned");
 const { callers, findCaller, runCheck, setLoginCheck } = require("./session");
+const { admitUpload } = require("./uploads");
 
 /** An action's result that leaves the request to FireEdge. */
 const original = Symbol("original");
@@ -21,6 +22,8 @@ const replacements = {
   "get /vm/:id/guacamole/:type": (request, caller) =>
     // A connection file for a desktop client contains only what the caller can read.
     request.query.download ? original : issueConsoleToken(request, caller),
+  "post /image/upload": (request, _caller, response) =>
+    admitUpload(request, response).then(() => original),
   "post /marketapp/vmimport/:id": importApp,
   "post /marketapp/export/:id": exportApp,
   "get /marketapp/download/:id": downloadApp,

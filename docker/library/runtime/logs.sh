@@ -3,10 +3,11 @@
 
 export RUBYOPT="-r$LIBRARY/runtime/secrets.rb"
 
-# log_to_output NAME: makes the file a link to the container's output
+# log_to_output NAME: makes the file a link to the container's output, or to the file LOG_OUTPUT
 log_to_output() {
+  local output=${LOG_OUTPUT:-/proc/1/fd/1}
   # With some container runtimes the output can't be opened again, and a daemon ends if it can't open its log.
-  if (: >>/proc/1/fd/1) 2>/dev/null; then ln -sfn /proc/1/fd/1 "/var/log/one/$1"; else keep_log "$1"; fi
+  if (: >>"$output") 2>/dev/null; then ln -sfn "$output" "/var/log/one/$1"; else keep_log "$1"; fi
 }
 
 # keep_log NAME: shows the file, which other containers can read too

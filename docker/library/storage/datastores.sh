@@ -18,13 +18,18 @@ mount_datastores() {
     return 0
   fi
   [[ -w $DATASTORES ]] ||
-    stop "the storage.datastores volume isn't writable. Make user or group 9869 the owner of its root directory (chown 9869:9869), or use fsGroup."
+    stop "the storage.datastores volume isn't writable. Make user or group 9869 the owner of its root directory: with chown 9869:9869 on an NFS server, or with the uid and gid parameters of an EFS or Azure Files StorageClass."
   if is_first_pod; then
     [[ -z $first ]] || move_datastores "$1" "$images" "$own" "$theirs"
     begin_volume "$own" "$theirs"
   else
     remember_volume "$own" "$theirs"
   fi
+}
+
+# find_datastores_directory HOME: the directory that oned's container has as /var/lib/one/datastores
+find_datastores_directory() {
+  if [[ -d $DATASTORES ]]; then echo "$DATASTORES"; else echo "$1/datastores"; fi
 }
 
 # id_in FILE: nothing if there is no such file

@@ -1,18 +1,22 @@
 # shellcheck shell=bash
 # FireEdge keeps each uploaded image for oned, which copies it, and neither deletes it.
 
-readonly UPLOADS=/var/tmp/uploads
+load database/live
 
-# make_uploads: FireEdge's container has this directory as its /var/tmp, so the link gives an upload the same path in all containers
-make_uploads() {
-  mkdir -p "$UPLOADS"
-  ln -sfn . "$UPLOADS/uploads"
-}
+# A directory of the volume for images, which both containers mount.
+readonly UPLOADS=${UPLOADS:-/var/tmp/sunstone}
 
-# remove_uploads FOLDER: removes uploads that oned has long copied, now and each hour
+# remove_uploads: deletes each upload whose images are no longer being copied, and after an hour one that no image has claimed
 remove_uploads() {
-  while true; do
-    find "$1" -maxdepth 1 -type f -regextype posix-extended -regex '.*/[0-9a-f]{32}' -mmin +360 -delete || true
-    sleep 3600
+  local file counts
+  for file in "$UPLOADS"/*; do
+    [[ ${file##*/} =~ ^[0-9a-f]{32}$ && -f $file ]] || continue
+    # An image is in the states INIT, LOCKED, LOCKED_USED or LOCKED_USED_PERS until its copy has ended.
+    counts=$(ask_live "SELECT COUNT(*), COUNT(CASE WHEN body LIKE '%<STATE>0<%' OR body LIKE '%<STATE>4<%' OR body LIKE '%<STATE>9<%'
+      OR body LIKE '%<STATE>10<%' THEN 1 END) FROM image_pool WHERE body LIKE '%/${file##*/}%'") || return
+    case $counts in
+    '0 0') find "$file" -mmin +60 -delete ;;
+    *' 0') rm -f "$file" ;;
+    esac
   done
 }

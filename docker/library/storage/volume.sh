@@ -11,8 +11,7 @@ readonly VOLUME=/data
 make_home() {
   mkdir -p "$VOLUME/home" "$VOLUME/log" 2>/dev/null ||
     stop "$VOLUME isn't writable. Mount the data volume at that path, writable by user or group 9869 (fsGroup: 9869)."
-  [[ -O $VOLUME/home && -O $VOLUME/log ]] ||
-    stop "$VOLUME/home or $VOLUME/log is owned by another user. Change the owner of both directories to 9869:9869 (chown -R)."
+  [[ -O $VOLUME/home && -O $VOLUME/log ]] || report_other_owner
   wait_for_room "$VOLUME/home"
   hold_volume "$VOLUME/home"
   # Files that exist belong to the user.
@@ -22,6 +21,18 @@ make_home() {
   # With fsGroup, Kubernetes may have made them writable for the group.
   chmod 0700 "$VOLUME/home/.one" "$VOLUME/home/.ssh"
   find "$VOLUME/home/.one" "$VOLUME/home/.ssh" -type f -exec chmod go= {} +
+}
+
+# report_other_owner: some file servers assign their own owner to every file, and ignore chown
+report_other_owner() {
+  local probe owner=9869
+  if probe=$(mktemp -p "$VOLUME" 2>/dev/null); then
+    owner=$(stat -c %u "$probe")
+    rm -f "$probe"
+  fi
+  [[ $owner == 9869 ]] ||
+    stop "the data volume gives every new file the owner $owner instead of 9869, as EFS access points, SMB shares and NFS exports with all_squash do. Use a block StorageClass, or set the volume's UID and GID to 9869."
+  stop "$VOLUME/home or $VOLUME/log is owned by another user. Change the owner of both directories to 9869:9869 (chown -R)."
 }
 
 make_run() {

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../index";
 import { deploy, getOnlyResource } from "../../support/mocks";
-import { formatResourceTitle } from "../../support/pulumi/deploymentCases";
+import { expectObjects, formatResourceTitle } from "../../support/pulumi/deploymentCases";
 import { createUnknownOutput } from "../../support/pulumi/sdkInternals";
 import { minimal } from "../../support/scenarios";
 
@@ -59,8 +59,6 @@ const programs: Record<string, (wrap: Wrap) => Partial<OpenNebulaArgs>> = {
     tls: { selfSigned: {} },
     access: { destinations: [{ range: "203.0.113.0/24", ports: wrap([443]) }] },
     tproxy: { enabled: true, entries: [{ ...proxied, networks: wrap(["private"]) }] },
-    publicUrl: "https://cloud.example.net:2616",
-    login: { saml: { entityId: "one", identityProviders: wrap([identityProvider]) } },
   }),
 };
 
@@ -96,6 +94,22 @@ describe("arguments that are Outputs", () => {
       expect(await preview(unknown)).to.have.members(await preview(plain));
     });
   }
+
+  it("go into the Secret if they are part of `login`, because they may be secret", async () => {
+    const saml = {
+      entityId: "one",
+      acsUrl: "https://one.example.net/acs",
+      identityProviders: output([identityProvider]),
+    };
+    expectObjects(await deploy({ ...minimal, login: { saml } }), {
+      "Secret one-secret-settings": {
+        "stringData.settings": /:identity_providers \{.*idp.example.net/,
+      },
+      "ConfigMap one-settings": {
+        "data.secret-settings": /@json:saml_auth.conf.identity_providers/,
+      },
+    });
+  });
 
   it("keep passwords secret", async () => {
     const hypervisors = output([{ name: "kvm1", powerControl }]);

@@ -60,10 +60,10 @@ describe("the deployment diagram", () => {
       const volumeMounts = mounts.filter((mount) => mount.name === name);
       const expected =
         secret === undefined ? volumeMounts.map(({ mountPath }) => mountPath) : [name];
-      // Confined daemons mount parts of the volumes, below the paths that are shown.
+      // Confined daemons mount parts of the volumes, below the paths that are shown. So do the uploads.
       const shown = expected.filter(
         (text) =>
-          !/^\/(data|datastores)$/.test(text) &&
+          !/^\/(data|datastores|var\/tmp\/sunstone)$/.test(text) &&
           !expected.some((parent) => text.startsWith(`${parent}/`)),
       );
       expect(labels, name).to.include.members(shown);

@@ -7,7 +7,7 @@ import { generateHostKey, generateUserKey, sampleKeys } from "../util/sampleKeys
 
 /** Inputs whose names suggest a secret, but which hold a public key, the name of an object or a label key. */
 const publicInput =
-  /\.(hostKey|packageKey|(existing|certificate|tls)Secret)$|^(scheduling\..*|remotes\.key|hypervisors\.sshHostKey)$/;
+  /\.(hostKey|packageKey|(existing|certificate|tls)Secret)$|^((scheduling|pod)\..*|(remotes|configFiles)\.key|hypervisors\.sshHostKey)$/;
 
 /** Lists the paths of all secret inputs in the schema, without list indexes. */
 export function listSecretInputs(
@@ -123,6 +123,9 @@ function buildCanaryArgs(variant: "s3" | "sftp") {
     },
     settings: [{ ...setting, value: plant.text("settings.value") }],
     remotes: [{ path: "hooks/notify", secret: true, content }],
+    configFiles: [
+      { path: "array.conf", secret: true, content: `TOKEN=${plant.text("configFiles.content")}\n` },
+    ],
     enrolment: { login: { user: "admin", privateKey: plant.key("enrolment.login.privateKey") } },
     recovery: { user: "admin", ...plant.password("recovery") },
     hypervisors: [

@@ -68,6 +68,8 @@ const maxCalls = 5;
 /** Clients that continuously create objects, and record what oned acknowledged. */
 export class Writers {
   readonly acknowledged: Acknowledgement[] = [];
+  /** Number of writes that oned didn't acknowledge. */
+  failures = 0;
   private readonly calls = new Set<Promise<unknown>>();
   private readonly prefix: string;
   private count = 0;
@@ -202,6 +204,7 @@ export class Writers {
       record("created");
       return true;
     } catch (error) {
+      this.failures += 1;
       this.lastError = String(error);
       record(this.lastError);
       return false;

@@ -41,6 +41,8 @@ const minimalInputs: readonly OpenNebulaArgs[] = [
     settings: [{ file: "/etc/one/oned.conf", path: "A", value: "1" }],
     tls: { selfSigned: {} },
     remotes: [{ path: "hooks/own", content: "#!/bin/sh\n" }],
+    configFiles: [{ path: "own.conf", content: "a: b" }],
+    pod: { volumes: [{ name: "spool", mountPath: "/mnt/spool" }] },
     hypervisors: [{ name: "kvm1" }],
     enrolment: { login: { privateKey: sampleKeys.openssh.privateKey } },
     login: { ldap: [{ hosts: ["ldap.example.net"], base: "dc=example,dc=net" }] },

@@ -55,7 +55,7 @@ function findTypeRef(spec: TypeSpec | undefined): string | undefined {
 it("every input is read by the component or the image", () => {
   const read = collectUsedIdentifiers();
   const paths = listInputPaths(getArgsSpec(), "", []).filter(
-    (path) => !path.startsWith("scheduling.affinity"),
+    (path) => !/^scheduling\.affinity|^pod\..*\.(csi|ports|valueFrom)\./.test(path),
   );
   const unread = paths.filter((path) => {
     const name = path.split(".").at(-1) ?? "";

@@ -52,7 +52,7 @@ export class Allowlist {
       if (kind === "Secret") return mask;
       if (stateConfigMap.test(suffix ?? "")) return tryParseJson(text) ?? text;
       if (suffix?.startsWith("-hypervisors")) return this.filterInputs(tryParseJson(text) ?? text);
-      if (suffix?.startsWith("-settings")) return this.filterSettings(text);
+      if (/^(-trial)?-settings/.test(suffix ?? "")) return this.filterSettings(text);
       // Words such as a dashboard's label values are no credentials, and logs must keep them.
       return key.endsWith(".json") ? omitted : this.omit(text);
     };

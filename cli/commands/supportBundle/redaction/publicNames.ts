@@ -21,7 +21,7 @@ export const publicCollections = toAlternatives(String.raw`
 /** String inputs of the component, in addition to `objectFields`. */
 export const inputFields = toAlternatives(String.raw`
   \w+(?:Address|Addr|Driver|Endpoint|Field|Range|Ranges|Repository|Schedule|Url) adminGroup agent asOf base baseImage
-  bucket cluster clusterDomain endpoint entityId existing(?:Claim|ConfigMap|ServiceAccount)
+  bucket cluster clusterDomain containers directory endpoint entityId existing(?:Claim|ConfigMap|ServiceAccount)
   (?:certificate|existing|tls)Secret file include ipmi issuer layout logLevel master migrateFrom names network
   networks onFailure platform prefix pullSecrets range redfish reference region registry repository size snapshot
   system url user version`);
@@ -35,7 +35,7 @@ export const variables = toAlternatives(String.raw`
   OPENNEBULA_(?:COPIES|FEDERATION|FRONT_END|HEADLESS|HIDDEN_ROLES|HOSTNAME|HOSTS|JOIN_FORCE|LOGIN_USER|MASTER_ONED)
   OPENNEBULA_(?:NAMESPACE|ONEGATE_ENDPOINT|ON_FAILURE|REPLICAS|RESTORED_SECRET|ROLLOUT|SERVERADMIN_GENERATION)
   OPENNEBULA_(?:SETTINGS_DIGEST|STATEFULSET|TASK|TLS_PORTS|TPROXY|ZONE|ZONE_ENDPOINT) CLAIM_\d+ FRONT_END NAMESPACE
-  OPENNEBULA_(?:DAEMON_FILES|FIREEDGE_KEY_GENERATION)
+  OPENNEBULA_(?:DAEMONS|DAEMON_FILES|FIREEDGE_KEY_GENERATION)
   POD MARIADB_(?:AUTO_UPGRADE|ROOT_HOST) SERVICE TZ (?:https?|no)_proxy (?:HTTPS?|NO)_PROXY`);
 
 /** Annotations of this package, Pulumi, Kubernetes, and common load balancers and ingress controllers. */

@@ -37,9 +37,9 @@ export const placeholderRule: PlanRule = (change) => {
   return [createItem("ResourceChanged", text, steps)];
 };
 
-/** Returns the steps for the preflight pod, which is a Job on some clusters. */
+/** Returns the steps for the preflight pod, which is a Job on some clusters, and for its copies of the configuration. */
 export function findPreflightSteps(change: FrontEndChange): PlanStep[] {
-  return ["Pod", "Job"].flatMap((kind) => findStep(change, kind, "-trial") ?? []);
+  return change.steps.filter(({ name }) => `${name}-`.startsWith(`${change.name}-trial-`));
 }
 
 /** Reports that the preflight check pod runs, if the StatefulSet itself doesn't change. */

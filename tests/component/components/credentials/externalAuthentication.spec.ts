@@ -11,7 +11,7 @@ const customSetting = { file, action: "set", value: "9" } as const;
 
 const tls =
   '":port":636,":timeout":5,":encryption":{":method":":simple_tls",":tls_options":{":verify_mode":1,' +
-  '":ca_file":"/etc/ssl/ldap/directory-1.pem"}},":user":"cn=r,dc=a",":password":"12",' +
+  '":ca_file":"/etc/ssl/ldap/directory-1.pem"}},":user":"cn=r,dc=a",' +
   '":base":"dc=example,dc=net",":user_field":"cn",":rfc2307bis":true,":user_group_field":"dn",":mapping_default":1}';
 const plain =
   '":port":389,":timeout":26,":base":"dc=example,dc=net",":user_field":"uid",":rfc2307bis":false,' +
@@ -20,11 +20,16 @@ const plain =
 const ldapLines = [
   String.raw`/etc/one/oned.conf set DEFAULT_AUTH "\"ldap\""`,
   `${file} set "server 1" {":host":"a.example.net",${tls}`,
-  `${file} set "server 2" {":host":"b.example.net",${tls}`,
+  `${file} set "server 2" {${tls}`,
   `${file} set "server 3" {":host":"192.0.2.1",${plain}`,
   `${file} set :order [["server 1","server 2"],["server 3"]]`,
   `${file} set "server 1/:timeout" 9`,
 ];
+const secretValues = [
+  ["server 1/:password", "ldap_auth.conf.server_1.password", "12"],
+  ["server 2/:host", "ldap_auth.conf.server_2.host", "b.example.net"],
+  ["server 2/:password", "ldap_auth.conf.server_2.password", "12"],
+] as const;
 
 const saml = "/etc/one/auth/saml_auth.conf";
 const samlLines = [
@@ -68,8 +73,22 @@ describe("external authentication", () => {
         access: { destinations: [] },
       },
       objects: {
-        "Secret one-secret-settings": { stringData: toSettingsData(ldapLines) },
-        "ConfigMap one-settings": { data: toSettingsData([`${file} set "server 9/:timeout" 9`]) },
+        "Secret one-secret-settings": {
+          stringData: {
+            ...toSettingsData(
+              secretValues.map(([path, , value]) => `${file} set "${path}" "${value}"`),
+            ),
+            ...Object.fromEntries(secretValues.map(([, key, value]) => [key, value])),
+          },
+        },
+        "ConfigMap one-settings": {
+          data: {
+            ...toSettingsData([...ldapLines, `${file} set "server 9/:timeout" 9`]),
+            "secret-settings": secretValues
+              .map(([path, key]) => `${file} set "${path}" @yaml:${key}\n`)
+              .join(""),
+          },
+        },
         "Secret one-ldap": { stringData: { "directory-1.pem": caCertificate } },
         "StatefulSet one": {
           "containers.oned.volumeMounts.ldap.mountPath": "/etc/ssl/ldap",
@@ -91,7 +110,8 @@ describe("external authentication", () => {
         publicUrl: "https://cloud.example.net",
       },
       objects: {
-        "Secret one-secret-settings": { stringData: toSettingsData(samlLines) },
+        "ConfigMap one-settings": { data: toSettingsData(samlLines) },
+        "Secret one-secret-settings": undefined,
         "Secret one-ldap": undefined,
       },
     },

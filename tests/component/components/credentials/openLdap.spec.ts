@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { jsonStringify } from "@pulumi/pulumi";
 import { expect } from "chai";
 import type { LdapTestResult } from "../../../../cli/lib/preflight/network/ldap";
 import {
@@ -29,7 +30,7 @@ describe("LDAP authentication against OpenLDAP", () => {
       const settings = resolveLdapDirectory(new Problems(), `ldap[${index}]`, directory, false);
       const trustedCaFile = directory.caCertificate === undefined ? undefined : caFile;
       const json = await resolveOutput(
-        buildLdapServerEntry(settings, directory.hosts[0] ?? "", trustedCaFile),
+        jsonStringify(buildLdapServerEntry(settings, directory.hosts[0] ?? "", trustedCaFile)),
       );
       // A YAML flow mapping can't contain a Ruby symbol in its `:name` form.
       return `server ${index}: ${json.replaceAll(/":(\w+)"(:?)/g, "!ruby/symbol $1$2 ")}\n`;

@@ -41,9 +41,18 @@ describe("the settings input", () => {
         },
       },
     },
-    "creates no ConfigMap if all settings are secret": {
+    "has only the key of a secret setting in the ConfigMap": {
       args: { settings: [secretSetting] },
-      objects: { "ConfigMap one-settings": undefined, "Secret one-secret-settings": inSecret },
+      objects: {
+        "ConfigMap one-settings": {
+          data: {
+            settings: "",
+            "secret-settings":
+              "/etc/one/oneflow-server.conf set :core_auth @yaml:oneflow-server.conf.core_auth\n",
+          },
+        },
+        "Secret one-secret-settings": inSecret,
+      },
     },
     "also carries the log levels": {
       args: { services: { oned: { logLevel: 3 } } },

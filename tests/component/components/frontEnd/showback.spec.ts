@@ -29,8 +29,8 @@ describe("showback", () => {
       objects: {
         "ConfigMap one-settings": {
           "data.settings":
-            "/etc/one/oned.conf set DEFAULT_COST/CPU_COST 0.02\n" +
-            "/etc/one/oned.conf set DEFAULT_COST/MEMORY_COST 0.000009765625\n",
+            '/etc/one/oned.conf set DEFAULT_COST/CPU_COST "0.02"\n' +
+            '/etc/one/oned.conf set DEFAULT_COST/MEMORY_COST "0.000009765625"\n',
         },
       },
     },

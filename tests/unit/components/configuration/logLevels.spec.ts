@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { listPublicSettings, formatSetting } from "../../../../components/configuration/settings";
+import { listLogSettings } from "../../../../components/configuration/settings";
 import type { Services } from "../../../../index";
 import { resolveTestSettings } from "../../../support/pulumi/frontEndPod";
 import { describeValidation } from "../../../support/validation/problems";
 
 const formatLogSettings = (services: Services): string[] =>
-  listPublicSettings(resolveTestSettings({ services })).map((setting) =>
-    formatSetting(setting, typeof setting.value === "string" ? setting.value : undefined),
+  listLogSettings(resolveTestSettings({ services })).map(
+    ({ file, action, path, value }) => `${file} ${action} ${path} ${value as string}`,
   );
 
 const daemons = [

@@ -7,7 +7,14 @@ const fireedge = "/etc/one/fireedge-server.conf";
 
 /** Returns the warning about a setting, or "" if there is none. */
 function getWarning(version: string, file: string, path = "A"): string {
-  const setting = { file, path, value: "1", action: "set", secret: false } as const;
+  const setting = {
+    file,
+    path,
+    value: "1",
+    action: "set",
+    secret: false,
+    input: "settings[0]",
+  } as const;
   return warnAboutUnknownSettings(version, [setting], {
     services: { oneks: { enabled: true } },
   }).join();
@@ -47,7 +54,7 @@ describe("warnings about unknown settings", () => {
       ["7.0.1", "/etc/one/auth/saml_auth.conf"] as const,
     ]) {
       expect(getWarning(version, file), file).to.match(
-        /^settings\[0\]\.file: "\S+" is not a file of OpenNebula 7\..*(Check the name|Use "\S+")\.$/,
+        /^settings\[0\]\.file: "\S+" is not a file of OpenNebula 7\..*(Check the name, .*|Use "\S+")\.$/,
       );
     }
   });

@@ -1,11 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import {
-  resolveSettingList,
-  type Setting,
-  formatSetting,
-  formatSettings,
-} from "../../../../components/configuration/settings";
+import { encodeValue } from "../../../../components/configuration/encoding";
+import { formatSettings } from "../../../../components/configuration/patch";
+import { resolveSettingList, type Setting } from "../../../../components/configuration/settings";
 import { Problems } from "../../../../components/validation/problems";
 import { isKnown, createUnknownOutput, resolveOutput } from "../../../support/pulumi/sdkInternals";
 import { describeValidation } from "../../../support/validation/problems";
@@ -13,6 +10,7 @@ import { describeValidation } from "../../../support/validation/problems";
 const oned = "/etc/one/oned.conf";
 const flow = "/etc/one/oneflow-server.conf";
 const network = "/var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf";
+const kvmrc = "/var/lib/one/remotes/etc/vmm/kvm/kvmrc";
 const ldap = "/etc/one/auth/ldap_auth.conf";
 
 const resolve = (...settings: Setting[]) => resolveSettingList(new Problems(), settings);
@@ -70,10 +68,26 @@ const formats: readonly (readonly [file: string, value: string, written: string]
   [flow, "text", '"text"'],
   [network, "text", '"text"'],
   // Numbers, booleans and JSON keep their type.
-  ...["4", "-1", "1.10", "0.5", "12345678901234567890", "true", "false"].flatMap((value) => [
+  ...["4", "-1", "12345678901234567890", "true"].flatMap((value) => [
     [oned, value, value] as const,
     [flow, value, value] as const,
   ]),
+  // onecfg writes a string verbatim into oned.conf, and would reformat a number.
+  ...["1.10", "0.00001", "false"].flatMap((value) => [
+    [oned, value, `"${value}"`] as const,
+    [flow, value, value] as const,
+  ]),
+  [flow, "[12345678901234567890]", "[12345678901234567890]"],
+  [oned, 'a "b"', JSON.stringify(String.raw`"a \"b\""`)],
+  [kvmrc, "--unsafe --auto-converge", `"'--unsafe --auto-converge'"`],
+  [kvmrc, "it's", JSON.stringify(`"it's"`)],
+  [kvmrc, "pa$$word", `"'pa$$word'"`],
+  // Values that users have encoded themselves stay as they are.
+  [oned, String.raw`a \"b\"`, JSON.stringify(String.raw`"a \"b\""`)],
+  [kvmrc, String.raw`"\"a b\""`, JSON.stringify('"a b"')],
+  ...["--unsafe", "'a b'", String.raw`a\ b`, "$PATH:/opt/bin", "~/bin", ""].map(
+    (value) => [kvmrc, value, JSON.stringify(value)] as const,
+  ),
   [flow, '[1,\n "a"]', '[1,"a"]'],
   [flow, '{ "a": [true] }', '{"a":[true]}'],
   [flow, '"4"', '"4"'],
@@ -87,8 +101,7 @@ const formats: readonly (readonly [file: string, value: string, written: string]
 describe("the value of a setting", () => {
   for (const [file, value, formatted] of formats) {
     it(`${JSON.stringify(value)} is formatted as ${formatted} in ${file}`, () => {
-      const [setting] = resolve({ file, path: "A", value });
-      expect(setting && formatSetting(setting, value)).to.equal(`${file} set A ${formatted}`);
+      expect(encodeValue(file, value)).to.equal(formatted);
     });
   }
 });
@@ -107,6 +120,15 @@ describeValidation(
   {
     invalid: [
       ...invalidFiles.map((file) => [{ file, value: "1" }, "Invalid", "settings[0].file"] as const),
+      ...[
+        { value: String.raw`C:\images` },
+        { value: "<![CDATA[a]]>" },
+        { file: kvmrc, value: "a\nb" },
+        { file: kvmrc, value: "$(hostname)" },
+        { file: kvmrc, value: "it's $5" },
+        { file: flow, value: "::1" },
+        { file: "/etc/one/fireedge-server.conf", value: '"1e3"' },
+      ].map((setting) => [setting, "Invalid", "settings[0].value"] as const),
       [{ action: "set" }, "Required", "settings[0].action"],
       [{ action: "ins" }, "Required", "settings[0].action"],
       [{ path: " ", value: "1" }, "Invalid", "settings[0].path"],

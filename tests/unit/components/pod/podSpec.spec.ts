@@ -167,11 +167,11 @@ describe("the front-end pod", () => {
     expect(["guacd", "oneflow", "onegate"].flatMap((name) => listBroadMounts(name))).to.deep.equal(
       [],
     );
-    expect(listBroadMounts("fireedge")).to.deep.equal(["/var/tmp"]);
+    expect(listBroadMounts("fireedge")).to.deep.equal(["/var/tmp", "/var/tmp/sunstone"]);
     expect(getPodContainer(pod, "fireedge").volumeMounts).to.deep.include({
-      name: "var-tmp",
-      mountPath: "/var/tmp",
-      subPath: "uploads",
+      name: "datastores",
+      mountPath: "/var/tmp/sunstone",
+      subPath: ".opennebula-kubernetes-uploads",
     });
   });
 });

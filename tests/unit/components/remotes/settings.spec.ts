@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { resolveRemotes, getUnknownRemotesWarnings } from "../../../../components/remotes/settings";
+import { resolveFiles, getUnknownRemotesWarnings } from "../../../../components/remotes/settings";
 import { Problems } from "../../../../components/validation/problems";
 import { describeValidation } from "../../../support/validation/problems";
 
@@ -14,6 +14,7 @@ const driverPaths = [
   "scripts_common.sh",
   "vnm/hooks/pre/a-b_c.1",
   "hooks/9",
+  "etc/datastore/array/array.conf",
 ];
 const invalidPaths = [
   "hooks/../auth/a",
@@ -54,8 +55,7 @@ describeValidation(
         (path) => [{ path, content: "x" }, "Invalid", "remotes[0].path"] as const,
       ),
       [{ path: `hooks/${"x".repeat(200)}`, content: "x" }, "Invalid", "remotes[0].path"],
-      [{ path: "etc", content: "x" }, "Invalid", "remotes[0].path"],
-      [{ path: "etc/vnm/OpenNebulaNetwork.conf", content: "x" }, "Invalid", "remotes[0].path"],
+      [{ path: "/etc/one/hm/hmrc", content: "x" }, "Invalid", "remotes[0].path"],
       [{ path: "VERSION", content: "x" }, "Invalid", "remotes[0].path"],
 
       [{}, "Required", "remotes[0]"],
@@ -71,6 +71,17 @@ describeValidation(
       [{ content: "#!/bin/sh\r\ncanary\r\n" }, "Invalid", "remotes[0].content"],
       [{ content: "canary\0" }, "Invalid", "remotes[0].content"],
     ],
+  },
+);
+
+describeValidation(
+  "a configuration file",
+  (file) => ({ configFiles: [{ content: "x", ...file }] }),
+  {
+    valid: [{ path: "fireedge/sunstone/views/desk/vm-tab.yaml" }, { path: "auth/ldap_auth.conf" }],
+    invalid: ["/etc/one/hm/hmrc", "oned.conf", "onegate-server.conf", "monitor/private.pem"].map(
+      (path) => [{ path }, "Invalid", "configFiles[0].path"] as const,
+    ),
   },
 );
 
@@ -100,7 +111,7 @@ describe("getUnknownRemotesWarnings", () => {
   it("warns only about files outside OpenNebula's driver directories", () => {
     const getWarnings = (...paths: string[]) => {
       const files = paths.map((path) => ({ path, content: "x" }));
-      return getUnknownRemotesWarnings(resolveRemotes(new Problems(), files));
+      return getUnknownRemotesWarnings(resolveFiles(new Problems(), "remotes", files));
     };
     expect(getWarnings(...driverPaths)).to.deep.equal([]);
     expect(getWarnings("mine/a", "fence_host.sh", "Hooks/a", "kvm/deploy")).to.have.length(4);
