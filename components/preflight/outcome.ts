@@ -16,6 +16,7 @@ interface ContainerStatus {
     readonly waiting?: { readonly message?: string };
     readonly terminated?: TerminatedState;
   };
+  readonly restartCount?: number;
   readonly lastState?: { readonly terminated?: TerminatedState };
 }
 
@@ -94,10 +95,11 @@ export function findContainerFailure(
 
 /** Returns an error message if a sidecar couldn't start, or exited while the preflight ran. */
 export function findSidecarFailure({ status }: PreflightPodState): string | undefined {
-  for (const [index, { name, state, lastState }] of (
-    status?.initContainerStatuses ?? []
-  ).entries()) {
-    const { exitCode, message = "" } = lastState?.terminated ?? {};
+  for (const [index, sidecar] of (status?.initContainerStatuses ?? []).entries()) {
+    const { name, state, lastState, restartCount = 0 } = sidecar;
+    // The kubelet stops each sidecar when the pod ends, and then drops `lastState`. Only a restart shows a crash.
+    const crash = lastState?.terminated ?? (restartCount > 0 ? state?.terminated : undefined);
+    const { exitCode, message = "" } = crash ?? {};
     const lastLine = message.trim().split("\n").at(-1) ?? "";
     const exit = `exited with code ${exitCode ?? ""}${lastLine && ": "}${lastLine}`;
     const reason = exitCode === undefined ? state?.waiting?.message : exit;

@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
-import { join, sep } from "node:path";
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { dirname, join, resolve, sep } from "node:path";
 import { CodedError, getErrorMessage, tryOrUndefined } from "../util";
 import type { Problems } from "../validation";
 
@@ -27,14 +27,14 @@ export class DirectoryReader {
   /** Returns the files of a directory in a stable order, or adds a problem and returns none. */
   read(property: string, directory: string): LocalFile[] {
     try {
-      const files = this.walk(realpathSync(directory), "");
+      const files = this.walk(realpathSync(resolve(findProjectDirectory(), directory)), "");
       if (files.length === 0) throw new CodedError("InvalidInput", "has no files. Check the path.");
       return files;
     } catch (error) {
       const violation =
         error instanceof CodedError
           ? error.message
-          : `can't be read from ${process.cwd()}: ${getErrorMessage(error)}. Check the path.`;
+          : `can't be read: ${getErrorMessage(error)}. Check the path.`;
       this.problems.add(property, directory, violation);
       return [];
     }
@@ -61,6 +61,15 @@ export class DirectoryReader {
       return [{ name, bytes: readFileSync(path), executable: (stats.mode & 0o100) !== 0 }];
     });
   }
+}
+
+// A program with `main` runs in a subdirectory, and Pulumi doesn't tell a plugin where the project is.
+function findProjectDirectory(directory = process.cwd()): string {
+  if (["yaml", "yml"].some((type) => existsSync(join(directory, `Pulumi.${type}`))))
+    return directory;
+  return dirname(directory) === directory
+    ? process.cwd()
+    : findProjectDirectory(dirname(directory));
 }
 
 function reject(problem: string, advice = "Put the large parts into a custom image"): never {

@@ -27,7 +27,7 @@ export interface RemotesFile {
   content?: pulumi.Input<string>;
   /**
    * Local directory to copy to `path`, with its subdirectories but without names that start with a dot. It is absolute
-   * or relative to the Pulumi program. Limits: 1 MiB for each file, and 4 MiB and 1,000 files for each input.
+   * or relative to Pulumi.yaml. Limits: 1 MiB for each file, and 4 MiB and 1,000 files for each input.
    */
   directory?: string;
   /**

@@ -3,6 +3,7 @@ import { isBarePodRejection } from "../../../../components/kubernetes";
 import { listUnsupportedInputs } from "../../../../components/preflight/imageVersion";
 import {
   findOutdatedImage,
+  findSidecarFailure,
   listWorkloadImages,
   findContainerFailure,
   type TerminatedState,
@@ -112,6 +113,17 @@ describe("the preflight pod", () => {
     const missing = 'tls.certificateSecret: the namespace has no Secret "cert".\n';
     expect(findFailure({ terminated: { exitCode: 66, message: missing } })).to.match(
       /^tls.cert.*"cert"/,
+    );
+  });
+
+  it("blocks on a sidecar that has crashed or can't start, but not on one that the kubelet has stopped", () => {
+    const find = (sidecar: object) =>
+      findSidecarFailure({ status: { initContainerStatuses: [{ name: "shipper", ...sidecar }] } });
+    const state = { terminated: { exitCode: 137, message: "starting\nno such file\n" } };
+    expect(find({ state, restartCount: 0 })).to.equal(undefined);
+    expect(find({ state, restartCount: 1 })).to.contain("exited with code 137: no such file.");
+    expect(find({ state: { waiting: { message: "not found" } } })).to.match(
+      /^pod.sidecars\[0\].*not found/,
     );
   });
 

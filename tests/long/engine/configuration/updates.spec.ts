@@ -103,7 +103,7 @@ for (const replicas of [1, 3]) {
       access = { address: await readLoadBalancerIp(namespace), password };
     });
 
-    const tried = replicas === 1 ? mistakes : mistakes.slice(0, 1);
+    const tried = replicas === 1 ? mistakes : [...mistakes.slice(0, 1), ...mistakes.slice(-1)];
     it(`rejects ${tried.length} wrong configurations with their causes, while a client writes`, () =>
       expectHarmless(tried));
 
