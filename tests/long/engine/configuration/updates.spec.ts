@@ -19,7 +19,7 @@ import {
 import { skipBecause } from "../../../support/mocha/skip";
 import { Browser } from "../../../support/servers/browser";
 import { logIn } from "../../../support/servers/sunstone";
-import { type Mistake, mistakes } from "./mistakes";
+import { mistakes } from "./mistakes";
 
 const password = "A-password-of-the-configured-cloud";
 const kvmrc = "/var/lib/one/remotes/etc/vmm/kvm/kvmrc";
@@ -68,27 +68,6 @@ for (const replicas of [1, 3]) {
         "app.kubernetes.io/component=front-end",
       );
 
-    /** Expects each update to fail with its message, and no pod to restart, also when the inputs are reverted. */
-    async function expectHarmless(wrong: readonly Mistake[], reverted: Args = {}): Promise<void> {
-      const pods = await listPods();
-      const writers = new Writers(access, { interval: 1000, timeout: 20 });
-      await writers.start();
-      const unexpected = [];
-      try {
-        for (const { title, args, message } of wrong) {
-          const output = await captureFailure(() => up(args));
-          if (!message.test(output)) unexpected.push(`${title}: ${output.slice(-1500)}`);
-        }
-        await up(reverted);
-      } finally {
-        await writers.stop();
-      }
-      expect(unexpected.join("\n\n")).to.equal("");
-      expect(await listPods()).to.equal(pods);
-      expect(writers.failures).to.equal(0);
-      expect(await writers.findLost()).to.deep.equal([]);
-    }
-
     function writeFiles(files: Readonly<Record<string, string | Buffer>>): void {
       for (const [name, content] of Object.entries(files)) {
         const path = join(cloud.project.directory, name);
@@ -103,194 +82,228 @@ for (const replicas of [1, 3]) {
       access = { address: await readLoadBalancerIp(namespace), password };
     });
 
-    const tried = replicas === 1 ? mistakes : [...mistakes.slice(0, 1), ...mistakes.slice(-1)];
-    it(`rejects ${tried.length} wrong configurations with their causes, while a client writes`, () =>
-      expectHarmless(tried));
+    describe("while a client writes", () => {
+      let pods: string;
+      let writers: Writers;
+      before(async () => {
+        pods = await listPods();
+        writers = new Writers(access, { interval: 1000, timeout: 20 });
+        await writers.start();
+      });
+      after(() => writers.stop());
 
-    if (replicas === 1) {
-      it("applies settings, a storage driver of 100 files, a Sunstone view and a sidecar", async () => {
-        const driver = Array.from(
-          { length: 100 },
-          (_, index) =>
-            [
-              `array/action${index}`,
-              `#!/bin/sh\n# ${"x".repeat(12_000)}\necho ${index}\n`,
-            ] as const,
-        );
-        const dashboard = await run(`cat ${views}/user/dashboard-tab.yaml`);
-        const images = await run(`cat ${views}/user/image-tab.yaml`);
-        writeFiles({
-          ...Object.fromEntries(driver),
-          "array/firmware.bin": Buffer.from([0, 255, 254]),
-          "desk/dashboard-tab.yaml": dashboard,
-          "desk/image-tab.yaml": images,
+      const tried = replicas === 1 ? mistakes : [...mistakes.slice(0, 1), ...mistakes.slice(-1)];
+      for (const { title, args, message } of tried) {
+        it(`rejects ${title}`, async () => {
+          expect(await captureFailure(() => up(args)))
+            .to.match(message)
+            .and.not.to.contain("canary");
         });
-        const args: Args = {
-          remotes: [
-            { path: "tm/array", directory: "array" },
-            {
-              path: "etc/datastore/array/array.conf",
-              content: "TOKEN=array-canary\n",
-              secret: true,
-            },
-          ],
-          configFiles: [{ path: "fireedge/sunstone/views/desk", directory: "desk" }],
-          settings: [
-            { file: kvmrc, path: "MIGRATE_OPTIONS", value: "--unsafe --auto-converge" },
-            { file: "/etc/one/oned.conf", path: "LOG_CALL_FORMAT", value: 'Req:%i "%m"' },
-            { file: `${views}/sunstone-views.yaml`, path: "groups/oneadmin", value: '["desk"]' },
-            {
-              file: `${views}/sunstone-views.yaml`,
-              path: "views/desk",
-              value: '{"name":"Help desk","description":"Images"}',
-              action: "ins",
-            },
-          ],
-          pod: {
-            annotations: { "example.net/team": "cloud" },
-            env: [{ name: "ARRAY_URL", value: "https://$(HOME)$$" }],
-            volumes: [{ name: "spool", mountPath: "/mnt/spool" }],
-            sidecars: [
+      }
+
+      it("restarts no pod and fails no write, also when the inputs are reverted", async () => {
+        await up({});
+        await writers.stop();
+        expect(await listPods()).to.equal(pods);
+        expect(writers.failures).to.equal(0);
+        expect(await writers.findLost()).to.deep.equal([]);
+      });
+    });
+
+    describe("when it is right", () => {
+      if (replicas === 1) {
+        it("applies settings, a storage driver of 100 files, a Sunstone view and a sidecar", async () => {
+          const driver = Array.from(
+            { length: 100 },
+            (_, index) =>
+              [
+                `array/action${index}`,
+                `#!/bin/sh\n# ${"x".repeat(12_000)}\necho ${index}\n`,
+              ] as const,
+          );
+          const dashboard = await run(`cat ${views}/user/dashboard-tab.yaml`);
+          const images = await run(`cat ${views}/user/image-tab.yaml`);
+          writeFiles({
+            ...Object.fromEntries(driver),
+            "array/firmware.bin": Buffer.from([0, 255, 254]),
+            "desk/dashboard-tab.yaml": dashboard,
+            "desk/image-tab.yaml": images,
+          });
+          const args: Args = {
+            remotes: [
+              { path: "tm/array", directory: "array" },
               {
-                name: "shipper",
-                image: "busybox:latest",
-                args: [
-                  "sh",
-                  "-c",
-                  "trap exit TERM; echo ready >/spool/shipper; sleep 86400 & wait",
-                ],
-                volumeMounts: [
-                  { name: "spool", mountPath: "/spool" },
-                  { name: "logs", mountPath: "/logs", readOnly: true },
-                ],
+                path: "etc/datastore/array/array.conf",
+                content: "TOKEN=array-canary\n",
+                secret: true,
               },
             ],
-          },
-        };
-        expect(await up(args)).not.to.contain("array-canary");
-        const results =
-          await run(`. ${kvmrc}; echo "$MIGRATE_OPTIONS"; echo "$ARRAY_URL"; cd /var/lib/one/remotes
+            configFiles: [{ path: "fireedge/sunstone/views/desk", directory: "desk" }],
+            settings: [
+              { file: kvmrc, path: "MIGRATE_OPTIONS", value: "--unsafe --auto-converge" },
+              { file: "/etc/one/oned.conf", path: "LOG_CALL_FORMAT", value: 'Req:%i "%m"' },
+              { file: `${views}/sunstone-views.yaml`, path: "groups/oneadmin", value: '["desk"]' },
+              {
+                file: `${views}/sunstone-views.yaml`,
+                path: "views/desk",
+                value: '{"name":"Help desk","description":"Images"}',
+                action: "ins",
+              },
+            ],
+            pod: {
+              annotations: { "example.net/team": "cloud" },
+              env: [{ name: "ARRAY_URL", value: "https://$(HOME)$$" }],
+              volumes: [{ name: "spool", mountPath: "/mnt/spool" }],
+              sidecars: [
+                {
+                  name: "shipper",
+                  image: "busybox:latest",
+                  args: [
+                    "sh",
+                    "-c",
+                    "trap exit TERM; echo ready >/spool/shipper; sleep 86400 & wait",
+                  ],
+                  volumeMounts: [
+                    { name: "spool", mountPath: "/spool" },
+                    { name: "logs", mountPath: "/logs", readOnly: true },
+                  ],
+                },
+              ],
+            },
+          };
+          expect(await up(args)).not.to.contain("array-canary");
+          const results =
+            await run(`. ${kvmrc}; echo "$MIGRATE_OPTIONS"; echo "$ARRAY_URL"; cd /var/lib/one/remotes
           tm/array/action99; od -An -tx1 tm/array/firmware.bin; cat etc/datastore/array/array.conf /mnt/spool/shipper
           grep LOG_CALL_FORMAT /var/lib/one/config`);
-        expect(results.trim().split("\n")).to.deep.equal([
-          "--unsafe --auto-converge",
-          "https://$(HOME)$$",
-          "99",
-          " 00 ff fe",
-          "TOKEN=array-canary",
-          "ready",
-          'LOG_CALL_FORMAT=Req:%i "%m"',
-        ]);
-        expect(
-          await kubectl(["-n", namespace, "get", "configmaps,pods", "-o", "json"]),
-        ).not.to.contain("array-canary");
-        expect(readFileSync(cloud.project.stateFile, "utf8")).not.to.contain("array-canary");
-        await cloud.project.stack.preview({ expectNoChanges: true });
-      });
-
-      it("shows the custom view in a browser", async () => {
-        const browser = await Browser.create();
-        try {
-          const page = await logIn(browser, `http://${access.address}:2616`, "oneadmin", password);
-          await page.getByText("Help desk").first().waitFor();
-          expect(await page.getByText("Infrastructure", { exact: true }).count()).to.equal(0);
-        } finally {
-          await browser.close();
-        }
-      });
-
-      it("deletes an upload once oned has copied it, and rejects one that doesn't fit", async () => {
-        const api = `http://${access.address}:2616/fireedge/api`;
-        const login = await fetch(`${api}/auth/`, {
-          method: "POST",
-          headers: { "content-type": "application/json" },
-          body: JSON.stringify({ user: "oneadmin", token: password }),
+          expect(results.trim().split("\n")).to.deep.equal([
+            "--unsafe --auto-converge",
+            "https://$(HOME)$$",
+            "99",
+            " 00 ff fe",
+            "TOKEN=array-canary",
+            "ready",
+            'LOG_CALL_FORMAT=Req:%i "%m"',
+          ]);
+          expect(
+            await kubectl(["-n", namespace, "get", "configmaps,pods", "-o", "json"]),
+          ).not.to.contain("array-canary");
+          expect(readFileSync(cloud.project.stateFile, "utf8")).not.to.contain("array-canary");
+          await cloud.project.stack.preview({ expectNoChanges: true });
         });
-        const cookie = login.headers
-          .getSetCookie()
-          .map((line) => line.split(";")[0])
-          .join("; ");
-        const body = new FormData();
-        body.append("files", new Blob([Buffer.alloc(2 ** 20, 1)]), "disk.raw");
-        const upload = await fetch(`${api}/image/upload`, {
-          method: "POST",
-          headers: { cookie },
-          body,
+
+        it("shows the custom view in a browser", async () => {
+          const browser = await Browser.create();
+          try {
+            const page = await logIn(
+              browser,
+              `http://${access.address}:2616`,
+              "oneadmin",
+              password,
+            );
+            await page.getByText("Help desk").first().waitFor();
+            expect(await page.getByText("Infrastructure", { exact: true }).count()).to.equal(0);
+          } finally {
+            await browser.close();
+          }
         });
-        const [path = ""] = ((await upload.json()) as { data: string[] }).data;
-        expect(await run(`findmnt -no SOURCE -T ${path}`)).to.contain(
-          ".opennebula-kubernetes-uploads",
-        );
-        await callAsOneadmin(access, "image.allocate", `NAME=uploaded\nPATH=${path}`, 1);
-        await eventually(
-          "the upload is deleted",
-          async () => (await run("ls /var/tmp/sunstone")) === "",
-          60,
-          2000,
-        );
-        expect(await run("oneimage list --no-header -l STAT")).to.contain("rdy");
-        const huge = `curl -sm 5 -X POST -H 'Cookie: ${cookie}' -H 'Content-Type: multipart/form-data; boundary=x' -H 'Content-Length: ${2 ** 50}' http://127.0.0.1:2616/fireedge/api/image/upload || true`;
-        expect(await run(huge)).to.contain("has space for an upload of");
-      });
-    }
 
-    it("moves a datastore to its own PVC, but only with its images, and retires it in two steps", async () => {
-      const volume = { name: "images", mountPath: datastore, existingClaim: "images" };
-      const mounted = { pod: { volumes: [volume] } };
-      const spec = { accessModes: ["ReadWriteMany"], resources: { requests: { storage: "1Gi" } } };
-      await applyManifests([
-        {
-          apiVersion: "v1",
-          kind: "PersistentVolumeClaim",
-          metadata: { name: "images", namespace },
-          spec,
-        },
-      ]);
-      await run(`mkdir -p ${datastore} && echo disk >${datastore}/old`);
-      const pods = await listPods();
-      expect(await captureFailure(() => up(mounted))).to.match(
-        /datastore 1 lacks \d+ of the datastore's files/,
-      );
-      expect(await listPods()).to.equal(pods);
+        it("deletes an upload once oned has copied it, and rejects one that doesn't fit", async () => {
+          const api = `http://${access.address}:2616/fireedge/api`;
+          const login = await fetch(`${api}/auth/`, {
+            method: "POST",
+            headers: { "content-type": "application/json" },
+            body: JSON.stringify({ user: "oneadmin", token: password }),
+          });
+          const cookie = login.headers
+            .getSetCookie()
+            .map((line) => line.split(";")[0])
+            .join("; ");
+          const body = new FormData();
+          body.append("files", new Blob([Buffer.alloc(2 ** 20, 1)]), "disk.raw");
+          const upload = await fetch(`${api}/image/upload`, {
+            method: "POST",
+            headers: { cookie },
+            body,
+          });
+          const [path = ""] = ((await upload.json()) as { data: string[] }).data;
+          expect(await run(`findmnt -no SOURCE -T ${path}`)).to.contain(
+            ".opennebula-kubernetes-uploads",
+          );
+          await callAsOneadmin(access, "image.allocate", `NAME=uploaded\nPATH=${path}`, 1);
+          await eventually(
+            "the upload is deleted",
+            async () => (await run("ls /var/tmp/sunstone")) === "",
+            60,
+            2000,
+          );
+          expect(await run("oneimage list --no-header -l STAT")).to.contain("rdy");
+          const huge = `curl -sm 5 -X POST -H 'Cookie: ${cookie}' -H 'Content-Type: multipart/form-data; boundary=x' -H 'Content-Length: ${2 ** 50}' http://127.0.0.1:2616/fireedge/api/image/upload || true`;
+          expect(await run(huge)).to.contain("has space for an upload of");
+        });
+      }
 
-      await startPod(namespace, "copy", {
-        securityContext: {
-          runAsNonRoot: true,
-          runAsUser: 9869,
-          fsGroup: 9869,
-          seccompProfile: { type: "RuntimeDefault" },
-        },
-        terminationGracePeriodSeconds: 0,
-        volumes: [{ name: "images", persistentVolumeClaim: { claimName: "images" } }],
-        containers: [
+      it("moves a datastore to its own PVC, but only with its images, and retires it in two steps", async () => {
+        const volume = { name: "images", mountPath: datastore, existingClaim: "images" };
+        const mounted = { pod: { volumes: [volume] } };
+        const spec = {
+          accessModes: ["ReadWriteMany"],
+          resources: { requests: { storage: "1Gi" } },
+        };
+        await applyManifests([
           {
-            name: "copy",
-            image: "busybox:latest",
-            args: ["sleep", "3600"],
-            volumeMounts: [{ name: "images", mountPath: "/images" }],
-            securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+            apiVersion: "v1",
+            kind: "PersistentVolumeClaim",
+            metadata: { name: "images", namespace },
+            spec,
           },
-        ],
-      });
-      const inCopy = (script: string, input = "") =>
-        kubectl(["-n", namespace, "exec", "-i", "copy", "--", "sh", "-c", script], { input });
-      await inCopy(
-        "base64 -d | tar -xz -C /images",
-        await run(`cd ${datastore} && tar -cz -- * | base64`),
-      );
-      await up(mounted);
-      await run(`echo disk >${datastore}/new`, "sshd");
-      expect(await inCopy("cat /images/old /images/new")).to.equal("disk\ndisk\n");
+        ]);
+        await run(`mkdir -p ${datastore} && echo disk >${datastore}/old`);
+        const pods = await listPods();
+        expect(await captureFailure(() => up(mounted))).to.match(
+          /datastore 1 lacks \d+ of the datastore's files/,
+        );
+        expect(await listPods()).to.equal(pods);
 
-      expect(await captureFailure(() => up({}))).to.contain(
-        "the volume of datastore 1 can't be removed",
-      );
-      if (replicas > 1) return;
-      await up({ pod: { volumes: [{ ...volume, readOnly: true }] } });
-      await up({});
-      expect(await run(`ls -A ${datastore}`))
-        .to.contain("old")
-        .and.not.to.contain(".volume");
+        await startPod(namespace, "copy", {
+          securityContext: {
+            runAsNonRoot: true,
+            runAsUser: 9869,
+            fsGroup: 9869,
+            seccompProfile: { type: "RuntimeDefault" },
+          },
+          terminationGracePeriodSeconds: 0,
+          volumes: [{ name: "images", persistentVolumeClaim: { claimName: "images" } }],
+          containers: [
+            {
+              name: "copy",
+              image: "busybox:latest",
+              args: ["sleep", "3600"],
+              volumeMounts: [{ name: "images", mountPath: "/images" }],
+              securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+            },
+          ],
+        });
+        const inCopy = (script: string, input = "") =>
+          kubectl(["-n", namespace, "exec", "-i", "copy", "--", "sh", "-c", script], { input });
+        await inCopy(
+          "base64 -d | tar -xz -C /images",
+          await run(`cd ${datastore} && tar -cz -- * | base64`),
+        );
+        await up(mounted);
+        await run(`echo disk >${datastore}/new`, "sshd");
+        expect(await inCopy("cat /images/old /images/new")).to.equal("disk\ndisk\n");
+
+        expect(await captureFailure(() => up({}))).to.contain(
+          "the volume of datastore 1 can't be removed",
+        );
+        if (replicas > 1) return;
+        await up({ pod: { volumes: [{ ...volume, readOnly: true }] } });
+        await up({});
+        expect(await run(`ls -A ${datastore}`))
+          .to.contain("old")
+          .and.not.to.contain(".volume");
+      });
     });
   });
 }
