@@ -65,8 +65,9 @@ export class DirectoryReader {
 
 // A program with `main` runs in a subdirectory, and Pulumi doesn't tell a plugin where the project is.
 function findProjectDirectory(directory = process.cwd()): string {
-  if (["yaml", "yml"].some((type) => existsSync(join(directory, `Pulumi.${type}`))))
+  if (["yaml", "yml"].some((type) => existsSync(join(directory, `Pulumi.${type}`)))) {
     return directory;
+  }
   return dirname(directory) === directory
     ? process.cwd()
     : findProjectDirectory(dirname(directory));

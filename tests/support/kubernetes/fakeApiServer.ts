@@ -199,7 +199,7 @@ function mergePatch(live: JsonObject, patch: JsonObject): JsonObject {
 }
 
 function getItemName(item: Json): Json | undefined {
-  return isObject(item) ? item["name"] : item;
+  return isObject(item) ? (item["mountPath"] ?? item["name"]) : item;
 }
 
 /** The kinds that the server supports, by API version. An asterisk marks a cluster-scoped kind. */
