@@ -59,12 +59,12 @@ export function isPermanentStartError(message: string): boolean {
 }
 
 /**
- * Makes Pulumi wait until the pod has finished or reports a permanent error. By default, Pulumi waits for success, and
+ * Makes Pulumi wait until the pod has finished, a sidecar has crashed, or a container reports a permanent error. By default, Pulumi waits for success, and
  * a pod whose image can't be pulled never finishes.
  */
 export const waitForOutcome = waitFor(
   "the preflight check's result",
-  `$[?@.phase == "Succeeded" || @.phase == "Failed" || @['containerStatuses','initContainerStatuses'][?@.state.waiting.message && !search(@.state.waiting.message, "${transientErrors}")]]`,
+  `$[?@.phase == "Succeeded" || @.phase == "Failed" || @.initContainerStatuses[?@.restartCount > 0] || @['containerStatuses','initContainerStatuses'][?@.state.waiting.message && !search(@.state.waiting.message, "${transientErrors}")]]`,
 );
 
 /** Returns an error message if the preflight has rejected an input, or its container for one of `images` failed to run. */

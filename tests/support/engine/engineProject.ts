@@ -105,7 +105,10 @@ export class EngineProject {
   setInput(input: string, value: unknown): void {
     const key = `  opennebula-kubernetes:${input}:`;
     const others = this.configText.replace(new RegExp(`^${key}.*\\n(    .*\\n)*`, "m"), "");
-    this.configText = others.replace(/^config:\n/m, `config:\n${key} ${JSON.stringify(value)}\n`);
+    this.configText = others.replace(
+      /^config:\n/m,
+      () => `config:\n${key} ${JSON.stringify(value)}\n`,
+    );
   }
 
   /** The text of the stack configuration file. */

@@ -201,8 +201,12 @@ for (const replicas of [1, 3]) {
               "oneadmin",
               password,
             );
-            await page.getByText("Help desk").first().waitFor();
-            expect(await page.getByText("Infrastructure", { exact: true }).count()).to.equal(0);
+            // The view has only the images, so the sidebar lacks the other groups of oneadmin's usual view.
+            await page.locator("[data-cy=sidebar] [data-cy=storage]").waitFor();
+            expect(
+              await page.locator("[data-cy=instances], [data-cy=infrastructure]").count(),
+            ).to.equal(0);
+            expect(await page.locator("[data-cy=header-view-button]").innerText()).to.match(/^H/);
           } finally {
             await browser.close();
           }
