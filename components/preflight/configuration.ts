@@ -9,7 +9,7 @@ export interface ConfigurationCheck extends ContainerAccess {
   readonly sidecars: k8s.types.input.core.v1.Container[];
 }
 
-/** Empty directories in place of the front-end's volumes. The pod gets no credentials, so it can reach nothing real. */
+/** Empty directories in place of the front-end's volumes. The pod gets no login for the cloud, its database or hosts. */
 const directories = {
   home: "/var/lib/one",
   remotes: "/var/lib/one/remotes",

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The volumes of single datastores, from the input `pod.volumes`. oned mounts each over the datastore's directory, and `prepare` has
 # it in DATASTORE_VOLUMES as ID, or ID.ro if it is read-only. The covered directory has the link .volume, whose target is the name of
-# a marker file on the volume. The target ends in .ro if the volume was read-only at the last start.
+# a marker file on the volume. The target has the suffix .ro if the volume was read-only at the last start.
 
 load identity/credentials runtime/replicas
 

@@ -67,7 +67,7 @@ function extractFromSetting(line: string): string[] {
   if (value === undefined) return extractFromText(line);
   if (typeof value === "string") return [value.replace(/^"(.*)"$/s, "$1")];
   if (typeof value !== "object") return [text];
-  // The component stores whole LDAP and SAML server entries as secret settings.
+  // A secret setting can be a whole LDAP or SAML entry, whose hosts logs must keep.
   return file.startsWith("/etc/one/auth/") ? extractNamed(value) : extractLong(value);
 }
 
