@@ -52,6 +52,12 @@ export function buildPreflightExtras(pod: ExtrasSettings, runtime: Runtime): Pod
     volumes: [...buildVolumes(pod, volumes), ...(pod.sidecars.length === 0 ? [] : [scratch])],
     sidecars: pod.sidecars.map((sidecar) => buildSidecar(sidecar, runtime, mountInSidecar)),
     prepare: { env: [...variables.values()], volumeMounts: mounts },
+    secrets: [
+      ...pod.env.filter(({ valueFrom }) => valueFrom !== undefined).map(({ name }) => name),
+      ...volumes.flatMap(({ existingSecret, csi, mountPath }) =>
+        (existingSecret ?? csi) === undefined ? [] : (mountPath ?? []),
+      ),
+    ],
   };
 }
 

@@ -31,6 +31,8 @@ export interface PodPart {
   readonly daemons?: ContainerPart;
   /** Returns the additions to the container of any daemon. */
   readonly byDaemon?: (name: string) => ContainerPart;
+  /** Absolute paths and names of variables in `prepare` whose contents the preflight must not print. */
+  readonly secrets?: readonly string[];
   /** Checks around a rollout. At most one feature may set this. */
   readonly rolloutGuard?: RolloutGuard;
 }

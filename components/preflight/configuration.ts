@@ -33,6 +33,7 @@ export function buildConfigurationCheck(
   const variables = {
     OPENNEBULA_DAEMONS: daemons.join(" "),
     OPENNEBULA_REPLICAS: String(settings.replicas),
+    OPENNEBULA_SECRETS: parts.flatMap(({ secrets = [] }) => secrets).join("\n") || undefined,
   };
   return {
     env: [...toEnv(variables), ...env],

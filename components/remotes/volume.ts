@@ -13,7 +13,7 @@ import { CodedError } from "../util";
 import { maxObjectBytes } from "./directory";
 import { type FileInput, getSizeViolation, type RemotesFileSettings } from "./settings";
 
-type KeyToPath = k8s.types.input.core.v1.KeyToPath;
+type KeyToPath = k8s.types.input.core.v1.KeyToPath & { readonly path: string };
 
 /** The volume that provides the custom files to the pod. */
 export interface FilesPart extends PodPart {
@@ -60,10 +60,15 @@ export function createFiles(
   const sources = [...stored, ...existing];
   const projections = sources.map(({ kind, ...source }) => ({ [kind]: source }));
   const volume = `own-${directory}`;
+  const mount = buildMount(volume, directory);
+  const secretPaths = sources
+    .filter(({ kind }) => kind === "secret")
+    .flatMap(({ items }) => items.map(({ path }) => `${mount.mountPath}/${path}`));
   return {
     names: sources.map(({ name }) => name),
     volumes: [{ name: volume, projected: { defaultMode: 0o440, sources: projections } }],
-    prepare: { volumeMounts: [buildMount(volume, directory)] },
+    prepare: { volumeMounts: [mount] },
+    secrets: secretPaths,
   };
 }
 

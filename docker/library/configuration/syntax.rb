@@ -17,10 +17,17 @@ module Configuration
       private
 
       def check_yaml(file)
-        Psych.parse_stream(File.read(file, encoding: 'UTF-8'))
-        nil
+        maps = Psych.parse_stream(File.read(file, encoding: 'UTF-8')).grep(Psych::Nodes::Mapping)
+        key = maps.filter_map { |map| find_repeated_key(map) }.first if file.include?('/fireedge/')
+        "isn't valid YAML: a key appears twice, at line #{key.start_line + 1}" if key
       rescue Psych::SyntaxError => e
         "isn't valid YAML: #{e.problem} at line #{e.line}, column #{e.column}"
+      end
+
+      # Ruby takes the last of two equal keys, and FireEdge ignores the whole file.
+      def find_repeated_key(map)
+        keys = map.children.each_slice(2).map(&:first).grep(Psych::Nodes::Scalar)
+        (keys - keys.uniq(&:value)).first
       end
 
       def check_shell(file)

@@ -23,6 +23,51 @@ function addDriver(block: string, executable: string): Setting[] {
 }
 
 export const mistakes: readonly Mistake[] = [
+  // OpenNebula/one#5801
+  inSettings(
+    "two drivers with the same name",
+    /settings\[0\] .*oned exits: .*(already exists|driver)/,
+    { file: oned, path: 'VM_MAD/"qemu"/NAME', value: "kvm" },
+  ),
+  // OpenNebula/one#5728
+  inSettings(
+    "a configuration file of the monitor daemon that doesn't exist",
+    /settings\[0\] .*IM_MAD.*oned exits: /,
+    { file: oned, path: 'IM_MAD/"monitord"/ARGUMENTS', value: "-c monitor.conf" },
+  ),
+  // OpenNebula/one#4791 has this block.
+  inSettings(
+    "the vCenter driver of OpenNebula 6",
+    /settings\[\d\] .*VM_MAD\/"array".*oned exits: /,
+    ...addDriver("VM_MAD", "one_vmm_vcenter"),
+  ),
+  // OpenNebula/one#7923
+  {
+    title: "a secret sunstone-server.conf with the same key twice",
+    args: {
+      configFiles: [
+        {
+          path: "fireedge/sunstone/sunstone-server.conf",
+          content: "token_remote_support: canary1\ntoken_remote_support: canary2\n",
+          secret: true,
+        },
+      ],
+    },
+    message: /configFiles: \S+sunstone-server.conf isn't valid YAML: .*twice.* line 2/,
+  },
+  {
+    title: "a secret file with an authentication module that OneFlow lacks",
+    args: {
+      configFiles: [
+        {
+          path: "oneflow-server.conf",
+          content: ":core_auth: canary\n:debug_level: 2\n",
+          secret: true,
+        },
+      ],
+    },
+    message: /oneflow exits: /,
+  },
   inSettings(
     "a driver whose executable isn't installed",
     /settings\[\d\] .*VM_MAD\/"array".*oned exits: File not exists: \S+one_vmm_array/,
