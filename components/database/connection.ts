@@ -9,8 +9,8 @@ import {
   tmpMount,
   toEnv,
 } from "../kubernetes";
-import { buildTruncatedName, mapInput } from "../validation";
-import { createJob, type Runtime } from "../workload";
+import { mapInput } from "../validation";
+import { createJob, getJobName, type Runtime } from "../workload";
 import type { DatabaseConnection } from "./settings";
 
 type EnvVar = k8s.types.input.core.v1.EnvVar;
@@ -53,9 +53,6 @@ function buildDatabaseEnv(connection: DatabaseConnection | undefined): EnvVar[] 
   });
 }
 
-/** Pulumi appends 9 characters to a Job's name, which must then fit a 63-character pod label. */
-const maxJobNameLength = 54;
-
 /**
  * Creates a Job that tests an external database, so that wrong credentials or certificates fail `up` within a minute,
  * before the pod restarts. The bundled server needs no test, because Pulumi waits for it and knows its password.
@@ -71,7 +68,7 @@ export function createDatabaseCheck(
   // Mount the Secret as optional, so that the Job reports a missing Secret instead of leaving its pod pending.
   const secret = { secretName, defaultMode: 0o440, optional: true };
   const role = "database-check";
-  return createJob(scope, buildTruncatedName(maxJobNameLength, scope.name, role), runtime, {
+  return createJob(scope, getJobName(scope, role), runtime, {
     role,
     component: role,
     deadline: 120,

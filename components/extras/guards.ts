@@ -9,12 +9,11 @@ import {
   arrayAt,
   beforeChange,
   beforeUpdate,
-  buildTruncatedName,
   formatViolation,
   stringAt,
   valueAt,
 } from "../validation";
-import { buildFrontEndAffinity, createJob, type Runtime } from "../workload";
+import { buildFrontEndAffinity, createJob, getJobName, type Runtime } from "../workload";
 import { buildDatastoreAccess } from "./part";
 import { parseDatastoreId } from "./reserved";
 import type { ExtrasSettings } from "./settings";
@@ -82,8 +81,7 @@ export function createDatastoreCheck(
   const access = buildDatastoreAccess(pod);
   if (access.volumes.length === 0) return undefined;
   const role = "datastore-check";
-  // Pulumi appends 9 characters to the name, which must then fit a label.
-  return createJob(scope, buildTruncatedName(54, scope.name, role), runtime, {
+  return createJob(scope, getJobName(scope, role), runtime, {
     role,
     component: role,
     deadline: 300,

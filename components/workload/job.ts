@@ -86,6 +86,11 @@ export function buildJobSpec(scope: Scope, runtime: Runtime, job: JobArgs): JobS
   };
 }
 
+/** Returns a Job's name, which is limited to 54 characters because Pulumi appends 9, and the result must fit a label. */
+export function getJobName({ name }: Pick<Scope, "name">, suffix: string): string {
+  return buildTruncatedName(54, name, suffix);
+}
+
 /** Returns a CronJob's name, which is limited to 52 characters because Kubernetes appends 11 for each Job. */
 export function getCronJobName({ name }: Pick<Scope, "name">, suffix: string): string {
   return buildTruncatedName(52, name, suffix);
