@@ -1,6 +1,6 @@
 import type { OpenNebulaArgs, Setting } from "../../../../index";
 
-/** Inputs that pass the preview and can't work, and the message with which `up` must fail. */
+/** Inputs that can't work, and the message with which `up` must fail. */
 export interface Mistake {
   readonly title: string;
   readonly args: Partial<OpenNebulaArgs>;
@@ -32,7 +32,7 @@ export const mistakes: readonly Mistake[] = [
   // OpenNebula/one#5728
   inSettings(
     "a configuration file of the monitor daemon that doesn't exist",
-    /settings\[0\] .*IM_MAD.*oned exits: /,
+    /settings\[0\].path: .*is reserved/,
     { file: oned, path: 'IM_MAD/"monitord"/ARGUMENTS', value: "-c monitor.conf" },
   ),
   // OpenNebula/one#4791 has this block.
@@ -56,17 +56,18 @@ export const mistakes: readonly Mistake[] = [
     message: /configFiles: \S+sunstone-server.conf isn't valid YAML: .*twice.* line 2/,
   },
   {
-    title: "a secret file with an authentication module that OneFlow lacks",
+    title: "a secret file with a certificate that doesn't exist",
     args: {
+      settings: [{ file: flow, path: ":core_auth", value: "x509" }],
       configFiles: [
         {
-          path: "oneflow-server.conf",
-          content: ":core_auth: canary\n:debug_level: 2\n",
+          path: "auth/server_x509_auth.conf",
+          content: ":srv_user: serveradmin\n:one_cert: /etc/canary\n:one_key: /etc/canary\n",
           secret: true,
         },
       ],
     },
-    message: /oneflow exits: /,
+    message: /oneflow exits: .*\*\*\*/,
   },
   inSettings(
     "a driver whose executable isn't installed",
