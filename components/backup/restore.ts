@@ -50,11 +50,16 @@ interface RestoreDependencies {
   readonly backupPasswords: readonly pulumi.Output<string>[];
 }
 
+interface DeclaredHost {
+  readonly name: string;
+  readonly address?: pulumi.Input<string> | undefined;
+}
+
 /** The restore settings, and the user-supplied credentials that must match the backup. */
 interface RestoreInputs extends Replicated {
   readonly restore?: RestoreSettings;
   readonly credentials: Credentials;
-  readonly hypervisors?: pulumi.Input<readonly { readonly name: string }[]>;
+  readonly hypervisors?: pulumi.Input<readonly DeclaredHost[]>;
 }
 
 const restoreComponent = "restore";
@@ -194,17 +199,19 @@ function buildRestoreContainer(
 }
 
 /**
- * Passes the names of the declared hosts to the restore container. If the backup has none of these hosts, the front-end
+ * Passes the names and addresses of the declared hosts to the restore container. If the backup has none of these hosts, the front-end
  * is at a second site, and must not contact the backup's hosts or write to its repositories.
  */
 function createDeclaredHostsEnv(
   scope: Scope,
-  hypervisors: pulumi.Input<readonly { readonly name: string }[]> | undefined,
+  hypervisors: pulumi.Input<readonly DeclaredHost[]> | undefined,
 ): JobArgs["env"] {
   if (hypervisors === undefined) return [];
   // The ConfigMap has a fixed name, so that adding or removing a host doesn't restart the front-end.
   const name = `${scope.name}-restore-hosts`;
-  const names = pulumi.output(hypervisors).apply((hosts) => hosts.map((host) => host.name));
+  const names = pulumi
+    .output(hypervisors)
+    .apply((hosts) => hosts.flatMap((host) => [host.name, host.address ?? []].flat()));
   const metadata = buildObjectMetadata(name, scope, "restore");
   const data = { names: names.apply((list) => list.join(" ")) };
   new k8s.core.v1.ConfigMap(name, { metadata, data }, scope.opts);

@@ -4,6 +4,7 @@ require_relative '../runtime/cloud'
 require_relative '../runtime/reality'
 require_relative 'addresses'
 require_relative 'disks'
+require_relative 'duplicates'
 require_relative 'forgeries'
 require_relative 'hypervisors'
 require_relative 'images'
@@ -78,8 +79,10 @@ module Check
       @stores.refresh
       after = marks
       settled = before.select { |id, machine| !machine.busy? && after[id] == machine.mark }.keys.to_set
-      @picture = Picture.new(before, answers, @hypervisors.silent, settled, (after.keys - before.keys).to_set)
-      RULES.flat_map { |rule| rule.new(@picture, @stores).findings } + Forgeries.new(@picture, @cloud).findings
+      duplicates = Duplicates.new(answers)
+      silent = @hypervisors.silent.merge(duplicates.reasons)
+      @picture = Picture.new(before, answers.except(*silent.keys), silent, settled, (after.keys - before.keys).to_set)
+      RULES.flat_map { |rule| rule.new(@picture, @stores).findings } + Forgeries.new(@picture, @cloud).findings + duplicates.findings
     end
 
     def records

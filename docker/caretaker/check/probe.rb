@@ -1,3 +1,4 @@
+require 'digest'
 require 'json'
 require 'open3'
 
@@ -33,10 +34,16 @@ module Check
       return { version: 1, domains: domains, processes: processes, images: [], files: [] } if @brief
 
       { version: 1, domains: domains, processes: processes, open: opened | strange_bases | image_bases, folders: folders, mounts: mounts, volumes: (volumes if @request['volumes']),
-        images: images, files: files, confined: (confined? if @request['merges']), tproxy: Dir.glob("#{@root}/run/netns/one_tproxy_*").any? }
+        images: images, files: files, confined: (confined? if @request['merges']), tproxy: Dir.glob("#{@root}/run/netns/one_tproxy_*").any?, identity: identity }
     end
 
     private
+
+    # See enrolment/identity.rb.
+    def identity
+      files = Dir.glob("#{@root}/{proc/sys/kernel/random/boot_id,etc/machine-id,etc/ssh/ssh_host_*_key.pub}").sort.select { |file| File.readable?(file) }
+      Digest::SHA256.hexdigest(files.map { |file| File.binread(file) }.join) if files.any? { |file| file.end_with?('boot_id') }
+    end
 
     def children(folder, errors = [SystemCallError])
       Dir.children(folder)

@@ -2,6 +2,7 @@ require_relative '../runtime/command'
 require_relative 'architecture'
 require_relative 'confinement'
 require_relative 'former_keys'
+require_relative 'identity'
 require_relative 'numbers'
 require_relative 'package_source'
 
@@ -109,6 +110,11 @@ module Enrolment
       PackageSource.parse_revision(@answers.fetch(name).out)
     end
 
+    # Returns what a host has printed, or nil if it wasn't asked.
+    def read_output(name)
+      @answers[name]&.out
+    end
+
     # What the hosts have said that let oneadmin in.
     def answers
       @answers.each_value.select(&:success?).map(&:out)
@@ -119,7 +125,8 @@ module Enrolment
     # One that was away while the front-end's key changed gets the present one by a former one.
     def ask(name, tries)
       # `echo` ends the line with the package version, because the other facts must each start a line.
-      look = -> { Command.ssh(name, "#{VERSION}; echo; #{PackageSource::PROBE}; #{LEASE}; #{Numbers::LOOK}; #{Architecture::PROBE}; #{Confinement::PROBE}", tries: tries) }
+      probes = [VERSION, 'echo', PackageSource::PROBE, LEASE, Numbers::LOOK, Architecture::PROBE, Identity::PROBE, Confinement::PROBE]
+      look = -> { Command.ssh(name, probes.join('; '), tries: tries) }
       answer = look.call
       answer.refused? && FormerKeys.bring(name) ? look.call : answer
     end

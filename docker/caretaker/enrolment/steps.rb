@@ -191,6 +191,9 @@ module Enrolment
       Command.parallel(known) { |hypervisor| adapt(hosts.named(hypervisor.name), hypervisor) }
       # A host whose preparation failed is registered by the `up` that prepares it.
       new.reject! { |hypervisor| @failures.key?(hypervisor.name) && !@presence.declared.include?(hypervisor) }
+      duplicates = Identity.new(@plan, @presence).find_duplicates(new, Hosts.new.to_a)
+      @failures.merge!(duplicates)
+      new.reject! { |hypervisor| duplicates.key?(hypervisor.name) }
       Command.parallel(new) { |hypervisor| create(hypervisor) }.each do |id|
         @delivery.received(id)
         # What was noted for this number is of another host, from before a restore.

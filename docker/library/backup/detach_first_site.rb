@@ -4,12 +4,13 @@ require_relative '../runtime/failover_record'
 require_relative '../runtime/program'
 require_relative '../runtime/second_site'
 require_relative '../runtime/states'
+require_relative 'aliases'
 
 module Backup
   # Changes a downloaded backup, before oned starts, so that a second site leaves the first site's hosts and storage alone. In a failback, the hosts
   # and storage that an earlier failover has detached from this site are attached again.
   #
-  # Usage: detach_first_site.rb HOME TABLE_PREFIX sqlite|mysql DECLARED_HOST...
+  # Usage: detach_first_site.rb HOME TABLE_PREFIX sqlite|mysql DECLARED_NAME_OR_ADDRESS...
   # Reads the body of each host and datastore and of cluster 0 in hexadecimal, prints SQL statements, and writes files in HOME. Does nothing at the
   # first site.
   class DetachFirstSite
@@ -36,7 +37,7 @@ module Backup
     end
 
     def second_site?
-      @first_site_hosts.any? && @declared.any? && !declared?(@first_site_hosts)
+      @first_site_hosts.any? && @declared.any? && !declared?(@first_site_hosts) && !Aliases.overlap?(@first_site_hosts, @declared)
     end
 
     def write_files(home)

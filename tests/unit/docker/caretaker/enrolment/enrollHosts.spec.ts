@@ -16,6 +16,8 @@ interface TestHost {
   readonly refused?: string;
   /** Whether the host's probes report nothing. */
   readonly mute?: boolean;
+  /** A hexadecimal digit that is the same for all names of one server. */
+  readonly server?: string;
   /** Whether a user created the host manually. */
   readonly byHand?: boolean;
 }
@@ -64,6 +66,37 @@ describe("Host enrollment", () => {
       calls: notes,
     };
   }
+
+  for (const [state, title] of [
+    [2, "monitored"],
+    [8, "offline"],
+  ] as const) {
+    it(`doesn't register the server of a host that is ${title} under another name`, async () => {
+      const { code, text, calls } = await enrol({
+        "kvm1.example.net": { id: 0, state, server: "a", byHand: true },
+        kvm1: { server: "a" },
+        kvm2: { server: "b" },
+      });
+      expect(code).to.equal(1);
+      expect(text).to.contain(
+        "kvm1: is the server that OpenNebula has as host 0, kvm1.example.net",
+      );
+      expect(calls.filter((call) => call.startsWith("host.allocate"))).to.deep.equal([
+        "host.allocate kvm2 kvm",
+      ]);
+    });
+  }
+
+  it("recognizes an unreachable server by its address", async () => {
+    const hosts = [
+      { name: "kvm1", address: "192.0.2.5", imDriver: "kvm", vmDriver: "kvm", cluster: "default" },
+    ];
+    const { text } = await enrol(
+      { "192.0.2.5": { id: 0, ssh: down, byHand: true }, kvm1: { ssh: down } },
+      { hosts },
+    );
+    expect(text).to.contain("kvm1: is the server that OpenNebula has as host 0, 192.0.2.5");
+  });
 
   it("leaves a new host pending if oneadmin can't log in, and prints the remedy", async () => {
     const { code, lines, text, states } = await enrol({ new: { ssh: refused }, old: { id: 0 } });
