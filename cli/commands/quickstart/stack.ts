@@ -3,10 +3,8 @@ import sshpk from "sshpk";
 import { findStackFile } from "../../lib/evaluate/stackConfig";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { getClusterId } from "../../lib/kubernetes/cluster";
-import { toPulumiError } from "../../lib/pulumi/cli/runner";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import { type Backend, findBackend } from "../../lib/pulumi/state/backend";
-import { createLocalBackend } from "../../lib/pulumi/state/localBackend";
+import { type Backend, findBackend, openOrCreateStack } from "../../lib/pulumi/state/backend";
 import { UsageError } from "../../lib/util/errors";
 import {
   type JsonObject,
@@ -47,15 +45,7 @@ export class StackSettings {
     { api }: Pick<LocalCluster, "api">,
     { pulumi, execOptions: base }: Pick<CommandContext, "execOptions" | "pulumi">,
   ): Promise<StackSettings> {
-    const found = await findBackend(pulumi, stack, base);
-    const execOptions = found?.execOptions ?? (await createLocalBackend(base, true));
-    if (found?.configuration === undefined) {
-      const result = await pulumi.query(["stack", "select", "--create", stack], execOptions);
-      if (result.code !== 0) throw toPulumiError(result);
-    }
-    const backend = await findBackend(pulumi, stack, execOptions);
-    if (!backend?.configuration) throw new Error(`The stack "${stack}" doesn't exist.`);
-    const settings = new StackSettings(backend);
+    const settings = new StackSettings(await openOrCreateStack(pulumi, stack, base));
     const clusterId = await getClusterId(api);
     await settings.rejectIfForeign(clusterId);
     if (!settings.has(clusterIdKey)) await settings.write({ [clusterIdKey]: clusterId });

@@ -2,14 +2,8 @@ import { shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
 import { flag } from "../../lib/args/spec";
 import { formatSunstoneLogin, forwardSunstone } from "../../lib/frontend/login";
-import { deliverImages } from "../../lib/images/delivery";
-import { buildImage } from "../../lib/images/docker";
-import { checkImageExists } from "../../lib/preflight/images";
-import type { ExecOptions } from "../../lib/pulumi/cli/runner";
-import { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
 import type { CommandResult } from "../../lib/pulumi/commandContext";
-import { type ClusterConnection, openStack } from "../../lib/pulumi/connection";
-import type { DesiredState } from "../../lib/pulumi/desiredState";
+import { openStack } from "../../lib/pulumi/connection";
 import { resolveDirectories } from "../../lib/pulumi/localFiles";
 import {
   jsonOption,
@@ -20,6 +14,7 @@ import {
 import { decryptBuildArguments } from "../../lib/pulumi/secrets";
 import type { Backend } from "../../lib/pulumi/state/backend";
 import { writeForecasts } from "../../lib/pulumi/state/history";
+import { ensureImages } from "../../lib/temporary/imageBuilds";
 import {
   type InterruptibleSession,
   runInterruptible,
@@ -29,7 +24,7 @@ import { formatJson } from "../../lib/util/json";
 import { buildBackupReader } from "./backupReader";
 import { deleteClones, findClones, type FrontEndClone } from "./clone";
 import { type UpgradeTestResult, formatUpgradeTest } from "./report";
-import { listUpgradeTargets, type UpgradeTarget } from "./targets";
+import { listUpgradeTargets } from "./targets";
 import { testUpgrade, type UpgradeTestOptions } from "./upgrade";
 
 const spec = {
@@ -41,6 +36,8 @@ are simulated. The clone has no network access, and the front-end itself isn't m
     stack: stackOption,
     keep: flag("keep the upgraded clone and forward a port to its Sunstone"),
     delete: flag("delete all clones of this stack, including those that other users are running"),
+    // For `migrate rehearse`, whose front-end may be deployed and waiting.
+    "from-restore": { type: "boolean", default: false },
     json: jsonOption,
   },
   notes:
@@ -53,7 +50,7 @@ export const runTwin = createStackCommand(spec, async (options, context) => {
   const { stack, backend, cluster } = await openStack(options, context);
   const { api } = cluster;
   if (options.delete) return { text: await deleteClones(api, stack), code: 0 };
-  const targets = (await listUpgradeTargets(api, stack)).map((target) => ({
+  const targets = (await listUpgradeTargets(api, stack, options["from-restore"])).map((target) => ({
     ...target,
     args: resolveDirectories(target.args, options.cwd),
   }));
@@ -65,7 +62,13 @@ export const runTwin = createStackCommand(spec, async (options, context) => {
   const execOptions = { ...context.execOptions, cwd: options.cwd };
   const images = await decryptBuildArguments(stack.images, options, execOptions.env, () => backend);
   await runInterruptible(context.log, (session) =>
-    ensureCloneImages({ ...stack, images }, targets, execOptions, session, cluster),
+    ensureImages(
+      images,
+      targets.map(({ declared }) => declared.image),
+      execOptions,
+      session,
+      cluster,
+    ),
   );
   context.log(`Stack "${options.stack}": creating a clone in ${cluster.name}.`);
   const forecasts: Record<string, UpgradeTestResult> = {};
@@ -136,23 +139,4 @@ async function forwardPorts(
   session.log("Press Ctrl+C to close the connection.");
   await waitForInterrupt(session);
   for (const { close } of forwards) close();
-}
-
-/** Builds and pushes the front-end images that are missing from their registry, as `up` would. */
-export async function ensureCloneImages(
-  { images }: DesiredState,
-  targets: readonly UpgradeTarget[],
-  options: ExecOptions,
-  { log, signal }: InterruptibleSession,
-  cluster: Pick<ClusterConnection, "api" | "login">,
-): Promise<void> {
-  const shell = new ProcessRunner(options, signal);
-  const desired = targets.map(({ declared }) => declared.image);
-  const needed = images.filter(({ name }) => desired.includes(name));
-  await deliverImages(needed, cluster, shell, log);
-  for (const build of needed.filter(({ push }) => push)) {
-    if ((await checkImageExists(build.name, options.env)).verdict === "ok") continue;
-    await buildImage(build, shell, log);
-    await shell.output("docker", "push", "--quiet", build.name);
-  }
 }

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { fileRoots } from "../../../components/remotes";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { type JsonObject, getObjects, getString } from "../../lib/util/json";
 import type { UpgradeTarget } from "./targets";
@@ -9,15 +10,21 @@ export interface PackagedDrivers {
   readonly digests: ReadonlyMap<string, string>;
 }
 
-/** Returns `remotes` or `configFiles` for the clone. Secret files are replaced with an empty script, and secret directories are omitted. */
+/**
+ * Returns `remotes` or `configFiles` for the clone. Secret drivers are replaced with an empty script. Secret directories and
+ * configuration files are omitted, so that the packaged ones apply.
+ */
 export async function readCustomFiles(
   api: KubeApi,
   { args, namespace }: UpgradeTarget,
   input: "remotes" | "configFiles",
 ): Promise<JsonObject[]> {
-  const entries = getObjects(args, input).filter(
-    (file) => !("directory" in file && file["secret"] === true),
-  );
+  const isOmitted = (file: JsonObject): boolean =>
+    isSecretFile(file) &&
+    ("directory" in file ||
+      input === "configFiles" ||
+      (getString(file, "path") ?? "").startsWith("etc/"));
+  const entries = getObjects(args, input).filter((file) => !isOmitted(file));
   const files = entries.map(async (file) => {
     if ("directory" in file) return file;
     const { path = "", executable = false } = file;
@@ -25,6 +32,23 @@ export async function readCustomFiles(
     return { path, executable, content: content ?? "#!/bin/sh\n" };
   });
   return Promise.all(files);
+}
+
+function isSecretFile(file: JsonObject): boolean {
+  return file["secret"] === true || "existingSecret" in file;
+}
+
+/** Returns true if a setting edits a file that the clone doesn't get. */
+export function editsSecretFile(args: JsonObject, setting: JsonObject): boolean {
+  return Object.entries(fileRoots).some(([input, root]) =>
+    getObjects(args, input)
+      .filter(isSecretFile)
+      .some((file) =>
+        `${getString(setting, "file") ?? ""}/`.startsWith(
+          `${root}/${getString(file, "path") ?? ""}/`,
+        ),
+      ),
+  );
 }
 
 async function readContent(api: KubeApi, namespace: string, file: JsonObject) {

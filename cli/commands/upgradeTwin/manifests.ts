@@ -10,6 +10,7 @@ import {
   pick,
   replaceDeep,
 } from "../../lib/util/json";
+import { editsSecretFile } from "./drivers";
 import type { ImageRelease, UpgradeTarget } from "./targets";
 
 /** Label on a clone's namespace. Its value is the namespace of the original front-end. */
@@ -240,7 +241,9 @@ export function buildUpgradedArgs(
   configFiles: JsonObject[] = [],
 ): JsonObject {
   const { args, declared } = target;
-  const settings = getObjects(args, "settings").map(({ secret: _, ...setting }) => setting);
+  const settings = getObjects(args, "settings")
+    .filter((setting) => !editsSecretFile(args, setting))
+    .map(({ secret: _, ...setting }) => setting);
   return {
     ...buildCommonArgs(args, declared, identity),
     services: { ...getObject(args, "services"), ...disabled },

@@ -26,15 +26,18 @@ export interface UpgradeTarget {
   readonly verification: JsonObject | undefined;
 }
 
-/** Lists a stack's front-ends. Each must have backups or, if it isn't deployed yet, a `restore` source. */
+/** Lists a stack's front-ends. Each must have backups or, if it isn't deployed yet, a `restore` source. `asUndeployed` selects the latter. */
 export async function listUpgradeTargets(
   api: KubeApi,
   stack: DesiredState,
+  asUndeployed = false,
 ): Promise<UpgradeTarget[]> {
   const { pairs } = await readLiveStack(api, stack.resources);
   const frontEnds = pairs.filter(({ declared }) => isFrontEnd(declared));
   if (frontEnds.length === 0) throw new UsageError("NoFrontEnd", "The stack has no front-end.");
-  return frontEnds.map((frontEnd) => toUpgradeTarget(frontEnd, pairs, stack));
+  return frontEnds.map((frontEnd) =>
+    toUpgradeTarget(asUndeployed ? { ...frontEnd, live: undefined } : frontEnd, pairs, stack),
+  );
 }
 
 function toUpgradeTarget(

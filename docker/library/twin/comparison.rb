@@ -7,12 +7,14 @@ module Twin
   class Comparison
     # Kinds in the API, and their tables.
     KINDS = { 'vm' => 'vm_pool', 'vn' => 'network_pool', 'user' => 'user_pool', 'host' => 'host_pool', 'datastore' => 'datastore_pool',
-              'image' => 'image_pool', 'template' => 'template_pool', 'group' => 'group_pool' }.freeze
+              'image' => 'image_pool', 'template' => 'template_pool', 'group' => 'group_pool', 'secgroup' => 'secgroup_pool',
+              'vmgroup' => 'vmgroup_pool', 'vrouter' => 'vrouter_pool', 'vntemplate' => 'vn_template_pool', 'vdc' => 'vdc_pool',
+              'hook' => 'hook_pool', 'document' => 'document_pool', 'cluster' => 'cluster_pool', 'backupjob' => 'backupjob_pool' }.freeze
     LEAVES = 'descendant-or-self::*[not(*)]'.freeze
     # Parts that somebody has written. Others change with the state.
     WRITTEN = "(#{%w[NAME UID GID PERMISSIONS TEMPLATE USER_TEMPLATE].map { |name| "/*/#{name}" }.join('|')})/#{LEAVES}".freeze
     # What oned writes into them by itself, and labels, whose form an upgrade changes.
-    OWN = %w[ERROR SCHED_MESSAGE LABELS TOKEN_PASSWORD].freeze
+    OWN = %w[ERROR SCHED_MESSAGE LABELS TOKEN_PASSWORD RESTORED_BACKUP RESTORED_MACHINES_HELD].freeze
 
     def initialize(oned, folder)
       @oned, @folder = oned, folder
@@ -20,7 +22,7 @@ module Twin
 
     # Number of objects that are the same, and the others with the reason, by kind.
     def result
-      KINDS.to_h { |kind, table| [kind, compared(kind, table)] }
+      KINDS.select { |_, table| File.exist?(File.join(@folder, table)) }.to_h { |kind, table| [kind, compared(kind, table)] }
     end
 
     private

@@ -4,7 +4,8 @@
 load database/connection database/migrators database/older identity/credentials identity/password identity/serveradmin
 
 # Kinds of objects that are compared after an upgrade.
-readonly COMPARED=(vm_pool network_pool user_pool host_pool datastore_pool image_pool template_pool group_pool)
+readonly COMPARED=(vm_pool network_pool user_pool host_pool datastore_pool image_pool template_pool group_pool secgroup_pool
+  vmgroup_pool vrouter_pool vn_template_pool vdc_pool hook_pool document_pool cluster_pool backupjob_pool)
 # "SELECT 1" as oned stores a record of its log: compressed with zlib, in base64.
 readonly EMPTY_RECORD=eJwLdvVxdQ5RMAQACh0CEg==
 
@@ -48,6 +49,7 @@ keep_rows() {
   ! uses_mysql || text="CONVERT(body USING utf8mb4)"
   mkdir -p "$1"
   for table in "${COMPARED[@]}"; do
+    has_table "$table" || continue
     only=
     # Machines that have ended stay in the table.
     [[ $table != vm_pool ]] || only="WHERE state <> 6"

@@ -11,7 +11,7 @@ import {
   type ProcessResult,
 } from "../cli/runner";
 import { readEscVariables, secretPlaceholder } from "./esc";
-import { getLocalStateDir, listBackendCandidates } from "./localBackend";
+import { createLocalBackend, getLocalStateDir, listBackendCandidates } from "./localBackend";
 
 /** A stack's configuration, as an update sees it. */
 export interface StackConfiguration {
@@ -85,6 +85,23 @@ export async function findBackend(
     `The state of stack "${stack}" is in ${getLocalStateDir(execOptions)}, but Pulumi uses another backend, which has no such stack. ` +
       "That backend is selected by a login, PULUMI_BACKEND_URL or backend.url in Pulumi.yaml. Deselect it (pulumi logout), or move the directory away to start with an empty state.",
   );
+}
+
+/** Opens a stack, and creates it if it doesn't exist: in the project's local backend unless Pulumi is logged in. */
+export async function openOrCreateStack(
+  pulumi: PulumiCli,
+  stack: string,
+  base: ExecOptions,
+): Promise<Backend> {
+  const found = await findBackend(pulumi, stack, base);
+  const execOptions = found?.execOptions ?? (await createLocalBackend(base, true));
+  if (found?.configuration === undefined) {
+    const result = await pulumi.query(["stack", "select", "--create", stack], execOptions);
+    if (result.code !== 0) throw toPulumiError(result);
+  }
+  const backend = await findBackend(pulumi, stack, execOptions);
+  if (!backend?.configuration) throw new Error(`The stack "${stack}" doesn't exist.`);
+  return backend;
 }
 
 // Pulumi's exit codes since version 3.226.

@@ -1,8 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { ensureCloneImages } from "../../../../../cli/commands/upgradeTwin/command";
-import type { UpgradeTarget } from "../../../../../cli/commands/upgradeTwin/targets";
 import { KubeApi } from "../../../../../cli/lib/kubernetes/client";
+import { ensureImages } from "../../../../../cli/lib/temporary/imageBuilds";
 import type { InterruptibleSession } from "../../../../../cli/lib/temporary/interrupts";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { buildKubeconfig } from "../../../../support/cli/cliHarness";
@@ -10,7 +9,7 @@ import { buildImageBuild } from "../../../../support/cli/desiredState";
 import { FakeRegistry } from "../../../../support/servers/fakeRegistry";
 import { useTempDir } from "../../../../support/util/tempDir";
 
-describe("ensureCloneImages", () => {
+describe("ensureImages", () => {
   const scratch = useTempDir();
   const registry = new FakeRegistry();
   let host = "";
@@ -30,17 +29,7 @@ describe("ensureCloneImages", () => {
       0o755,
     );
     const env = { ...process.env, PATH: `${scratch.resolve("bin")}:${process.env["PATH"] ?? ""}` };
-    const release = { version: "7.4.0", image };
-    const target: UpgradeTarget = {
-      name: "one",
-      namespace: "one",
-      args: {},
-      verification: {},
-      running: release,
-      declared: release,
-    };
     const images = [buildImageBuild(image), buildImageBuild(`${host}/another:1`)];
-    const stack = { provider: {}, resources: [], images };
     const session: InterruptibleSession = {
       log: () => undefined,
       signal: new AbortController().signal,
@@ -49,7 +38,7 @@ describe("ensureCloneImages", () => {
     const kubeconfig = JSON.parse(buildKubeconfig("https://127.0.0.1:1")) as JsonObject;
     const login = { kubeconfig, context: "sample", server: "https://127.0.0.1:1" };
     const cluster = { api: await KubeApi.open(login), login };
-    await ensureCloneImages(stack, [target], { cwd: scratch.path, env }, session, cluster);
+    await ensureImages(images, [image], { cwd: scratch.path, env }, session, cluster);
     return existsSync(scratch.resolve("calls"))
       ? readFileSync(scratch.resolve("calls"), "utf8")
       : "";
