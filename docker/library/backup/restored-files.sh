@@ -8,8 +8,10 @@ readonly KEPT=$PLACE/.opennebula-kubernetes
 readonly MARK=$KEPT/restored BEGUN=$KEPT/restoring SET=$KEPT/restoring.set
 # Folder of the replaced database.
 readonly BEFORE=$KEPT/restoring.before
-# The names in the stack's `hypervisors` input, on one line.
+# The names and addresses in the stack's `hypervisors` input, on one line.
 readonly DECLARED_HOSTS=$SET/declared-hosts
+# Exists if the fetched backup is that of a front-end that has been stopped since.
+readonly CURRENT=$SET/current
 # Exists if this volume was restored at a second site. Backups omit the file. The `drill` command doesn't start oned without it.
 readonly DETACHED=$PLACE/.detached-from-first-site
 
@@ -125,7 +127,20 @@ backup_time() {
 # outdated PREFIX TABLES: statements for a database whose cloud has gone on since the backup. Detaching replaces whole rows, so it comes first.
 outdated() {
   local time
+  ! jq -e .migration "$SET/manifest.json" &>/dev/null || print_takeover "$1" || return
+  [[ ! -e $CURRENT ]] || return 0
   time=$(backup_time) && detach_first_site "$@" && outdated_statements "$time" "$@" && later_addresses "$@" ask_fetched
+}
+
+# print_takeover PREFIX: statements that remove the source's fence, its Raft peers, and the log records that they never committed
+print_takeover() {
+  local text=body dialect=sqlite zones id
+  ! uses_mysql || text="CONVERT(body USING utf8mb4)" dialect=mysql
+  echo "DELETE FROM $1local_db_versioning WHERE version = 'moved-to-kubernetes'; DELETE FROM $1logdb WHERE applied = '0';"
+  # A clone gets only the database, and closes its zones itself.
+  [[ -e $SET/home/${KEPT##*/}/migrated ]] || return 0
+  id=$(jq -er .zone "$SET/home/${KEPT##*/}/migrated") && zones=$(ask_fetched "SELECT HEX($text) FROM $1zone_pool") &&
+    ruby "$LIBRARY/migration/zone.rb" "$1" "$dialect" "$id" <<<"$zones"
 }
 
 # detach_first_site PREFIX TABLES: prints the statements for a restore at a second site. Prints nothing if the stack declares one of the backup's hosts.

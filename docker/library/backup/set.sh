@@ -48,16 +48,20 @@ copy_files() {
   cp -L /etc/opennebula/hostkey/ssh_host_key{,.pub} "$SET/host-key/"
 }
 
+print_checksums() (
+  cd "$SET" && find . -type f -print0 | sort -z | xargs -0 sha256sum |
+    jq -Rn '[inputs | capture("^(?<value>[0-9a-f]+)  [.]/(?<key>.*)$")] | from_entries'
+)
+
 write_manifest() {
   local schema checksums version id restored
   schema=$(ask_live "SELECT version FROM local_db_versioning ORDER BY oid DESC LIMIT 1") ||
     stop "failed to query the database schema version, for the reason above."
-  checksums=$(cd "$SET" && find . -type f -print0 | sort -z | xargs -0 sha256sum |
-    jq -Rn '[inputs | capture("^(?<value>[0-9a-f]+)  [.]/(?<key>.*)$")] | from_entries')
+  checksums=$(print_checksums)
   restored=$(restored_backup) || stop "failed to query the time of the last restore, for the reason above."
   version=$(<"$HOME/remotes/VERSION")
   id=$(cloud)
   jq -n --arg version "$version" --arg schema "$schema" --arg cloud "$id" \
-    --arg time "$(date -u +%Y-%m-%dT%H:%M:%SZ)" --arg restored "$restored" --argjson checksums "$checksums" \
-    '{version: $version, schema: $schema, cloud: $cloud, time: $time, restored: $restored, checksums: $checksums}' >"$SET/manifest.json"
+    --arg time "$(date -u +%Y-%m-%dT%H:%M:%SZ)" --arg restored "$restored" --slurpfile checksums <(echo "$checksums") \
+    '{version: $version, schema: $schema, cloud: $cloud, time: $time, restored: $restored, checksums: $checksums[0]}' >"$SET/manifest.json"
 }

@@ -9,11 +9,13 @@ module Start
     # Kubernetes keeps only 2 KiB of the log. The settings that oned logs first may fill them, and the next line is then cut.
     SETTING = /\A(?:[A-Z][A-Z\d_]*=.*|-+)\z/.freeze
     CUT = /\A[A-Z][a-z]{0,2}(?: [A-Z][a-z]{2}(?: [ \d]\d[\d: ]*)?(?: \[[^:]*)?)?\z/.freeze
+    MIGRATION = /\Amigration-\h{16}\z/.freeze
     # Why a container doesn't start, a row each. cli/lib/kubernetes/pods.ts reads the same table, and says what its columns mean.
     RULES = JSON.parse(File.read("#{__dir__}/unready.json")).freeze
 
     def initialize(object)
       @name, @status = object.dig('metadata', 'name'), object.fetch('status', {})
+      @restores = object.dig('spec', 'initContainers').to_a.flat_map { |each| each['env'].to_a }.find { |each| each['name'] == 'OPENNEBULA_BACKUP_HOST' }
       @awaited = object.dig('metadata', 'annotations', 'opennebula-kubernetes/rollout-waits-for')
     end
 
@@ -32,6 +34,13 @@ module Start
     # Describes why the pod holds the rollout; nil if it doesn't. See raft/rollout_hold.rb.
     def hold
       @awaited && "the rollout waits for #{@awaited}, which doesn't respond: restarting the next pod would cost quorum"
+    end
+
+    # Describes why the pod of a migration waits in its restore; nil if it doesn't. See migration/cutover.sh.
+    def cutover
+      return unless MIGRATION.match?(@restores.to_h['value'].to_s) && first.any? { |each| each['name'] == 'restore' && each.dig('state', 'running') }
+
+      "#{@name} starts only after the old front-end has stopped. Run `npx opennebula-kubernetes migrate cutover`."
     end
 
     # A sentence if it isn't ready yet.

@@ -3,7 +3,7 @@ require_relative '../runtime/node_failure'
 require_relative 'pod'
 
 module Start
-  # The state of the front-end: "ready"; "failed" if another try can't help; "stuck" if it seldom helps; or "waiting". The message says
+  # The state of the front-end: "ready"; "failed" if another try can't help; "stuck" if it seldom helps; "cutover" during a migration; or "waiting". The message says
   # why.
   class Verdict
     # The StatefulSet, its pods, and the messages with which the cluster refuses pods, as the Kubernetes API has them. BEGUN is the
@@ -29,7 +29,8 @@ module Start
       return ['waiting', "the StatefulSet controller hasn't observed the change yet"] unless seen?
 
       first('failed') { |pod| pod.failure(@begun) } || node_failure || first('stuck', &:obstacle) || refusal || unreplaced ||
-        hold || first('waiting', &:delay) || ['waiting', "#{@status['updatedReplicas'].to_i} of #{@spec['replicas']} pods are up to date"]
+        hold || first('cutover', &:cutover) || first('waiting', &:delay) ||
+        ['waiting', "#{@status['updatedReplicas'].to_i} of #{@spec['replicas']} pods are up to date"]
     end
 
     # The first sentence that the block has for a pod.

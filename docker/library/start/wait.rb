@@ -11,6 +11,8 @@ module Start
 
     # Seconds that the start may take, and that a problem may last which seldom ends by itself.
     LONGEST, STUCK = ENV.fetch('OPENNEBULA_START_SECONDS', 570).to_i, ENV.fetch('OPENNEBULA_STUCK_SECONDS', 45).to_i
+    # A pod that has restored its migration passes through that container within a second.
+    LIMITS = { 'stuck' => STUCK, 'cutover' => 15 }.freeze
 
     def initialize(cluster, namespace, set)
       @cluster, @namespace, @set = cluster, namespace, set
@@ -35,8 +37,8 @@ module Start
 
     # True if it has been stuck for too long. A silent API says nothing of that.
     def lasts?(state)
-      @stuck = (@stuck || now if state == 'stuck') unless state == 'silent'
-      state == 'stuck' && now - @stuck >= STUCK
+      @stuck = (@stuck || now if LIMITS.key?(state)) unless state == 'silent'
+      LIMITS.key?(state) && now - @stuck >= LIMITS[state]
     end
 
     def say_once(message)

@@ -1,0 +1,101 @@
+require 'tempfile'
+require_relative 'server'
+
+module Migration
+  # The old front-end's SQLite or MySQL database.
+  module Database
+    FILE = "#{Server::HOME}/one.db".freeze
+    # oned refuses to start with this schema version, whichever init system, chart or administrator starts it.
+    FENCE = 'moved-to-kubernetes'.freeze
+
+    class << self
+      def mysql?
+        Server.read_setting('DB/BACKEND').to_s.casecmp?('mysql')
+      end
+
+      # Returns the rows of the statements' result.
+      def query(statements)
+        return with_login { |login| Server.run('mysql', login, '-N', '-B', '--binary-mode', name, input: statements) }.lines.map(&:split) if mysql?
+        raise Failure, "#{FILE} doesn't exist. Start OpenNebula once, or check DB/BACKEND in oned.conf." unless File.exist?(FILE)
+
+        Server.run('sqlite3', '-bail', '-separator', ' ', '-cmd', '.timeout 60000', FILE, input: statements).lines.map(&:split)
+      end
+
+      def read_value(statement)
+        query(statement).flatten.first
+      end
+
+      # Returns the XML of each object in a table.
+      def list_bodies(table, condition = '1 = 1')
+        column = mysql? ? 'CONVERT(body USING utf8mb4)' : 'body'
+        query("SELECT HEX(#{column}) FROM #{table} WHERE #{condition} ORDER BY oid;").map { |row| row.pack('H*').force_encoding('UTF-8').scrub }
+      end
+
+      def list_ids(table, condition)
+        query("SELECT oid FROM #{table} WHERE #{condition} ORDER BY oid;").flatten.map(&:to_i)
+      end
+
+      def count_bytes
+        return File.size(FILE) unless mysql?
+
+        read_value('SELECT SUM(data_length + index_length) FROM information_schema.tables WHERE table_schema = DATABASE();').to_i
+      end
+
+      # Returns the ID of the migration that has fenced this database, or nil.
+      def read_fence
+        read_value("SELECT comment FROM local_db_versioning WHERE version = '#{FENCE}';")
+      end
+
+      # A running oned doesn't read the version again, so it can be fenced before it is stopped.
+      def fence(id)
+        query(format_fence(id)) unless read_fence
+      end
+
+      def format_fence(id)
+        raise Failure, "#{id} isn't the ID of a migration." unless id.match?(/\A[\w-]+\z/)
+
+        'INSERT INTO local_db_versioning (oid, version, timestamp, comment) ' \
+          "SELECT MAX(oid) + 1, '#{FENCE}', #{Time.now.to_i}, '#{id}' FROM local_db_versioning;"
+      end
+
+      def unfence
+        query("DELETE FROM local_db_versioning WHERE version = '#{FENCE}';")
+      end
+
+      # Writes a consistent copy into a directory, under its name in a backup.
+      def dump(directory)
+        return query(".backup '#{directory}/database.sqlite'\n") unless mysql?
+
+        options = ['--single-transaction', '--quick', '--no-tablespaces', '--hex-blob', "--result-file=#{directory}/database.sql"]
+        with_login { |login| Server.run('mysqldump', login, *options, name) }
+      end
+
+      # Replaces the database with the copy in a directory, and runs `statements` on the result.
+      def load(directory, statements)
+        if mysql?
+          succeeded = with_login { |login| system('mysql', login, '--binary-mode', name, in: "#{directory}/database.sql") }
+          succeeded ? query(statements) : raise(Failure, 'mysql failed to load the database, for the reason above.')
+        else
+          Server.run('sqlite3', '-bail', "#{directory}/database.sqlite", input: statements)
+          query(".restore '#{directory}/database.sqlite'\n")
+        end
+      end
+
+      private
+
+      def name
+        Server.read_setting('DB/DB_NAME') || 'opennebula'
+      end
+
+      # Other users can read a process's arguments.
+      def with_login
+        values = { 'host' => 'SERVER', 'port' => 'PORT', 'user' => 'USER', 'password' => 'PASSWD' }.transform_values { |key| Server.read_setting("DB/#{key}") }
+        lines = values.reject { |_, value| [nil, '', '0'].include?(value) }.map { |key, value| "#{key}=\"#{value.gsub(/["\\]/) { |sign| "\\#{sign}" }}\"\n" }
+        Tempfile.create('login') do |file|
+          File.write(file.path, "[client]\ndefault-character-set=utf8mb4\nmax-allowed-packet=1G\n#{lines.join}")
+          yield "--defaults-extra-file=#{file.path}"
+        end
+      end
+    end
+  end
+end

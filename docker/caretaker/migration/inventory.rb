@@ -1,0 +1,125 @@
+require 'digest'
+require 'json'
+require 'socket'
+require_relative 'database'
+require_relative 'files'
+require_relative 'services'
+
+module Migration
+  # What the old front-end has, as far as it matters for a migration. Reads only, and returns no credentials.
+  module Inventory
+    KEYS = %w[id_rsa id_ed25519 id_ecdsa].map { |name| "#{Server::HOME}/.ssh/#{name}" }.freeze
+    # VMs that a driver is working on: ACTIVE, but neither RUNNING, UNKNOWN nor in a failure state.
+    BUSY_VMS = 'state = 3 AND lcm_state NOT IN (3, 16, 36, 37, 38, 39, 40, 41, 42, 44, 46, 47, 48, 49, 50, 61)'.freeze
+    # Images in the states LOCKED, CLONE, DELETE, LOCKED_USED and LOCKED_USED_PERS.
+    BUSY_IMAGES = [4, 6, 7, 9, 10].map { |state| "body LIKE '%<STATE>#{state}</STATE><PREV_STATE>%'" }.join(' OR ').freeze
+    WILD_VMS = "state <> 6 AND body LIKE '%<IMPORTED><![CDATA[YES]]>%'".freeze
+
+    class << self
+      def describe
+        version = Server.read_version
+        { version: version, driversVersion: File.read("#{Server::HOME}/remotes/VERSION").strip, files: Files.new(version).list_changes,
+          database: { backend: Database.mysql? ? 'mysql' : 'sqlite', bytes: Database.count_bytes }, login: describe_login, zones: list_zones,
+          hosts: list_hosts, datastores: list_datastores, hooks: list_hooks, home: Dir.children(Server::HOME).map(&:scrub).sort,
+          daemons: %w[oneform oneks].select { |name| Services.running?("/#{name}/") },
+          hasCrontab: Server.query('crontab', '-l').match?(/^\s*[^#\s]/), **list_affected }
+      end
+
+      # What the cutover and the way back decide by.
+      def describe_state
+        { fence: Database.read_fence, version: Server.read_version, backend: Database.mysql? ? 'mysql' : 'sqlite',
+          applied: Database.read_value("SELECT COALESCE(MAX(log_index), 0) FROM logdb WHERE applied = '1';").to_i,
+          hosts: Database.list_ids('host_pool', '1 = 1').size,
+          datastores: Database.list_ids('datastore_pool', '1 = 1').select { |id| File.directory?(Server.find_datastore_directory(id)) },
+          busyVms: Database.list_ids('vm_pool', BUSY_VMS), busyImages: Database.list_ids('image_pool', BUSY_IMAGES) }
+      end
+
+      # What the new front-end must have after its first start: see library/migration/verification.rb.
+      def describe_expectations
+        files = Database.list_bodies('image_pool').map { |body| read_field(body, 'SOURCE') }.select { |path| path.start_with?('/') && File.file?(path) }
+        { schema: Database.read_value('SELECT version FROM db_versioning ORDER BY oid DESC LIMIT 1;'), version: Server.read_version,
+          zone: Server.read_setting('FEDERATION/ZONE_ID').to_i, key: File.basename(find_key.to_s), files: files,
+          hosts: Database.list_ids('host_pool', 'state IN (1, 2)'),
+          vms: Database.query("SELECT oid, state, lcm_state FROM vm_pool WHERE state <> 6 AND NOT (#{WILD_VMS});").map { |row| row.map(&:to_i) } }
+      end
+
+      # An object's own fields precede its template, in which users can write any name.
+      def read_field(body, name)
+        text = body[%r{<#{name}>(.*?)</#{name}>}m, 1].to_s
+        text[/\A<!\[CDATA\[(.*)\]\]>\z/m, 1] || text.gsub('&lt;', '<').gsub('&gt;', '>').gsub('&amp;', '&')
+      end
+
+      private
+
+      def read_fields(body, names)
+        names.transform_values { |name| read_field(body, name) }
+      end
+
+      def find_key
+        KEYS.find { |key| !Server.query('ssh-keygen', '-y', '-P', '', '-f', key).empty? }
+      end
+
+      def describe_login
+        user, password = File.read("#{Server::HOME}/.one/one_auth").lines.first.to_s.chomp.split(':', 2)
+        hash = read_field(Database.list_bodies('user_pool', 'oid = 0').first, 'PASSWORD')
+        key = find_key
+        { isValid: user == 'oneadmin' && Digest::SHA256.hexdigest(password.to_s) == hash, hasKey: !key.nil?,
+          digest: Digest::SHA256.hexdigest([password, File.read("#{Server::HOME}/.one/one_key"), key && File.read(key)].join("\n")) }
+      end
+
+      def list_zones
+        Database.list_bodies('zone_pool').map do |body|
+          servers = body.scan(%r{<SERVER>.*?</SERVER>}m).map { |server| read_fields(server, id: 'ID', endpoint: 'ENDPOINT') }
+          read_fields(body, id: 'ID', name: 'NAME').merge(servers: servers)
+        end
+      end
+
+      def list_hosts
+        Database.list_bodies('host_pool').map do |body|
+          host = read_fields(body, name: 'NAME', imDriver: 'IM_MAD', vmDriver: 'VM_MAD', cluster: 'CLUSTER')
+          target, port = %w[hostname port].map { |key| read_ssh_options(host[:name])[/^#{key} (.+)$/, 1] }
+          host.merge(target: target, port: port.to_i, address: resolve(target), isInHostsFile: hosts_file.include?(target))
+        end
+      end
+
+      def read_ssh_options(name)
+        @ssh_options ||= {}
+        @ssh_options[name] ||= Server.run('ssh', '-G', '--', name)
+      end
+
+      def hosts_file
+        @hosts_file ||= File.read('/etc/hosts').scrub.gsub(/#.*/, '').downcase.split
+      end
+
+      def resolve(name)
+        Addrinfo.getaddrinfo(name, nil, nil, :STREAM).min_by { |address| address.ipv4? ? 0 : 1 }.ip_address
+      rescue SocketError
+        nil
+      end
+
+      def list_datastores
+        Database.list_bodies('datastore_pool').map do |body|
+          datastore = read_fields(body, id: 'ID', name: 'NAME', tmDriver: 'TM_MAD', dsDriver: 'DS_MAD', bridges: 'BRIDGE_LIST')
+          directory = Server.find_datastore_directory(datastore[:id])
+          datastore.merge(File.directory?(directory) ? describe_directory(File.realpath(directory)) : { isDangling: File.symlink?(directory) })
+        end
+      end
+
+      def describe_directory(path)
+        # The last of several mounts on a path is the visible one, such as NFS above autofs.
+        mount = JSON.parse(Server.run('findmnt', '-J', '-o', 'SOURCE,TARGET,FSTYPE,OPTIONS', '-T', "#{path}/.")).fetch('filesystems').last
+        { path: path, mount: mount, bytes: Server.query('du', '-sB1', path).to_i, isEmpty: Dir.children(path).grep_v(/\A\./).empty? }
+      end
+
+      def list_hooks
+        Database.list_bodies('hook_pool').map { |body| read_fields(body, name: 'NAME', command: 'COMMAND', remote: 'REMOTE') }
+      end
+
+      # The VMs with a OneGate URL, and the objects that OpenNebula 7.0 no longer supports.
+      def list_affected
+        { onegateVms: Database.list_ids('vm_pool', "state <> 6 AND body LIKE '%<ONEGATE_ENDPOINT>%'").size, wildVms: Database.list_ids('vm_pool', WILD_VMS),
+          removedNetworks: Database.list_ids('network_pool', %w[ebtables vcenter].map { |name| "body LIKE '%<VN_MAD><![CDATA[#{name}]]>%'" }.join(' OR ')) }
+      end
+    end
+  end
+end

@@ -1,0 +1,45 @@
+require 'json'
+require_relative 'hosts'
+require_relative 'services'
+require_relative 'transfer'
+
+module Migration
+  # Runs one action, and prints its result as JSON.
+  module Main
+    class << self
+      def run(action, *args)
+        raise Failure, 'the command needs root, or a user with passwordless sudo.' unless Process.euid.zero?
+
+        Encoding.default_external = Encoding::UTF_8
+        ENV['PATH'] = "#{ENV.fetch('PATH', '')}:/usr/sbin:/usr/bin:/sbin:/bin"
+        return Services.public_send(action, *args) if %w[stop start].include?(action)
+
+        is_running = Services.running?
+        Server.become_oneadmin
+        result = run_unprivileged(action, is_running, *args)
+        puts JSON.generate(result) if result.is_a?(Hash)
+      rescue Failure, SystemCallError => e
+        abort(e.message)
+      end
+
+      private
+
+      def run_unprivileged(action, is_running, *args)
+        case action
+        when 'inspect' then Inventory.describe
+        when 'state' then Inventory.describe_state.merge(isRunning: is_running, loaded: Transfer.read_loaded)
+        when 'send' then Transfer.send_backup
+        when 'serve' then Transfer.serve_datastore(args.first, args.last == 'writable')
+        when 'mark' then Transfer.mark_datastore(*args)
+        when 'receive' then Transfer.receive_backup(*args)
+        when 'drivers' then { failures: Hosts.restore_drivers }
+        when 'wait' then Hosts.wait_for_api
+        when 'contexts' then { failures: Hosts.restore_contexts }
+        else raise Failure, "#{action} isn't an action."
+        end
+      end
+    end
+  end
+end
+
+Migration::Main.run(*ARGV)

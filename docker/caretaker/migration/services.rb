@@ -1,0 +1,104 @@
+require 'fileutils'
+require 'json'
+require_relative 'database'
+
+module Migration
+  # Stops and starts the old front-end's daemons, under systemd or supervisord.
+  module Services
+    # Which units were enabled, and which were running, before the cutover.
+    RECORD = '/var/lib/opennebula-kubernetes/units.json'.freeze
+    UNITS = %w[opennebula opennebula-hem opennebula-flow opennebula-gate opennebula-fireedge].map { |name| "#{name}.service" }.freeze
+    # The exporters also belong to a host, which this server may be as well.
+    HOST_UNIT = /exporter/
+    PROGRAMS = %w[oned fireedge oneflow onegate].freeze
+    DAEMON = %r{\A(\S*/)?(oned|onemonitord|mm_sched)( |\z)|\A\S*(ruby|node)\S* /usr/lib/one/(one(hem|flow|gate|form|ks)|fireedge)/}
+
+    class << self
+      def stop(id)
+        Server.run_as_oneadmin { Database.fence(id) }
+        units = systemd? ? record_units.values.flatten.uniq : []
+        if units.any?
+          Server.run('systemctl', 'disable', *units)
+          Server.run('systemctl', 'stop', '--no-block', *units)
+        end
+        supervisor = Thread.new { Server.query('supervisorctl', 'stop', *PROGRAMS) unless systemd? }
+        # Only oned has data to finish writing. It may then wait for a driver forever, and the API is down meanwhile.
+        end_daemons('TERM', 5, 'oned')
+        end_daemons('KILL', 10) or raise Failure, "the processes #{list_daemons.join(', ')} don't stop. Check the server."
+        supervisor.join
+        return if units.empty?
+
+        # This also ends the drivers that oned has left.
+        Server.query('systemctl', 'kill', '--signal=KILL', *units)
+        Server.run('systemctl', 'stop', *units)
+      end
+
+      def start
+        is_stopped = !running?('oned')
+        Server.run_as_oneadmin do
+          Database.unfence
+          # A killed oned leaves this file, and the next one refuses to start.
+          FileUtils.rm_f('/var/lock/one/one') if is_stopped
+        end
+        if systemd?
+          enabled, active = File.exist?(RECORD) ? JSON.parse(File.read(RECORD)).values_at('enabled', 'active') : [[], []]
+          enabled = active = UNITS & list_units if active.empty? && !running?
+          Server.run('systemctl', 'enable', *enabled) if enabled.any?
+          Server.query('systemctl', 'reset-failed', 'opennebula*')
+          Server.run('systemctl', 'start', *active) if active.any?
+          FileUtils.rm_f(RECORD)
+        else
+          Server.query('supervisorctl', 'start', *PROGRAMS)
+        end
+      end
+
+      # Returns true if any daemon runs, or one with this text in its command line.
+      def running?(text = '')
+        list_daemons(text).any?
+      end
+
+      private
+
+      def systemd?
+        File.directory?('/run/systemd/system')
+      end
+
+      def list_units
+        Server.query('systemctl', 'list-unit-files', '--no-legend', 'opennebula*').scan(/^\S+/).grep_v(HOST_UNIT)
+      end
+
+      # A repeated stop keeps the first record, and adds the units that were started since.
+      def record_units
+        units = list_units
+        record = File.exist?(RECORD) ? JSON.parse(File.read(RECORD)) : { 'enabled' => [], 'active' => [] }
+        record.each_key { |state| record[state] |= units.select { |unit| Server.query('systemctl', "is-#{state}", unit).match?(/\A(#{state}|activating)$/) } }
+        FileUtils.mkdir_p(File.dirname(RECORD))
+        File.write("#{RECORD}.new", JSON.generate(record))
+        File.rename("#{RECORD}.new", RECORD)
+        record
+      end
+
+      # Returns true if no daemon with this text in its command line is left after these seconds.
+      def end_daemons(signal, seconds, text = '')
+        list_daemons(text).each { |pid| Server.query('sh', '-c', "kill -#{signal} #{pid}") }
+        (seconds * 10).times { running?(text) ? sleep(0.1) : break }
+        !running?(text)
+      end
+
+      # The server may also be a Kubernetes node, whose pods are in other PID namespaces.
+      def list_daemons(text = '')
+        depth = read_depth('self')
+        Dir.children('/proc').grep(/\A\d+\z/).select do |pid|
+          command = File.binread("/proc/#{pid}/cmdline").tr("\0", ' ')
+          DAEMON.match?(command) && command.include?(text) && read_depth(pid) == depth
+        rescue Errno::ENOENT, Errno::ESRCH
+          false
+        end
+      end
+
+      def read_depth(pid)
+        File.binread("/proc/#{pid}/status")[/^NSpid:.*/].to_s.split.size
+      end
+    end
+  end
+end

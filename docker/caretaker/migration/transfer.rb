@@ -1,0 +1,107 @@
+require 'fileutils'
+require 'json'
+require 'tmpdir'
+require_relative 'inventory'
+
+module Migration
+  # Sends the old front-end's data, and receives it on the way back. All of it runs as oneadmin.
+  module Transfer
+    DIRECTORIES = %w[.one .ssh vms oneform oneks].freeze
+    # The state of a way back: the zones from before it, and its ID once the database is loaded.
+    ZONES = "#{Server::HOME}/backups/migration-zones".freeze
+    LOADED = "#{Server::HOME}/backups/migration-loaded".freeze
+
+    class << self
+      # Prints a tar archive with the contents of a front-end backup.
+      def send_backup
+        in_scratch do |directory|
+          Database.dump(directory)
+          File.write("#{directory}/expectations.json", JSON.generate(Inventory.describe_expectations))
+          FileUtils.mkdir("#{directory}/home")
+          sources = { 'etc' => '/etc/one', 'remotes-etc' => "#{Server::HOME}/remotes/etc" }.select { |_, path| File.directory?(path) }
+          DIRECTORIES.each { |name| sources["home/#{name}"] = "#{Server::HOME}/#{name}" if File.directory?("#{Server::HOME}/#{name}") }
+          sources.each { |name, path| copy(path, "#{directory}/#{name}", is_required: name.start_with?('home/')) }
+          system('tar', '-C', directory, '-cf', '-', '.') or raise Failure, 'tar failed, for the reason above.'
+        end
+      end
+
+      # Serves a datastore's directory to the rsync client on stdin and stdout.
+      def serve_datastore(id, is_writable)
+        path = Server.find_datastore_directory(id)
+        FileUtils.mkdir_p(path) if is_writable && !File.symlink?(path)
+        in_scratch do |directory|
+          # If this server is also a host, the directory has the disks of its running VMs.
+          on_hosts = is_writable ? [] : Database.list_ids('vm_pool', 'state IN (5, 8) OR (state = 3 AND lcm_state IN (3, 16))')
+          File.write("#{directory}/excluded", system_datastore?(id) ? on_hosts.map { |vm| "/#{vm}/\n" }.join : '')
+          options = { 'path' => File.realpath(path), 'read only' => !is_writable, 'use chroot' => false, 'munge symlinks' => false,
+                      'exclude from' => "#{directory}/excluded" }
+          File.write("#{directory}/rsyncd.conf", "log file = /dev/null\n[datastore]\n#{options.map { |pair| "#{pair.join(' = ')}\n" }.join}")
+          system('rsync', '--server', '--daemon', "--config=#{directory}/rsyncd.conf", '.') or raise Failure, 'rsync failed, for the reason above.'
+        end
+      end
+
+      # Creates a file that proves to the new front-end that its volume is this directory.
+      def mark_datastore(id, name)
+        FileUtils.touch("#{Server.find_datastore_directory(id)}/.#{File.basename(name)}")
+      end
+
+      def read_loaded
+        File.read(LOADED) if File.exist?(LOADED)
+      end
+
+      # Replaces the database and the keys with those in the tar archive on stdin. The database stays fenced.
+      def receive_backup(id)
+        in_scratch do |directory|
+          is_complete = system('tar', '-C', directory, '-xf', '-') && File.exist?("#{directory}/complete")
+          raise Failure, 'the transfer was interrupted. Run the command again.' unless is_complete
+
+          keep_former(id)
+          Server.run('rsync', '-rlpIK', '--exclude=authorized_keys*', '--exclude=/.ssh/front-end.conf', "#{directory}/home/", "#{Server::HOME}/")
+          authorize_own_key
+          Database.load(directory, File.read("#{ZONES}-#{id}") + Database.format_fence(id))
+          File.write(LOADED, id)
+        end
+      end
+
+      private
+
+      def in_scratch(&block)
+        File.umask(0o077)
+        Dir.mktmpdir('migration', '/var/tmp', &block)
+      end
+
+      # rsync's code 24 is for files that vanished, and 23 for those that oneadmin can't read, which the inspection reports.
+      def copy(from, to, is_required:)
+        _, err, status = Open3.capture3('rsync', '-rLpt', '--chmod=u+rwX', "#{from}/", to)
+        raise Failure, "failed to copy #{from}: #{err.lines.first}" unless [0, 24, *(23 unless is_required)].include?(status.exitstatus)
+      end
+
+      def system_datastore?(id)
+        Inventory.read_field(Database.list_bodies('datastore_pool', "oid = #{Integer(id)}").first.to_s, 'TYPE') == '1'
+      end
+
+      # The zones have this server's own endpoint and Raft peers, so they outlast the load. A second try must not save a half-loaded database.
+      def keep_former(id)
+        return if File.exist?("#{ZONES}-#{id}")
+
+        directory = "#{Server::HOME}/backups/before-#{id}"
+        FileUtils.mkdir_p(directory)
+        Database.dump(directory)
+        %w[.one .ssh].each { |name| copy("#{Server::HOME}/#{name}", "#{directory}/#{name}", is_required: true) }
+        text = Database.mysql? ? "CONVERT(X'%s' USING utf8mb4)" : "CAST(X'%s' AS TEXT)"
+        updates = Database.list_bodies('zone_pool').map do |body|
+          "UPDATE zone_pool SET body = #{format(text, body.unpack1('H*'))} WHERE oid = #{Integer(Inventory.read_field(body, 'ID'))};\n"
+        end
+        File.write("#{ZONES}.new", updates.join)
+        File.rename("#{ZONES}.new", "#{ZONES}-#{id}")
+      end
+
+      # Drivers log in to the front-end itself, and the key may have been rotated.
+      def authorize_own_key
+        file = "#{Server::HOME}/.ssh/authorized_keys"
+        key = File.read("#{Server::HOME}/.ssh/id_rsa.pub").strip
+        File.write(file, "\n#{key}\n", mode: 'a') unless File.exist?(file) && File.read(file).include?(key.split[1])
+      end
+    end
+  end
+end

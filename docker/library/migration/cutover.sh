@@ -1,0 +1,26 @@
+# shellcheck shell=bash
+# Restores the backup of a front-end that `migrate` takes over.
+
+load backup/restored-files backup/restoring migration/hold
+
+is_cutover_backup() {
+  [[ $(jq -r .migration "$SET/manifest.json") == stopped ]]
+}
+
+# fetch_after_cutover: waits for a backup that was taken after the source had stopped. Meanwhile, `migrate` copies the images.
+fetch_after_cutover() {
+  export OPENNEBULA_RESTORE_SNAPSHOT=latest
+  rm -f "$PROCEED"
+  : >"$WAITING"
+  say "waiting until \`migrate cutover\` has stopped the old front-end"
+  until [[ -e $PROCEED ]] || (fetch_set "$SET" /manifest.json /home/.one/one_auth && is_cutover_backup); do wait_for_flag 600; done
+  rm -f "$PROCEED" "$WAITING"
+  fetch_set "$SET"
+  is_cutover_backup || stop_for_now "the old front-end is still running. Run \`migrate cutover\`."
+  refuse_newer "$SET"
+  check_kind
+  # After a way back, the hosts have the source's drivers again.
+  rm -f "$KEPT/synced"
+  # On a volume that replaces a lost one, the backup is as outdated as any other.
+  [[ -n ${OPENNEBULA_STARTED_MARKER:-} && ! -s $VOLUME/home/.one/one_key ]] || : >"$CURRENT"
+}
