@@ -32,6 +32,10 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
     description: "Deploy or update the front-end",
     load: async () => (await import("./up/command.js")).up,
   },
+  migrate: {
+    description: "Take over a front-end that runs from packages or a Helm chart",
+    load: async () => (await import("./migrate/command.js")).runMigrate,
+  },
   login: {
     description: "Print the Sunstone URL, user name and password",
     load: async () => (await import("./login.js")).runLogin,

@@ -14,7 +14,7 @@ export function getSyntax(file: string): Syntax {
   return shellFiles.test(file) ? "shell" : "yaml";
 }
 
-/** Returns the JSON that makes `onecfg patch` write a value, which must satisfy `createValueRule`. */
+/** Returns the JSON that makes `onecfg patch` write a value, which must satisfy `getValueRule`. */
 export function encodeValue(file: string, value: string): string {
   const syntax = getSyntax(file);
   const parsed = tryParseJson(value);
@@ -32,7 +32,7 @@ export function encodeValue(file: string, value: string): string {
 }
 
 /** Returns the rule that rejects a value that the readers of a file would get differently, or that onecfg can't write. */
-export function createValueRule(file: string): Rule<string> {
+export function getValueRule(file: string): Rule<string> {
   return (value) => {
     const text = toText(value);
     if (/\0|\p{Cs}/u.test(text)) return "contains a NUL character or invalid Unicode. Remove it.";

@@ -1,5 +1,7 @@
 // Changes to OpenNebula's configuration files, and the Secrets and ConfigMap that deliver them.
+export { getValueRule, getSyntax } from "./encoding";
+export { onecfgKeyRule } from "./keyPath";
 export { createPatch } from "./patch";
-export { hasReservedKeys } from "./reservedKeys";
+export { checkReservedKey, hasReservedKeys } from "./reservedKeys";
 export * from "./volumes";
 export * from "./settings";

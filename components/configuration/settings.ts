@@ -14,7 +14,7 @@ import {
   rejectSecret,
   type Rule,
 } from "../validation";
-import { createValueRule, getSyntax, isExpanded } from "./encoding";
+import { getValueRule, getSyntax, isExpanded } from "./encoding";
 import { isKeyWithin, onecfgKeyRule, parseOnecfgKey } from "./keyPath";
 import { checkPackagedFile, checkPackagedKey, suggestFullPath } from "./packagedFiles";
 import { checkReservedKey } from "./reservedKeys";
@@ -88,7 +88,7 @@ export function resolveSettingList(
       }
       return { ...setting, action, secret, input };
     }
-    const rule = { rule: createValueRule(setting.file), isSecret: secret };
+    const rule = { rule: getValueRule(setting.file), isSecret: secret };
     const value = checkInput(problems, `${input}.value`, setting.value, rule);
     if (!secret) {
       const advice = "would be stored in a ConfigMap. Set `secret: true` on the setting.";

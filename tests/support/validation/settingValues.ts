@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { createValueRule } from "../../../components/configuration/encoding";
+import { getValueRule } from "../../../components/configuration/encoding";
 
 const fragments = [
   ..."\"'`\\$#=,;:&|<>()[]{}*?!~%@-. \t\n".split(""),
@@ -40,7 +40,7 @@ export function sampleValues(
   const text = fc
     .array(fc.constantFrom(...fragments), { maxLength: 6 })
     .map((parts) => parts.join(""));
-  const rule = createValueRule(file);
+  const rule = getValueRule(file);
   const isLiteral = (value: string) =>
     !notations[syntax].test(value) && rule(JSON.stringify(value)) === undefined;
   return fc.sample(text.filter(isLiteral), { seed: 116, numRuns: count });

@@ -1,0 +1,203 @@
+// Converts the source's changed files to the inputs `settings`, `configFiles`, `remotes` and `tproxy`.
+import { isUtf8 } from "node:buffer";
+import {
+  checkReservedKey,
+  getValueRule,
+  getSyntax,
+  hasReservedKeys,
+  onecfgKeyRule,
+} from "../../../components/configuration";
+import { fileRoots } from "../../../components/remotes";
+import { tryOrUndefined } from "../../lib/util/errors";
+import { getArray, getObjects, type JsonObject } from "../../lib/util/json";
+import {
+  compareOnedConf,
+  compareYaml,
+  type Difference,
+  parseOnedConf,
+  parseYaml,
+} from "./differences";
+import type { Inventory, SourceFile } from "./inventory";
+import type { Report } from "./report";
+
+/** A file for `configFiles` or `remotes`. */
+export interface CarriedFile {
+  readonly input: keyof typeof fileRoots;
+  readonly path: string;
+  readonly bytes: Buffer;
+  readonly executable: boolean;
+  readonly secret: boolean;
+}
+
+export const onedConfPath = "/etc/one/oned.conf";
+const networkConfPath = "/var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf";
+
+/** Keys that other parts of the plan carry over, and report. */
+const plannedKeys =
+  /^(DB|FEDERATION|RAFT_\w+_HOOK|DATASTORE_LOCATION|ONEGATE_ENDPOINT|:tproxy)(\/|$)/;
+const secretWords = /passw|secret|token|credential|private.key|api.?key|:\/\/[^\s/:]*:[^\s/]*@/i;
+/** Paths whose files are secret whatever they contain. */
+const secretPaths = /^(auth|hooks)\/|\.(key|pem)$/;
+const dropped = "If you accept, the new front-end has the packaged one.";
+
+/** Plans the source's configuration for a front-end that may have a newer version. */
+export class ConfigurationPlan {
+  readonly settings: JsonObject[] = [];
+  readonly files: CarriedFile[] = [];
+
+  constructor(
+    private readonly report: Report,
+    private readonly isUpgrade: boolean,
+  ) {}
+
+  addFiles({ files, version, driversVersion }: Inventory): void {
+    // The Helm chart keeps the drivers of its first image on the volume.
+    const areDriversStale = driversVersion !== version;
+    if (areDriversStale) {
+      const text = `the drivers are those of OpenNebula ${driversVersion}, so your changes can't be told from the packaged files. If you accept, only hooks/ and ${networkConfPath} are carried over.`;
+      this.report.add("blocking", "drivers", text);
+    }
+    for (const file of files) {
+      const { path } = file;
+      const isDriver = path.startsWith(fileRoots.remotes) && path !== networkConfPath;
+      const isOwnHook = path.startsWith(`${fileRoots.remotes}/hooks/`) && file.isAdded;
+      if (!areDriversStale || !isDriver || isOwnHook) this.addFile(file);
+    }
+  }
+
+  private addFile(file: SourceFile): void {
+    const { path, bytes } = file;
+    const block = (text: string) => this.report.add("blocking", `file:${path}`, text);
+    if (file.isDeleted) {
+      block(`was deleted, which no input can express. ${dropped}`);
+    } else if (bytes === undefined) {
+      block(
+        "is larger than 1 MiB, or oneadmin can't read it. Mount it with `pod.volumes`, and accept.",
+      );
+    } else if (hasReservedKeys(path) || (this.isUpgrade && !file.isAdded)) {
+      const differences = listDifferences(file, bytes.toString());
+      if (differences === undefined) {
+        block(
+          `was changed, and can't be compared with the packaged file. Repeat your changes in \`settings\` or \`remotes\`, and accept.`,
+        );
+      }
+      for (const difference of differences ?? []) this.addSetting(path, difference);
+    } else {
+      this.carryFile(file, bytes);
+    }
+  }
+
+  private carryFile({ path: absolute, executable, isAdded }: SourceFile, bytes: Buffer): void {
+    const input = absolute.startsWith(`${fileRoots.remotes}/`) ? "remotes" : "configFiles";
+    const path = absolute.slice(fileRoots[input].length + 1);
+    const isText = isUtf8(bytes) && !bytes.includes(0);
+    // A file at the top can't be part of a directory, so it goes into the stack's configuration.
+    const secret =
+      !path.includes("/") ||
+      secretPaths.test(path) ||
+      secretWords.test(bytes.toString().replaceAll(/^[ \t]*#.*/gm, ""));
+    const isValid =
+      absolute.startsWith(`${fileRoots[input]}/`) &&
+      path.length <= 200 &&
+      /^[\w-][\w.-]*(\/[\w-][\w.-]*)*$/.test(path);
+    if (!isValid) {
+      this.report.add(
+        "blocking",
+        `file:${absolute}`,
+        `has a name that \`${input}\` doesn't allow. Rename it, or accept its loss.`,
+      );
+    } else if (secret && !isText) {
+      this.report.add(
+        "blocking",
+        `file:${absolute}`,
+        `is binary, and may be secret. Add it to \`${input}\` with \`existingSecret\`, and accept.`,
+      );
+    } else {
+      this.files.push({ input, path, bytes, executable, secret });
+      this.report.add(
+        "carried",
+        `file:${absolute}`,
+        `${isAdded ? "added" : "replaced"} by \`${input}\`${secret ? ", as a secret" : ""}.`,
+      );
+    }
+  }
+
+  private addSetting(file: string, difference: Difference): void {
+    const { path, action, value } = difference;
+    if (plannedKeys.test(path)) return;
+    const name = `setting:${file}:${path}`;
+    const violation =
+      onecfgKeyRule(getSyntax(file) === "oned")(path) ?? getValueRule(file)(value ?? "");
+    if (checkReservedKey(file, path) !== undefined || isBelowGates(difference)) {
+      this.report.add(
+        "changed",
+        name,
+        "the component sets this key, for the pod's own addresses, ports and logs.",
+      );
+    } else if (violation !== undefined) {
+      this.report.add(
+        "blocking",
+        name,
+        `can't be written with \`settings\`. Simplify the key or its value. ${dropped}`,
+      );
+    } else if (this.isUpgrade && action === "set" && /\/(ARGUMENTS|EXECUTABLE)$/.test(path)) {
+      this.report.add(
+        "blocking",
+        name,
+        "has a new default in the new version. Apply your change to that default in `settings`, and accept.",
+      );
+    } else {
+      const secret =
+        value !== undefined && !path.endsWith("_ATTR") && secretWords.test(`${path} ${value}`);
+      this.settings.push({ file, ...difference, ...(secret && { secret }) });
+      const verb = { set: "set", ins: "added", rm: "removed" }[action];
+      this.report.add("carried", name, `${verb} by \`settings\`${secret ? ", as a secret" : ""}.`);
+    }
+  }
+}
+
+// The pod allows 400 connections, and its gates rely on that.
+function isBelowGates({ path, value }: Difference): boolean {
+  return /^MAX_CONN(_BACKLOG)?$/.test(path) && !(Number(value) > 400);
+}
+
+function listDifferences({ path, original }: SourceFile, text: string): Difference[] | undefined {
+  const syntax = getSyntax(path);
+  if (original === undefined || syntax === "shell" || !/\.(conf|yaml)$/.test(path)) {
+    return undefined;
+  }
+  if (syntax === "oned") return compareOnedConf(parseOnedConf(original), parseOnedConf(text));
+  return tryOrUndefined(() => compareYaml(parseYaml(original), parseYaml(text)));
+}
+
+/** Returns the text of a file that differs from the packaged one, or an empty string. */
+export function readChangedFile({ files }: Inventory, path: string): string {
+  return files.find((file) => file.path === path)?.bytes?.toString() ?? "";
+}
+
+/** Returns the input `tproxy`, or undefined if the source has no transparent proxy. */
+export function planProxy(inventory: Inventory, report: Report): JsonObject | undefined {
+  const network = tryOrUndefined(() => parseYaml(readChangedFile(inventory, networkConfPath)));
+  const all = getObjects(network, ":tproxy");
+  if (all.length === 0) return undefined;
+  const entries = all
+    .filter((entry) => Number(entry[":service_port"]) !== 5030)
+    .map((entry) => {
+      const networks = getArray(entry, ":networks").map((each) =>
+        typeof each === "string" ? each : JSON.stringify(each),
+      );
+      return {
+        servicePort: Number(entry[":service_port"]),
+        remoteAddr: entry[":remote_addr"] ?? "",
+        remotePort: Number(entry[":remote_port"]),
+        ...(networks.length > 0 && { networks }),
+      };
+    });
+  const onegate = entries.length < all.length;
+  report.add(
+    "carried",
+    "tproxy",
+    `the hosts' transparent proxies${onegate ? ", which then lead to the new OneGate from all networks" : ""}.`,
+  );
+  return { enabled: true, onegate, ...(entries.length > 0 && { entries }) };
+}

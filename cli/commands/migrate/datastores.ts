@@ -1,0 +1,114 @@
+import { posix } from "node:path";
+import { shell } from "../../../components/util";
+import { formatMebibytes } from "../../lib/util/format";
+import type { JsonObject } from "../../lib/util/json";
+import type { SourceDatastore } from "./inventory";
+import type { Report } from "./report";
+
+/** A datastore whose directory the hosts share, so that the pod mounts it instead of copying it. */
+export interface SharedDatastore {
+  readonly id: number;
+  readonly claim: string;
+  /** The export for which `cutover` creates the PVC. Undefined for a PVC of the user. */
+  readonly nfs?: {
+    readonly server: string;
+    readonly path: string;
+    readonly version: string | undefined;
+  };
+}
+
+export interface DatastorePlan {
+  readonly copied: readonly SourceDatastore[];
+  readonly shared: readonly SharedDatastore[];
+}
+
+const networkFileSystems = /^(nfs|ceph|cifs|smb|fuse|gfs|ocfs|lustre|beegfs|gpfs|virtiofs|9p)/;
+/** Transfer drivers with which the hosts open the front-end's own files. */
+const sharedDrivers = /^(shared|qcow2|fs_lvm)$/;
+
+/** Decides for each datastore whether it is copied, mounted or left alone. `claims` has the user's PVCs by datastore ID. */
+export function planDatastores(
+  datastores: readonly SourceDatastore[],
+  claims: Readonly<Record<string, string>>,
+  report: Report,
+): DatastorePlan {
+  const plan = { copied: new Array<SourceDatastore>(), shared: new Array<SharedDatastore>() };
+  for (const datastore of datastores) {
+    const { id, name, path, mount } = datastore;
+    const subject = `datastore:${id}`;
+    const [claim, nfs] = [claims[id], findExport(datastore)];
+    const isShared =
+      networkFileSystems.test(mount.type) ||
+      (sharedDrivers.test(datastore.tmDriver) && !datastore.hasBridges);
+    if (datastore.isDangling) {
+      report.add(
+        "blocking",
+        subject,
+        `${name} is a link whose target is missing. Mount its storage, or accept that it stays empty.`,
+      );
+    } else if (path === undefined) {
+      report.add(
+        "carried",
+        subject,
+        `${name} has no files on the source, so its data stays where it is.`,
+      );
+    } else if (claim !== undefined) {
+      plan.shared.push({ id, claim });
+      report.add("carried", subject, `${name} is mounted from PVC ${claim}.`);
+    } else if (nfs !== undefined) {
+      plan.shared.push({ id, claim: `datastore-${id}`, nfs });
+      report.add(
+        "carried",
+        subject,
+        `${name} is mounted from ${nfs.server}:${nfs.path}. Export it to the Kubernetes nodes.`,
+      );
+    } else {
+      plan.copied.push(datastore);
+      const remedy = `Create a PVC for that directory, and pass ${shell`--volume ${id}=PVC`}. If you accept, the front-end gets a copy that the hosts can't see.`;
+      if (isShared) {
+        report.add("blocking", subject, `${name} is shared with the hosts, at ${path}. ${remedy}`);
+      } else {
+        report.add(
+          "carried",
+          subject,
+          `${name} is copied from ${path} (${formatMebibytes(datastore.bytes)}).`,
+        );
+      }
+    }
+  }
+  return plan;
+}
+
+function findExport({ path = "", mount }: SourceDatastore): SharedDatastore["nfs"] {
+  const [, server, root] = /^(\w[\w.-]*|\[[\da-f:]+\]):(\/\P{C}*)$/iu.exec(mount.source) ?? [];
+  if (!/^nfs4?$/.test(mount.type) || server === undefined || root === undefined) return undefined;
+  const version = /(?:^|,)vers=([\d.]+)/.exec(mount.options)?.[1];
+  return { server, path: posix.join(root, posix.relative(mount.target, path)), version };
+}
+
+/** Builds the PersistentVolume and the PVC of an NFS export. The "restricted" Pod Security Standard allows no other way to mount one. */
+export function buildNfsVolume({ claim, nfs }: SharedDatastore, namespace: string): JsonObject[] {
+  if (nfs === undefined) return [];
+  const { version, ...source } = nfs;
+  const name = `${namespace}-${claim}`;
+  // NFS ignores the size.
+  const size = { storage: "1Gi" };
+  const common = { accessModes: ["ReadWriteMany"], storageClassName: "" };
+  const volume = {
+    ...common,
+    capacity: size,
+    nfs: source,
+    mountOptions: version === undefined ? [] : [`vers=${version}`],
+    claimRef: { name: claim, namespace },
+    persistentVolumeReclaimPolicy: "Retain",
+  };
+  return [
+    { apiVersion: "v1", kind: "PersistentVolume", metadata: { name }, spec: volume },
+    {
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata: { name: claim, namespace },
+      spec: { ...common, volumeName: name, resources: { requests: size } },
+    },
+  ];
+}

@@ -1,0 +1,137 @@
+import { randomBytes } from "node:crypto";
+import { restoreContainerName } from "../../../components/backup";
+import type { KubeApi, ObjectRef } from "../../lib/kubernetes/client";
+import {
+  diagnosePod,
+  getContainerStatuses,
+  isContainerRunning,
+  isReady,
+} from "../../lib/kubernetes/pods";
+import type { Log } from "../../lib/kubernetes/streams";
+import { UsageError } from "../../lib/util/errors";
+import { getObject, getObjects, getString, getValue, type JsonObject } from "../../lib/util/json";
+import { succeeds } from "../../lib/util/timeouts";
+import { openContainer, waitForPod } from "./pod";
+import { call, type Program } from "./program";
+
+/** Makes the `prepare` container wait instead of starting the front-end: see docker/library/migration/hold.sh. */
+const holdVariable = "OPENNEBULA_HANDED_BACK";
+
+function readVariable(
+  podSpec: JsonObject,
+  container: string,
+  variable: string,
+): string | undefined {
+  const found = getObjects(podSpec, "initContainers").find(({ name }) => name === container);
+  return getString(
+    getObjects(found, "env").find(({ name }) => name === variable),
+    "value",
+  );
+}
+
+/** Returns the restic host name that a pod spec restores. */
+function getRestoreId(podSpec: JsonObject): string | undefined {
+  return readVariable(podSpec, restoreContainerName, "OPENNEBULA_BACKUP_HOST");
+}
+
+/** The front-end that a migration deploys, or that hands its cloud back. */
+export class Destination {
+  readonly pod: ObjectRef;
+  /** The container in which the pod waits for the cutover, and the one in which it waits after a way back. */
+  readonly restore: Program;
+  readonly prepare: Program;
+
+  constructor(
+    private readonly api: KubeApi,
+    readonly name: string,
+    readonly namespace: string,
+    private readonly log: Log,
+  ) {
+    this.pod = { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace };
+    this.restore = openContainer(api, this.pod, restoreContainerName);
+    this.prepare = openContainer(api, this.pod, "prepare");
+  }
+
+  /** Returns the live StatefulSet, the migration that it restores, and the ID of its hold. Undefined if it isn't deployed. */
+  async read() {
+    const { name, namespace } = this;
+    const statefulSet = await this.api.find({
+      apiVersion: "apps/v1",
+      kind: "StatefulSet",
+      name,
+      namespace,
+    });
+    const spec = getObject(statefulSet, "spec", "template", "spec");
+    return (
+      statefulSet && {
+        statefulSet,
+        id: getRestoreId(spec),
+        hold: readVariable(spec, "prepare", holdVariable),
+      }
+    );
+  }
+
+  /** Returns true if the pod waits for a cutover, so that it has nothing that the source lacks. */
+  isWaiting(): Promise<boolean> {
+    return succeeds(call(this.restore, "waiting"));
+  }
+
+  /** Waits until the pod has restored a migration's data. With `orWaits`, returns false once it waits for that data. */
+  waitForRestore(id: string, orWaits: boolean): Promise<boolean> {
+    return waitForPod(this.api, this.pod, this.log, async (pod) => {
+      if (getRestoreId(getObject(pod, "spec")) !== id) return undefined;
+      const status = getContainerStatuses(pod).find(({ name }) => name === restoreContainerName);
+      if (getValue(status, "state", "terminated", "exitCode") === 0) return true;
+      return orWaits && isContainerRunning(pod, restoreContainerName) && (await this.isWaiting())
+        ? false
+        : undefined;
+    });
+  }
+
+  /**
+   * Stops the front-end for good, and returns the ID of this hold. `hasData` is false if the pod never finished its restore.
+   * The variable belongs to our field manager, so `pulumi up` keeps it.
+   */
+  async hold(): Promise<{ readonly id: string; readonly hasData: boolean }> {
+    const id = (await this.read())?.hold ?? `back-${randomBytes(8).toString("hex")}`;
+    await this.apply({
+      template: {
+        spec: { initContainers: [{ name: "prepare", env: [{ name: holdVariable, value: id }] }] },
+      },
+    });
+    const isHeld = (pod: JsonObject | undefined) =>
+      readVariable(getObject(pod, "spec"), "prepare", holdVariable) === id;
+    const hasData = await waitForPod(this.api, this.pod, this.log, async (pod) => {
+      // Kubernetes doesn't replace a pod that isn't ready.
+      if (!isHeld(pod)) return this.api.remove(this.pod).then(() => undefined);
+      if (isReady(pod)) {
+        await this.release();
+        const message = `Front-end ${this.name} runs an image of an earlier release, which can't hand its data back. Deploy an image of this release first.`;
+        throw new UsageError("ImageTooOld", message);
+      }
+      if (isContainerRunning(pod, "prepare")) {
+        return (await succeeds(call(this.prepare, "waiting"))) || undefined;
+      }
+      const { state, container } = diagnosePod(pod) ?? {};
+      return (state === "failed" && container === restoreContainerName) || (await this.isWaiting())
+        ? false
+        : undefined;
+    });
+    return { id, hasData };
+  }
+
+  /** Removes the variable. The volume keeps the pod waiting until it has restored a new backup. */
+  release(): Promise<void> {
+    return this.apply();
+  }
+
+  private apply(spec?: JsonObject): Promise<void> {
+    const metadata = { name: this.name, namespace: this.namespace };
+    return this.api.apply({
+      apiVersion: "apps/v1",
+      kind: "StatefulSet",
+      metadata,
+      ...(spec && { spec }),
+    });
+  }
+}
