@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { getTestRegistry } from "../mocha/prerequisites";
+import { requireInitialized } from "../mocha/requireInitialized";
 import { projectRoot } from "../projectFiles";
 import { buildImage } from "./docker";
 import { getConfiguredRepository, getPackageBuildArgs } from "./packageRepository";
@@ -44,4 +45,14 @@ export function buildDatabaseImage(): Promise<string> {
 /** Builds and pushes the database image, and returns a reference that the cluster can pull. */
 export async function pushDatabaseImage(): Promise<string> {
   return pushTestImage(await buildDatabaseImage());
+}
+
+/** Builds a front-end from OpenNebula's own packages, which must be configured. */
+export function buildSourceImage(): Promise<string> {
+  const tag = `${requireInitialized(getTestRegistry())}/opennebula-test-migration-source:packages`;
+  return buildOnce(
+    "migration-source",
+    tag,
+    getPackageBuildArgs(requireInitialized(getConfiguredRepository())),
+  );
 }

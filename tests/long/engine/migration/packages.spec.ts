@@ -1,0 +1,182 @@
+import { expect } from "chai";
+import { eventually } from "../../../support/image/docker";
+import { Cleanup } from "../../../support/mocha/cleanup";
+import { hostDriver, type KvmHost } from "../../cluster/faults/kvmHost";
+import {
+  addServer,
+  createDatastoreDirectory,
+  requireRealHosts,
+} from "../../cluster/faults/realCloud";
+import { Guests } from "../hosts/guests";
+import { Migration } from "./migration";
+import { SourceServer } from "./sourceServer";
+
+const buildCustomization = (address: string) => `
+cat >>/etc/one/oned.conf <<'END'
+VM_RESTRICTED_ATTR = "OF_THE_SOURCE"
+ONEGATE_ENDPOINT = "http://169.254.16.9:5030"
+TM_MAD_CONF = [ NAME = "array", LN_TARGET = "NONE", CLONE_TARGET = "SELF", SHARED = "yes" ]
+END
+sed -i 's/^NETWORK_SIZE.*/NETWORK_SIZE = 126/; /^VM_RESTRICTED_ATTR *= *"CPU_COST"/d' /etc/one/oned.conf
+cd /var/lib/one
+printf '%s\\n' :tproxy: '- :service_port: 5030' '  :remote_addr: ${address}' '  :remote_port: 5030' >>remotes/etc/vnm/OpenNebulaNetwork.conf
+echo 'export MIGRATE_OPTIONS="--unsafe --auto-converge"' >>remotes/etc/vmm/kvm/kvmrc
+printf '#!/bin/sh\\nTOKEN=hook-canary\\necho hooked\\n' >remotes/hooks/notify && chmod +x remotes/hooks/notify
+mkdir -p remotes/tm/array /mnt/images && printf '#!/bin/sh\\necho cloned\\n' >remotes/tm/array/clone && chmod +x remotes/tm/array/clone
+rm -rf datastores/1 && ln -s /mnt/images datastores/1 && echo notes >notes.txt
+chown -R oneadmin: /var/lib/one /mnt/images`;
+
+// The tests share one cloud and run in order.
+describe("Migrating a package installation with SQLite", function () {
+  this.timeout(900_000);
+  const remains = new Cleanup();
+  let source: SourceServer;
+  let host: KvmHost;
+  let migration: Migration;
+  let request: (port: number) => Promise<string>;
+  let qemu: string;
+
+  const readQemuPid = () => host.runAsRoot("pgrep -f '[g]uest=one-0,'");
+  const reachesOneGate = async () => (await request(5030)).includes('"ID":"0"');
+  const readSourceFiles = () =>
+    source.runAsRoot(
+      "find /etc/one /var/lib/one/{remotes,.one} /var/tmp -type f -exec md5sum {} + | sort | md5sum",
+    );
+
+  before(async function () {
+    await requireRealHosts(this);
+    host = await addServer(remains, 0, createDatastoreDirectory());
+    source = await SourceServer.boot(remains);
+    await source.runAsRoot(buildCustomization(source.address));
+    host.host.write(".ssh/known_hosts", await source.readKnownHost());
+    await source.start();
+    await source.run(`onehost create ${host.host.address} -i ${hostDriver} -v ${hostDriver}
+      printf '%s\\n' NAME=notify TYPE=api CALL=one.group.allocate COMMAND=notify >/tmp/hook && onehook create /tmp/hook`);
+    await eventually(
+      "the host is monitored",
+      async () => (await source.run("onehost list --no-header -l STAT")) === "on",
+      120,
+    );
+    const guests = new Guests((script) => source.run(script));
+    await guests.prepare(host);
+    request = await guests.attachClient(host, await guests.start(host, host.host.address));
+    qemu = await readQemuPid();
+    await eventually("the guest reaches OneGate", reachesOneGate);
+    migration = await Migration.create(remains, "migration-packages");
+  });
+
+  after(() => remains.run());
+
+  it("inspects it without a change, and blocks until a file that stays behind is accepted", async () => {
+    const files = await readSourceFiles();
+    const blocked = await migration.migrate(["inspect", source.location]);
+    expect(blocked).to.have.property("code", 1);
+    expect(blocked.output).to.contain("--accept file:/var/lib/one/notes.txt");
+    expect((await migration.migrate(["cutover", "--yes"])).output).to.contain(
+      "Nothing was stopped",
+    );
+    const output = await migration.succeed(
+      "inspect",
+      source.location,
+      "--accept",
+      "file:/var/lib/one/notes.txt",
+    );
+    expect(output + migration.project.configText).not.to.contain("hook-canary");
+    expect(await readSourceFiles()).to.equal(files);
+  });
+
+  it("rehearses while it runs", async () => {
+    expect(await migration.succeed("rehearse")).to.contain(
+      "1 VM, 1 network and 2 users are unchanged",
+    );
+    expect(await reachesOneGate()).to.equal(true);
+  });
+
+  it("cuts over in spite of kills, without a lost write or a restart of the VM", async () => {
+    await migration.expectNoLostWrite(source.address, migration.address, async () => {
+      for (const step of ["Copying the images", "Copying the database"]) {
+        expect((await migration.migrate(["cutover", "--yes"], step)).output).to.contain(step);
+      }
+      expect(await migration.succeed("cutover", "--yes")).to.contain(
+        "Verified: 1 image file, 1 host, 1 VM",
+      );
+    });
+    expect(await readQemuPid()).to.equal(qemu);
+    await eventually("the guest reaches OneGate", reachesOneGate);
+  });
+
+  it("leaves a source that can't start", async () => {
+    expect(await source.succeeds("systemctl is-enabled opennebula")).to.equal(false);
+    expect(
+      await source.succeeds("rm -f /run/lock/one/one; su oneadmin -c 'timeout 30 oned -f'"),
+    ).to.equal(false);
+    expect(await source.runAsRoot("cat /var/log/one/oned.log")).to.contain("moved-to-kubernetes");
+  });
+
+  it("has the settings, drivers and hook, and starts a VM from the old image", async () => {
+    const facts =
+      await migration.run(`grep -E '^(NETWORK_SIZE|VM_RESTRICTED_ATTR=(OF_THE|CPU_COST)|TM_MAD_CONF.*array)' ~/config
+      . ~/remotes/etc/vmm/kvm/kvmrc; echo "$MIGRATE_OPTIONS"; ~/remotes/tm/array/clone; onehost list --no-header -l ID`);
+    expect(facts.split("\n").map((line) => line.trim())).to.deep.equal([
+      "NETWORK_SIZE=126",
+      "TM_MAD_CONF=CLONE_TARGET=SELF,LN_TARGET=NONE,NAME=array,SHARED=yes",
+      "VM_RESTRICTED_ATTR=OF_THE_SOURCE",
+      "--unsafe --auto-converge",
+      "cloned",
+      "0",
+    ]);
+    await migration.run("onegroup create hooked");
+    await eventually("the hook has run", async () =>
+      (await migration.run("onehook log --hook-id 0")).includes("SUCCESS"),
+    );
+    expect(await migration.guests.start(host, host.host.address)).to.equal(1);
+  });
+
+  it("doesn't register the host again at another address, and `check` reports a duplicate", async () => {
+    const second = host.host.address.replace(/\d+$/, "250");
+    await host.runAsRoot(`ip address add ${second}/24 dev eth0`);
+    const { configText } = migration.project;
+    const declared = { imDriver: hostDriver, vmDriver: hostDriver };
+    migration.project.setInput("hypervisors", [
+      { ...declared, name: host.host.address },
+      { ...declared, name: "kvm1", address: second },
+    ]);
+    const failure = await migration.project.stack.up().then(() => "", String);
+    migration.project.configText = configText;
+    expect(failure).to.contain(`is the same server as ${host.host.address}`);
+    await migration.run(`onehost create ${second} -i dummy -v ${hostDriver}`);
+    const kinds = await migration.run("entrypoint check | jq -r '.findings[].kind'");
+    await migration.run(`onehost delete ${second}`);
+    expect(kinds).to.equal("duplicate-host");
+  });
+
+  it("goes back with the changes, and the host works with the old front-end", async () => {
+    await migration.run("oneimage clone guest later");
+    await eventually(
+      "the clone is ready",
+      async () => !(await migration.run("oneimage list --no-header -l STAT")).includes("lock"),
+    );
+    await migration.expectNoLostWrite(migration.address, source.address, async () => {
+      expect((await migration.migrate(["back", "--yes"], "Copying the images")).output).to.contain(
+        "Copying",
+      );
+      await migration.succeed("back", "--yes");
+    });
+    expect(await source.run("ls /mnt/images | wc -l")).to.equal("2");
+    await eventually("the guest reaches OneGate", reachesOneGate);
+    expect(
+      await new Guests((script) => source.run(script)).start(host, host.host.address),
+    ).to.equal(2);
+    expect(await readQemuPid()).to.equal(qemu);
+  });
+
+  it("moves again", async () => {
+    await migration.succeed("inspect", source.location);
+    await migration.expectNoLostWrite(source.address, migration.address, async () => {
+      expect(await migration.succeed("cutover", "--yes")).to.contain(
+        "Verified: 2 image files, 1 host, 3 VMs",
+      );
+    });
+    expect(await readQemuPid()).to.equal(qemu);
+  });
+});
