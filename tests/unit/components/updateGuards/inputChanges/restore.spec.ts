@@ -61,6 +61,8 @@ describeGuard("the guard against removing the restore container", checkWithoutCr
 });
 
 const forced = (request: string): object => buildStatefulSet(request, { RESTORE_FORCE: "yes" });
+const migrated = (digit: string): object =>
+  buildStatefulSet(`latest of migration-${digit.repeat(16)} in sftp:staging`);
 
 describeGuard("the guard against restoring into a running front-end", checkRestoreWhileRunning, {
   rejects: [
@@ -81,11 +83,14 @@ describeGuard("the guard against restoring into a running front-end", checkResto
       updates: [
         [plain, restored],
         [restored, buildStatefulSet("0a1b2c3d")],
+        [restored, migrated("a")],
+        [migrated("a"), restored],
       ],
     },
   ],
   accepts: [
     [plain, buildStatefulSet("latest", { RESTORE_FORCE: "yes" })],
+    [migrated("a"), migrated("b")],
     [buildStatefulSet("latest of one/one in s3:old"), forced("latest of one/one in s3:new")],
     [forced("latest of one/one in s3:old"), forced("0a1b2c3d of one/one in s3:old")],
     [
