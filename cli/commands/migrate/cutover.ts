@@ -48,6 +48,12 @@ export async function cutOver(session: Session): Promise<CommandResult> {
   const source = await openSource(record.source, session.execOptions);
   const live = await destination.read();
   const isDeployed = live?.id === record.id;
+  if (live?.hold !== undefined && record.state !== "inspected") {
+    throw new UsageError(
+      "MigrationInProgress",
+      "The way back has begun. Run `migrate back` to finish it.",
+    );
+  }
   if (record.state === "moved" && !isDeployed) {
     throw new UsageError(
       "AlreadyMoved",
