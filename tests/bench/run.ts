@@ -20,6 +20,7 @@ const benchmarks = [
   "api",
   "strangers",
   "settings",
+  "migration",
   "copies",
   "check",
   "siteRestore",
