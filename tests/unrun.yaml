@@ -13,10 +13,6 @@ operations/runbook.md:
   A user, template or network was deleted: &undo tests of the image and the CLI cover deleting and restoring
   A PVC is `Terminating` while its pod runs: *cluster
   The stack is locked, but no update is running: *cluster
-getting-started/migrate.md:
-  2. Stop the old front-end: &systemd it needs a server with systemd
-  4. Deploy the new front-end: &asks it needs a value from the user
-  Migrate back to packages: *asks
 security/security-model.md:
   VM confinement with AppArmor: *reads
 security/users.md:
@@ -33,7 +29,7 @@ hosts/shared-storage.md:
   LVM on a SAN: *packages
 backup/front-end.md:
   Front-end backup and point-in-time restore: *reads
-  Configure scheduled backups to S3: *asks
+  Configure scheduled backups to S3: &asks it needs a value from the user
   Run an on-demand backup: *cluster
   Unlock a locked repository: &bucket it needs the user's own bucket or backend
 backup/immutable-copies.md:

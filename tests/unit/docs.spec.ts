@@ -188,7 +188,6 @@ describe("the emergency pages", () => {
   const pages = links.map((link) => posix.join("operations", link));
   const others = [
     "operations/runbook.md",
-    "getting-started/migrate.md",
     "security/users.md",
     "hosts/shared-storage.md",
     "backup/front-end.md",

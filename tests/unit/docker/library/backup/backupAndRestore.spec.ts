@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { BackupScripts, expectSuccess } from "../../../../support/backups/backupScripts";
-import { readManualCommands } from "../../../../support/util/manualCommands";
+import { readFixture } from "../../../../support/projectFiles";
 
 describe("The front-end backup", function () {
   this.timeout(100_000);
@@ -119,7 +119,7 @@ END
     expect(changed.stderr).to.contain("./home/.one/one_auth: FAILED");
   });
 
-  it("restores the backup that docs/getting-started/migrate.md creates on another front-end", async () => {
+  it("restores the backup that move.sh of an earlier manual has created", async () => {
     const env = {
       OPENNEBULA_BACKUP_REPOSITORY: `${scripts.repository}-moved`,
       OPENNEBULA_BACKUP_HOST: "moved",
@@ -131,28 +131,11 @@ END
       echo 7.2.0 >/var/lib/one/remotes/VERSION
       echo oneadmin:moved >/var/lib/one/.one/one_auth
       touch /tmp/ssh_host_ed25519_key{,.pub}`;
-    const script = readManualCommands("getting-started/migrate.md", "3. Write the backup")
+    const script = readFixture("move.sh")
       .replaceAll("/etc/ssh/", "/tmp/")
       .replace("$home/backups/move", "$OPENNEBULA_BACKUP_REPOSITORY");
     expectSuccess(await scripts.run(`${hostSetup}\n${script}`, env));
     expect((await scripts.restore(env)).stdout).to.equal("oneadmin:moved\n");
-  });
-
-  it("can be restored to a package-based front-end as docs/getting-started/migrate.md describes", async () => {
-    expectSuccess(await scripts.runEntrypoint("backup"));
-    const hostSetup = `
-      chown() { :; } && mysql() { tail -n 1; }
-      export RESTIC_PASSWORD=a-password-of-the-repository RESTIC_CACHE_DIR=/tmp/cache
-      export RESTIC_REPOSITORY=$OPENNEBULA_BACKUP_REPOSITORY
-      mkdir -p /var/lib/one/datastores`;
-    // This backup contains a SQL dump, for which the page gives an alternative command.
-    const script = readManualCommands("getting-started/migrate.md", "Migrate back to packages, 2")
-      .replace(/^cp .*one\.db"$/m, "")
-      .replace("# mysql", "mysql")
-      .replaceAll("/etc/ssh/", "/tmp/")
-      .replaceAll("--host one/one", '--host "$OPENNEBULA_BACKUP_HOST"');
-    const read = await scripts.run(`${hostSetup}\n${script}\ncat /var/lib/one/.one/one_auth`);
-    expect(expectSuccess(read)).to.match(/-- Dump completed\noneadmin:secret\n$/);
   });
 
   it("reports a wrong repository password", async () => {
