@@ -43,8 +43,9 @@ export function checkRestoreWhileRunning({ oldInputs, newInputs }: HookInputs): 
   );
   if (typeof next !== "string" || next === previous) return;
   // Only `migrate back` lets a second migration follow the first, and the pod verifies that it has handed its data back.
-  if ([String(previous), next].every((request) => / of migration-[0-9a-f]{16} in /.test(request)))
+  if ([String(previous), next].every((request) => / of migration-[0-9a-f]{16} in /.test(request))) {
     return;
+  }
   const [wasForced, isForced] = statefulSets.map((set) =>
     getInitVariable(set, "restore", "RESTORE_FORCE"),
   );
