@@ -120,7 +120,7 @@ function checkServer(
   if (state.hosts > 0 && (fence === undefined ? state.isRunning : !fences.includes(fence))) {
     throw new CodedError(
       "ServerInUse",
-      `${server.place} runs a cloud of its own, or belongs to another migration. Use a new installation.`,
+      `${server.place} runs another cloud, or belongs to another migration. Use a new installation.`,
     );
   }
   const own = getDeployedRelease(statefulSet).version ?? "";

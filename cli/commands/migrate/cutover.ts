@@ -51,7 +51,7 @@ export async function cutOver(session: Session): Promise<CommandResult> {
   if (live?.hold !== undefined && record.state !== "inspected") {
     throw new UsageError(
       "MigrationInProgress",
-      "The way back has begun. Run `migrate back` to finish it.",
+      "The rollback has begun. Run `migrate back` to finish it.",
     );
   }
   if (record.state === "moved" && !isDeployed) {

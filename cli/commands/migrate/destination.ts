@@ -37,7 +37,7 @@ function getRestoreId(podSpec: JsonObject): string | undefined {
 /** The front-end that a migration deploys, or that hands its cloud back. */
 export class Destination {
   readonly pod: ObjectRef;
-  /** The container in which the pod waits for the cutover, and the one in which it waits after a way back. */
+  /** The container in which the pod waits for the cutover, and the one in which it waits after a rollback. */
   readonly restore: Program;
   readonly prepare: Program;
 

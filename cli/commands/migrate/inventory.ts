@@ -124,7 +124,7 @@ export function parseState(report: JsonObject) {
     isRunning: report["isRunning"] === true,
     /** ID of the migration that keeps oned from starting. */
     fence: getString(report, "fence"),
-    /** ID of the last way back whose data this server has. */
+    /** ID of the last rollback whose data this server has. */
     loaded: getString(report, "loaded"),
     /** Index of the last Raft record in the database. */
     applied: toCount(report["applied"]),

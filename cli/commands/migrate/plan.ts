@@ -251,7 +251,7 @@ function planFederation(
     report.add(
       "fatal",
       "federation",
-      "the source is a cache server, which has no data of its own. Migrate its zone instead.",
+      "the source is a cache server, which stores no data. Migrate its zone instead.",
     );
     return undefined;
   }

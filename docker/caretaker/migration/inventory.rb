@@ -25,7 +25,7 @@ module Migration
           hasCrontab: Server.query('crontab', '-l').match?(/^\s*[^#\s]/), **list_affected }
       end
 
-      # What the cutover and the way back decide by.
+      # What the cutover and the rollback decide by.
       def describe_state
         { fence: Database.read_fence, version: Server.read_version, backend: Database.mysql? ? 'mysql' : 'sqlite',
           applied: Database.read_value("SELECT COALESCE(MAX(log_index), 0) FROM logdb WHERE applied = '1';").to_i,

@@ -4,10 +4,10 @@ require 'tmpdir'
 require_relative 'inventory'
 
 module Migration
-  # Sends the old front-end's data, and receives it on the way back. All of it runs as oneadmin.
+  # Sends the old front-end's data, and receives it on the rollback. All of it runs as oneadmin.
   module Transfer
     DIRECTORIES = %w[.one .ssh vms oneform oneks].freeze
-    # The state of a way back: the zones from before it, and its ID once the database is loaded.
+    # The state of a rollback: the zones from before it, and its ID once the database is loaded.
     ZONES = "#{Server::HOME}/backups/migration-zones".freeze
     LOADED = "#{Server::HOME}/backups/migration-loaded".freeze
 

@@ -19,7 +19,7 @@ fetch_after_cutover() {
   is_cutover_backup || stop_for_now "the old front-end is still running. Run \`migrate cutover\`."
   refuse_newer "$SET"
   check_kind
-  # After a way back, the hosts have the source's drivers again.
+  # After a rollback, the hosts have the source's drivers again.
   rm -f "$KEPT/synced"
   # On a volume that replaces a lost one, the backup is as outdated as any other.
   [[ -n ${OPENNEBULA_STARTED_MARKER:-} && ! -s $VOLUME/home/.one/one_key ]] || : >"$CURRENT"
