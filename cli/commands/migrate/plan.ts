@@ -232,7 +232,7 @@ function reportAddresses({ onegateVms }: Inventory, hasProxy: boolean, report: R
     "the front-end gets a new address and SSH host key, which the hosts learn. Point your DNS name or your clients to it.",
   );
   if (onegateVms === 0 || hasProxy) return;
-  const text = `${formatCount(onegateVms, "VM")} get the new OneGate URL in their context. Their guests then run their contextualization again, without a reboot.`;
+  const text = `the new OneGate URL is written into the context of ${formatCount(onegateVms, "VM")}. Those guests then run their contextualization again, without a reboot.`;
   report.add("changed", "onegate", text);
 }
 

@@ -18,7 +18,7 @@ module Migration
     class << self
       def describe
         version = Server.read_version
-        { version: version, driversVersion: File.read("#{Server::HOME}/remotes/VERSION").strip, files: Files.new(version).list_changes,
+        { version: version, driversVersion: read_drivers_version, files: Files.new(version).list_changes,
           database: { backend: Database.mysql? ? 'mysql' : 'sqlite', bytes: Database.count_bytes }, login: describe_login, zones: list_zones,
           hosts: list_hosts, datastores: list_datastores, hooks: list_hooks, home: Dir.children(Server::HOME).map(&:scrub).sort,
           daemons: %w[oneform oneks].select { |name| Services.running?("/#{name}/") },
@@ -50,6 +50,11 @@ module Migration
       end
 
       private
+
+      # A maintenance release, such as 6.10.0.1, has a fourth number.
+      def read_drivers_version
+        File.read("#{Server::HOME}/remotes/VERSION").strip.split('.').first(3).join('.')
+      end
 
       def read_fields(body, names)
         names.transform_values { |name| read_field(body, name) }

@@ -15,8 +15,8 @@ function buildOnce(
   args: Record<string, string> = {},
 ): Promise<string> {
   const context = join(projectRoot, "tests", directory);
-  const image = built.get(directory) ?? buildImage({ context, tag, args });
-  built.set(directory, image);
+  const image = built.get(tag) ?? buildImage({ context, tag, args });
+  built.set(tag, image);
   return image;
 }
 
@@ -47,12 +47,10 @@ export async function pushDatabaseImage(): Promise<string> {
   return pushTestImage(await buildDatabaseImage());
 }
 
-/** Builds a front-end from OpenNebula's own packages, which must be configured. */
-export function buildSourceImage(): Promise<string> {
-  const tag = `${requireInitialized(getTestRegistry())}/opennebula-test-migration-source:packages`;
-  return buildOnce(
-    "migration-source",
-    tag,
-    getPackageBuildArgs(requireInitialized(getConfiguredRepository())),
-  );
+/** Builds a front-end from OpenNebula's own packages, which must be configured. `version` defaults to the repository's. */
+export function buildSourceImage(version?: string): Promise<string> {
+  const repository = requireInitialized(getConfiguredRepository());
+  const packages = { ...repository, version: version ?? repository.version };
+  const tag = `${requireInitialized(getTestRegistry())}/opennebula-test-migration-source:${packages.version}`;
+  return buildOnce("migration-source", tag, getPackageBuildArgs(packages));
 }

@@ -15,13 +15,17 @@ export class SourceServer {
   ) {}
 
   /** Boots a server on which OpenNebula hasn't run yet. `mounts` are Docker's. */
-  static async boot(remains: Cleanup, mounts: readonly string[] = []): Promise<SourceServer> {
+  static async boot(
+    remains: Cleanup,
+    mounts: readonly string[] = [],
+    version?: string,
+  ): Promise<SourceServer> {
     const name = `migration-source-${randomBytes(3).toString("hex")}`;
     await docker([
       ...["run", "--detach", "--name", name, "--cgroupns", "private", "--cap-add", "SYS_ADMIN"],
       ...["--tmpfs", "/run:exec", "--tmpfs", "/run/lock", "--security-opt", "seccomp=unconfined"],
       ...["--security-opt", "apparmor=unconfined", ...mounts.flatMap((each) => ["--volume", each])],
-      await buildSourceImage(),
+      await buildSourceImage(version),
     ]);
     remains.add(() => tryDocker(["rm", "--force", name]));
     const address = await docker(["inspect", "--format", "{{.NetworkSettings.IPAddress}}", name]);
