@@ -74,6 +74,14 @@ class RestoredTest < Minitest::Test
     assert_equal '4,7', Database.new(file).show('cluster', 0).at_xpath('TEMPLATE/RESTORED_MACHINES_HELD').text
   end
 
+  def test_a_database_of_opennebula_6_is_held_too
+    older = "#{WAITING} DROP TABLE plan_pool; ALTER TABLE vm_pool DROP COLUMN resched;"
+    file = restore('<TEMPLATE/>', "sqlite3 '#{@set}/database.sqlite' \"#{older}\"").file
+    assert_equal ['', 0], [@said, @ended]
+    due = "SELECT oid FROM vm_pool WHERE state = 1 OR body LIKE '%<RESCHED>1</RESCHED><STIME>%' UNION SELECT oid FROM schedaction_pool WHERE time > done"
+    assert_equal '', self.class.sqlite(file, due)
+  end
+
   # What a command that ends too early writes counts for nothing, whatever its code is.
   def test_half_a_database_is_no_backup
     { 'dump_live() { echo "-- Dump completed on 2026-01-01"; }' => ['', 0], 'dump_live() { :; }' => ['is truncated', 1], 'dump_live() { echo "INSERT INTO"; }' => ['is truncated', 1],

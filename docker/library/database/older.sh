@@ -43,18 +43,24 @@ changed_fields() {
 }
 
 # waiting_statements PREFIX TABLES: what oned itself would do within seconds waits for that comparison, too. Machines without a host are held, its
-# scheduler's plans are given up, and no planned action is due. agreement/restored.rb ends that. Versions before 7.0 have other tables.
+# scheduler's plans are given up, and no planned action is due. agreement/restored.rb ends that.
 waiting_statements() {
-  local held=RESTORED_MACHINES_HELD
-  grep -qx plan_pool <<<"$2" || return 0
+  local held=RESTORED_MACHINES_HELD unscheduled
+  grep -qx schedaction_pool <<<"$2" || return 0
   # MySQL would cut the list.
   ! uses_mysql || echo "SET SESSION group_concat_max_len = 10000000;"
   echo "UPDATE $1cluster_pool SET body = REPLACE(body, '</TEMPLATE>', REPLACE('<$held><![CDATA[NUMBERS]]></$held></TEMPLATE>', 'NUMBERS',
     (SELECT GROUP_CONCAT(oid) FROM $1vm_pool WHERE state = 1))) WHERE oid = 0 AND EXISTS (SELECT oid FROM $1vm_pool WHERE state = 1);
   UPDATE $1vm_pool SET state = 2, $(changed_fields '<STATE>1</STATE><LCM_STATE>' '<STATE>2</STATE><LCM_STATE>') WHERE state = 1;
-  UPDATE $1vm_pool SET resched = 0, $(changed_fields '<RESCHED>1</RESCHED><STIME>' '<RESCHED>0</RESCHED><STIME>') WHERE resched = 1;
-  UPDATE $1plan_pool SET state = 2, body = REPLACE(body, '<STATE>1</STATE>', '<STATE>2</STATE>') WHERE state = 1;
   UPDATE $1schedaction_pool SET done = $NEVER;"
+  unscheduled=$(changed_fields '<RESCHED>1</RESCHED><STIME>' '<RESCHED>0</RESCHED><STIME>')
+  if grep -qx plan_pool <<<"$2"; then
+    echo "UPDATE $1vm_pool SET resched = 0, $unscheduled WHERE resched = 1;
+    UPDATE $1plan_pool SET state = 2, body = REPLACE(body, '<STATE>1</STATE>', '<STATE>2</STATE>') WHERE state = 1;"
+  else
+    # OpenNebula 6.10 has no plans, and its upgrade fills the column `resched` from the body.
+    echo "UPDATE $1vm_pool SET $unscheduled WHERE body LIKE '%<RESCHED>1</RESCHED><STIME>%';"
+  fi
 }
 
 # later_addresses PREFIX TABLES COMMAND...: the next addresses of each network belong to machines that the database lacks, so new ones get others. The
