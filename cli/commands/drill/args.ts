@@ -1,33 +1,9 @@
 import { hasPlaceholder } from "../../lib/evaluate/resources/outputs";
+import { listInputs } from "../../lib/frontend/inputUses";
 import { UsageError } from "../../lib/util/errors";
 import { getObject, getObjects, getString, type JsonObject, pick } from "../../lib/util/json";
 
-// The drill inherits only listed arguments. The others write to repositories, control fencing devices, contact other
-// zones, claim public names, or refer to objects in the stack's own namespace.
-const inheritedKeys = [
-  "version",
-  "image",
-  "startTimeoutSeconds",
-  "timeZone",
-  "clusterDomain",
-  "credentials",
-  "hostname",
-  "monitorAddress",
-  "monitorPort",
-  "onegateEndpoint",
-  "tproxy",
-  "expose",
-  "access",
-  "internetProxy",
-  "settings",
-  "enrolment",
-  "authenticateMonitoring",
-  "encryptMonitoring",
-  "containerLimits",
-  "scheduling",
-  "labels",
-  "annotations",
-];
+const inheritedKeys = listInputs(({ drill }) => drill);
 
 // These services act on their own: hem runs hooks, guacd connects to consoles, and the others manage VMs and providers.
 const disabledServices = ["hem", "guacd", "oneflow", "oneform", "oneks"];

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import sshpk from "sshpk";
 import { packageName } from "../../../components/util";
 import { findStackFile, readRawStackConfig } from "../../lib/evaluate/stackConfig";
+import { listInputs } from "../../lib/frontend/inputUses";
 import type { Backend } from "../../lib/pulumi/state/backend";
 import { UsageError } from "../../lib/util/errors";
 import { getObject, isObject, type Json, type JsonObject, mapObject } from "../../lib/util/json";
@@ -17,8 +18,7 @@ import type { MigrationRecord } from "./record";
 export const ownProgramKey = "migratedFrontEnd";
 
 /** The inputs that each inspection replaces. */
-const plannedInputs =
-  "hypervisors settings remotes configFiles pod tproxy federation restore".split(" ");
+const plannedInputs = listInputs(({ migrate }) => migrate);
 const keyPath = "restore.repository.sftp.privateKey";
 
 /** The front-end's inputs in a stack's configuration file. */

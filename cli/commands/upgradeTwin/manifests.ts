@@ -1,4 +1,5 @@
 import { buildDatabaseInitSql } from "../../../components/database";
+import { listInputs } from "../../lib/frontend/inputUses";
 import { isFrontEnd } from "../../lib/kubernetes/frontEnd";
 import { getLabel, getKind } from "../../lib/kubernetes/objects";
 import { withPodSpec } from "../../lib/temporary/simulation";
@@ -216,8 +217,7 @@ export interface CloneIdentity {
   readonly credentials: JsonObject;
 }
 
-// Inputs that the clone copies from the original: they affect startup time and refer to nothing outside the pod.
-const inheritedKeys = ["scheduling", "containerLimits", "timeZone"];
+const inheritedKeys = listInputs(({ twin }) => twin);
 
 // Disabled in a clone: hem runs hooks, and guacd opens console connections to hosts.
 const disabled = { hem: { enabled: false }, guacd: { enabled: false } };

@@ -1,5 +1,6 @@
 import { componentType } from "../../../../components/util";
 import { getPodRestart, isDefault } from "../../../../components/validation";
+import { listInputs } from "../../frontend/inputUses";
 import { formatShortList } from "../../util/format";
 import { getString, getValue, isObject, type Json, type JsonObject } from "../../util/json";
 import type { FieldChange } from "../compare/fields";
@@ -131,26 +132,15 @@ function isDefaultValue(path: string, value: Json | undefined): boolean {
   return Object.keys(value).every((key) => isDefaultValue(`${fieldPath}.${key}`, value[key]));
 }
 
-const plainGroups = /^(enrolment|expose|raft|scheduling|services(\.\w+)?|showback|storage)$/;
+const plainGroups = new RegExp(
+  `^(${listInputs(({ plan }) => plan === "fields").join("|")}|services\\.\\w+)$`,
+);
 
 function findComponentStep({ steps }: FrontEndChange): PlanStep | undefined {
   return steps.find(({ type }) => type === componentType);
 }
 
-// Input groups whose presence enables a feature.
-const featureGroups = [
-  "backup",
-  "federation",
-  "gateway",
-  "ingress",
-  "internetProxy",
-  "metrics",
-  "packageLogin",
-  "recovery",
-  "restore",
-  "tproxy",
-  "vmBackup",
-];
+const featureGroups = listInputs(({ plan }) => plan === "feature");
 
 function listInputNames({ path, before, after }: FieldChange): string[] {
   const [fieldPath = ""] = path.split(/[[ ]/);

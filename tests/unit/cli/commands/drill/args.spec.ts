@@ -24,6 +24,11 @@ describe("buildDrillArgs", () => {
     expect(args).to.have.nested.property("services.hem.enabled", false);
   });
 
+  it("keeps the package login that the image and the hosts need", () => {
+    const packageLogin = { username: "customer", password: "token" };
+    expect(build({ packageLogin })).to.deep.include({ packageLogin });
+  });
+
   it("uses neither the volumes nor the database server of a failover", () => {
     const args = build({
       storage: { size: "9Gi", retain: true, datastores: { size: "1Ti", existingClaim: "images" } },
