@@ -157,6 +157,13 @@ class MonitoringFilterTest < Minitest::Test
     end
   end
 
+  # oned ignores a listed state for 30 seconds after a VM's start, but powers off a VM that is missing.
+  def test_a_complete_list_names_the_vms_that_it_lacks
+    assert_equal ['VM', { 'ID' => '7', 'DEPLOY_ID' => '', 'STATE' => 'POWEROFF' }], report('STATE_VM', "SYNC_STATE=yes\nMISSING_STATE=POWEROFF").last
+    assert_equal 3, report('STATE_VM', %(SYNC_STATE=yes\nMISSING_STATE=POWEROFF\nVM=[ID=7,DEPLOY_ID="one-7",STATE=RUNNING])).size
+    assert_equal 1, report('STATE_VM', %(VM=[ID=8,DEPLOY_ID="one-8",STATE=RUNNING])).size
+  end
+
   def test_a_datastore_driver_reports_only_disk_sizes
     monitor = ['DISK_SIZE = [ ID=0, SIZE=12] GUEST_IP="192.0.2.1"'].pack('m0')
     filtered = Template.parse(Filter.filter_disk_sizes(%(VM=[ID=8, MONITOR="#{monitor}"] )))

@@ -125,7 +125,15 @@ module Monitoring
         valid = Attributes.valid_deploy_id?(vm['DEPLOY_ID'].to_s, vm['ID']) || remove('DEPLOY_ID')
         ['VM', { 'ID' => vm['ID'], 'DEPLOY_ID' => valid ? vm['DEPLOY_ID'] : '', 'STATE' => valid ? vm['STATE'].to_s : '' }]
       end
-      attributes.select { |name, value| %w[SYNC_STATE MISSING_STATE].include?(name) && value.is_a?(String) } + states
+      sync = attributes.select { |name, value| %w[SYNC_STATE MISSING_STATE].include?(name) && value.is_a?(String) }
+      sync + states + list_missing(sync.to_h, states)
+    end
+
+    # The list may be older than a VM's start. oned ignores a listed state for 30 seconds after the start, but not a missing entry.
+    def list_missing(sync, states)
+      return [] unless sync['SYNC_STATE']&.casecmp?('yes') && sync['MISSING_STATE'] == 'POWEROFF'
+
+      (@vm_ids.map(&:to_s) - states.map { |_, vm| vm['ID'] }).map { |id| ['VM', { 'ID' => id, 'DEPLOY_ID' => '', 'STATE' => 'POWEROFF' }] }
     end
 
     def filter_metrics(entry)
