@@ -15,7 +15,8 @@ module Raft
     # Exists while the leader's database is older than the cloud.
     OLDER = '/run/one/raft/older'.freeze
 
-    def initialize(members, cluster)
+    def initialize(members, cluster, followers)
+      @followers = followers
       @members = members
       @cluster = cluster
       @others = {}
@@ -32,6 +33,8 @@ module Raft
       elsif status&.leads?
         # A commit needs a majority too, and proves it when the others are too busy to answer in time.
         @heard = now if @commit && status.commit > @commit
+        # So do accepted heartbeats, which need no write. Without the label, no write arrives.
+        @heard = [@heard, *@followers.find_confirmation(status.term, @members.needed)].max
         @heard = now if majority?(status)
       elsif status || now - @answered > 1
         @heard = -Float::INFINITY
@@ -39,11 +42,14 @@ module Raft
       end
       @term = status.term if elected
       @commit = status&.commit
-      show(now - @heard < PATIENCE && !File.exist?(OLDER))
+      reason = find_reason(status) if now - @heard >= PATIENCE || File.exist?(OLDER)
+      explain(reason) if status&.leads? || @label
+      show(reason.nil?)
       clear(@members.others) if elected && @label
     end
 
-    def drop
+    def drop(reason)
+      explain(reason) if @label
       show(false)
     end
 
@@ -53,6 +59,23 @@ module Raft
     end
 
     private
+
+    def find_reason(status)
+      return 'its database is older than the cloud, and is being corrected' if File.exist?(OLDER)
+      return "its oned doesn't answer" if status.nil?
+      return "its oned doesn't lead in term #{status.term}" unless status.leads?
+
+      later, = @others.find { |_, each| each&.leads? && each.term > status.term }
+      return "#{@members.pod(later)} leads in a later term" if later
+
+      silent = @members.others.reject { |ordinal| @others[ordinal] }.map { |ordinal| @members.pod(ordinal) }
+      "no quorum has confirmed term #{status.term} for #{PATIENCE} s. No answer from: #{silent.join(', ')}"
+    end
+
+    def explain(reason)
+      say("withholding the leader label: #{reason}") if reason && reason != @reason
+      @reason = reason
+    end
 
     # True if enough other pods answer, asked once per second. The leader of a later term is the right one.
     def majority?(status)

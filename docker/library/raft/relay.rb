@@ -1,4 +1,5 @@
 require_relative 'connection'
+require_relative 'followers'
 require_relative 'http_server'
 
 module Raft
@@ -12,7 +13,9 @@ module Raft
 
     # @param directory [Directory]
     # @param certificate [Certificate]
-    def initialize(directory, certificate)
+    # @param followers [Followers]
+    def initialize(directory, certificate, followers = Followers.new)
+      @followers = followers
       @directory = directory
       @certificate = certificate
       @lock = Mutex.new
@@ -34,7 +37,9 @@ module Raft
       peer = @directory.find(ordinal) || return
       connection = check_out(ordinal, peer) || Connection.new(peer, @certificate)
       # The caller may have given up during the handshake. The next one then finds the connection in the pool.
-      connection.post(request.subject, request.body, client).tap { @errors.delete(ordinal) } unless client.wait_readable(0)
+      return if client.wait_readable(0)
+
+      @followers.observe(ordinal, request.body) { connection.post(request.subject, request.body, client) }.tap { @errors.delete(ordinal) }
     rescue OpenSSL::SSL::SSLError => e
       warn "raft: TLS to replica #{ordinal} at #{peer.address} failed: #{e.message}" unless @errors[ordinal] == peer
       @errors[ordinal] = peer

@@ -6,7 +6,7 @@ require_relative 'status'
 module Raft
   # Finds out whether this pod could lead next: its oned answers, and has accepted about all log records that the leader
   # sends. Only then it counts as ready, since a new leader takes no call before another pod has its whole log. A follower
-  # that gets nothing for a minute joins the zone again, and copies what it lacks.
+  # that gets nothing or gains nothing for a minute joins the zone again, and copies what it lacks.
   class Replication
     include Clock
 
@@ -33,7 +33,8 @@ module Raft
       leader = others.select(&:leads?).max_by(&:term)
       # Without a leader, what was found last still counts.
       note(@proxy.same(leader.term) + FEW >= leader.index) if leader
-      @since = now unless status.index == @index && behind?(status, others)
+      @closest = nil unless (is_behind = behind?(status, others))
+      @since = now if !is_behind || advancing?(status, leader)
       @index = status.index
       now - @since < PATIENCE || give_up
     end
@@ -52,9 +53,17 @@ module Raft
       @question.value.tap { @question = nil }
     end
 
+    # Under load, a follower is always a few records behind. Further behind, it must come closer than it has been since it fell back.
+    def advancing?(status, leader)
+      gap = leader.index - status.index
+      is_closer = gap <= FEW || @closest.nil? || gap < @closest
+      @closest = (gap if gap > FEW) if is_closer
+      status.index != @index && is_closer
+    end
+
     def begin_again(leads)
       note(leads)
-      @index = nil
+      @index = @closest = nil
       @since = now
       true
     end
@@ -64,7 +73,7 @@ module Raft
     end
 
     def give_up
-      warn "raft: this replica has received no log records after #{@index}: rejoining the zone"
+      warn "raft: this replica isn't catching up after log record #{@index}: rejoining the zone"
       File.write(DiskHealth::FILE, 'behind')
       begin_again(false)
       false

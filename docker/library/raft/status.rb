@@ -1,4 +1,5 @@
 require_relative '../runtime/oned'
+require_relative 'stored_status'
 
 module Raft
   # Ports of the image's roles, by name, from the file for the shell.
@@ -18,11 +19,14 @@ module Raft
       leads? || follows?
     end
 
-    # Nil without an answer.
+    # Nil without an answer. The local leader's status comes from its database if the call times out.
     def self.of(host)
-      fetch(host)
-    rescue Oned::Silent
-      nil
+      fetch(host).tap { |status| @local = status if host == '127.0.0.1' }
+    rescue Oned::Silent => e
+      return unless host == '127.0.0.1'
+
+      # Any other error means that oned has ended, and the next one starts as a follower.
+      e.cause.is_a?(Timeout::Error) ? StoredStatus.read(@local) : @local = nil
     end
 
     # Like `of`, but raises Oned::Silent with the cause.

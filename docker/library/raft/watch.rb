@@ -11,6 +11,7 @@ require_relative 'disk_health'
 require_relative 'divergence'
 require_relative 'election'
 require_relative 'empty_record'
+require_relative 'followers'
 require_relative 'handover'
 require_relative 'leader_label'
 require_relative 'leave'
@@ -36,9 +37,10 @@ module Raft
   certificate = Certificate.new(members.pod(members.own))
   directory = Directory.new(members, ReplicaApi.new(members.set), certificate.fingerprint)
   directory.start
-  Relay.new(directory, certificate).start
+  followers = Followers.new
+  Relay.new(directory, certificate, followers).start
   epoch = DatabaseEpoch.new(members, cluster)
-  label = LeaderLabel.new(members, cluster)
+  label = LeaderLabel.new(members, cluster, followers)
   control = Control.new(members)
   guard = WriteGuard.new(members, cluster, control)
   proxy = RaftProxy.new(members) { guard.verify_reset }
@@ -72,17 +74,17 @@ module Raft
     leave.notice(status)
     if leave.asked?
       handover.perform(status)
-      label.drop
+      label.drop('this pod is stopping')
       empty_record.update(status)
       leave.step(status)
     elsif checks.all? { |check| check.update(status) }
       label.update(status)
       empty_record.update(status)
     else
-      label.drop
+      label.drop("this replica's oned must restart, for the reason above")
     end
   end
-  label.drop
+  label.drop('this pod is stopping')
   # Kubernetes restarts a container that ends, and a pod that was replaced has nothing to do any more.
   sleep PERIOD until ended
 end

@@ -1,6 +1,7 @@
 require_relative '../runtime/clock'
 require_relative 'abandoned_calls'
 require_relative 'cluster'
+require_relative 'disk_health'
 require_relative 'status'
 
 module Raft
@@ -95,11 +96,19 @@ module Raft
     end
 
     def step_down(status, cause)
-      return if scaling_to_one? || !@control.step_down(status)
+      return if scaling_to_one? || !(@control.step_down(status) || stop_saturated(cause))
 
       message = "The leader stepped down to release blocked writes: #{cause}."
       warn "raft: #{message}"
       Thread.new { report(message) }
+    end
+
+    # Waiting writes can hold all of oned's connections, so that it never gets the call to step down. Its log is on the volume.
+    def stop_saturated(cause)
+      Status.fetch('127.0.0.1')
+      false
+    rescue Oned::Silent => e
+      e.cause.is_a?(Timeout::Error) && File.write(DiskHealth::FILE, cause)
     end
 
     # Leave needs this leader, and the remaining replicas may be too few to elect another. The Kubernetes API may be slow, or lost

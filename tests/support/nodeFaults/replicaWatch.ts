@@ -46,7 +46,7 @@ export class ReplicaWatch {
   }
 
   /** Waits until exactly one pod, which is none of the excluded ones, has the leader label. */
-  async waitForLeader(excluded: readonly string[] = [], seconds = 300): Promise<Replica> {
+  async waitForLeader(excluded: readonly string[] = [], seconds = 120): Promise<Replica> {
     const findLeaders = (): Replica[] => this.all.filter(({ leads }) => leads);
     const isLed = (): Promise<boolean> => {
       const [leader, ...more] = findLeaders();

@@ -24,7 +24,8 @@ const prelude = `
     def pod(ordinal) = "one-#{ordinal}"
   end
   TIME = [0]
-  LABEL = LeaderLabel.new(Members.new, Cluster.new)
+  FOLLOWERS = Struct.new(:heartbeat) { def find_confirmation(*) = heartbeat }.new
+  LABEL = LeaderLabel.new(Members.new, Cluster.new, FOLLOWERS)
   LABEL.define_singleton_method(:now) { TIME.first }
   LABEL.define_singleton_method(:say) { |_| nil }
   def at(seconds, *status)
@@ -59,6 +60,16 @@ describe("The leader label", () => {
       "stays while writes are committed, even if the other replicas respond too slowly",
       "elected; STATES[2] = nil; at(1.5, 3, 5, 10, 10); at(3.5, 3, 5, 11, 11)",
       `${labelMoved}\nasks\nasks`,
+    ],
+    [
+      "stays without writes while the followers accept heartbeats",
+      "elected; STATES[2] = nil; FOLLOWERS.heartbeat = 3; at(3.5, 3, 5, 9, 9)",
+      `${labelMoved}\nasks`,
+    ],
+    [
+      "says once why it is withheld",
+      "elected; STATES[2] = nil; def LABEL.say(text) = puts(text); at(3.5, 3, 5, 9, 9); at(3.7, 3, 5, 9, 9)",
+      /asks\nwithholding the leader label: no quorum has confirmed term 5 for 3 s. No answer from: one-0, one-2\none-1 does not\n.*$/,
     ],
     [
       "is removed when another replica leads in a later term",

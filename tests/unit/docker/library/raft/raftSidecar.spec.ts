@@ -72,7 +72,14 @@ describe("A Raft follower", () => {
     [
       "rejoins the zone if it receives no records for a minute",
       "watched([3, 99], [2, 99])",
-      /^raft: this replica has received no log records after 7: .*\nends after 80 s\nnot ready$/,
+      /^raft: this replica isn't catching up after log record 7: .*\nends after 80 s\nnot ready$/,
+    ],
+    [
+      "rejoins the zone if it receives records, but stays as far behind",
+      "Members = Struct.new(:needed) { def statuses = { 0 => Status.new(3, 4, $index + 500, 9, 4), 1 => Status.new(2, 4, $index + 500, 9, 4) } }; $index = 0; " +
+        "Replication.define_method(:now) { $index }; replication = Replication.new(Members.new(1), Class.new { def same(_) = $index }.new); " +
+        "$index += 1 while $index < 999 && replication.update(Status.new(2, 4, $index, 9, 4)).tap { (Thread.list - [Thread.current]).each(&:join) }; puts $index",
+      /isn't catching up.*\n6\d$/,
     ],
     ["is ready if it has the leader's records", "watched([3, 7], [2, 7])", "goes on\nready"],
     ["isn't ready while it catches up", accepting("7 + look / 5"), "goes on\nnot ready"],
