@@ -70,7 +70,7 @@ export function buildVmBackupAlerts(settings: BackupSchedules | undefined, name:
       expr: "opennebula_site_failed_over{MINE} == 1",
       summary: "This site's VMs are stopped or locked for a failover to a second site.",
       description:
-        "Don't start the VMs here, because they may be running at the second site. VM backups are paused. If the second site runs none of them, run `npx opennebula-kubernetes failover --cancel`.",
+        "Don't start the VMs here, because they may be running at the second site. Their backups are paused. If the second site runs none of them, run `npx opennebula-kubernetes failover --cancel`.",
     },
   ];
 }

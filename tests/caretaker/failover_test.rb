@@ -1,3 +1,4 @@
+require 'minitest/mock'
 require_relative '../fixtures/departing_site'
 
 # A planned failover at the site that it leaves, and a first site that learns of a failover.
@@ -10,8 +11,8 @@ class FailoverTest < Minitest::Test
     add_vm(12, state: MachineState::POWEROFF)
     add_vm(13, state: MachineState::HOLD)
     add_vm(14, state: MachineState::SUSPENDED)
-    @site.cloud.call('vm.lock', 10, 2, false)
-    oned.add('backupjob', 7, fields: { 'UID' => 2, 'GID' => 2 }, template: { 'BACKUP_VMS' => '12' })
+    @site.cloud.as(2).call('vm.lock', 10, 2, false)
+    oned.add('backupjob', 7, fields: { 'UID' => 2, 'GID' => 2 }, template: { 'BACKUP_VMS' => '12,11' })
   end
 
   def backed_up = VmBackup::Backups.of(@site.cloud).newest.keys.sort
@@ -20,8 +21,8 @@ class FailoverTest < Minitest::Test
   def test_stops_backs_up_and_locks_every_vm_and_records_which_were_running
     add_mixed_vms
     hand_over
-    assert_equal [[11, 14], 10], [actions('poweroff').first(2).sort, actions('poweroff').last]
-    assert_equal [(10..14).to_a, ['poweroff 4']], [backed_up, states.values.uniq]
+    assert_equal [14, 11, 10], actions('poweroff')
+    assert_equal [(10..14).to_a, ['poweroff 1']], [backed_up, states.values.uniq]
     assert_equal({ 10 => [true, 2], 11 => [true, nil], 12 => [false, nil], 13 => [false, nil], 14 => [false, nil] },
                  record.vms.transform_values { |vm| vm.values_at('running', 'lock') })
     assert_equal [['vm14'], { 'MACHINE' => '' }], [oned.booted, oned.find('vm', 13).template['OS']]
@@ -32,18 +33,103 @@ class FailoverTest < Minitest::Test
     add_mixed_vms
     hand_over
     assert_equal({ canceled: true, failures: [] }, step('cancel'))
-    assert_equal({ 10 => 'active 2', 11 => 'active', 12 => 'poweroff', 13 => 'poweroff', 14 => 'poweroff' }, states)
-    assert_equal [%w[vm14 vm10 vm11], '12', nil], [oned.booted, oned.find('backupjob', 7).template['BACKUP_VMS'], record.state]
+    assert_equal({ 10 => 'active 2', 11 => 'active', 12 => 'poweroff', 13 => 'hold', 14 => 'suspended' }, states)
+    assert_equal [%w[vm14 vm10], '12,11', nil], [oned.booted.first(2), job_list(7), record.state]
+    assert_equal [2, 0], [oned.find('vm', 10).fields['LOCK']['OWNER'], oned.booted.count('vm13')]
   end
 
-  def test_the_last_backup_includes_volatile_disks_and_later_backups_do_not
+  def test_the_first_backup_starts_a_chain_with_volatile_disks_and_the_last_one_continues_it
     add_vm(10)
     oned.find('vm', 10).template['DISK'] << { 'DISK_ID' => 1, 'TYPE' => 'fs', 'SIZE' => 1 }
-    job = oned.find('backupjob', 100)
-    step('stop')
-    assert_equal 'YES', job.template['BACKUP_VOLATILE']
-    step('cancel')
-    assert_equal 'NO', job.template['BACKUP_VOLATILE']
+    settings = -> { oned.find('backupjob', 100).template.values_at('MODE', 'BACKUP_VOLATILE') }
+    assert step('prepare')[:needsCopy]
+    run_backups
+    assert_equal [%w[INCREMENT YES], 'active'], [settings.call, states[10]]
+    oned.calls.clear
+    refute step('stop')[:needsCopy]
+    run_backups
+    assert_empty(oned.calls.select { |name, _, text| name == 'backupjob.update' && text.match?(/MODE|VOLATILE|<RESET>YES|<BACKUP_VMS><!/) })
+    step('seal')
+    assert_equal %w[FULL NO], settings.call
+  end
+
+  def test_leaves_the_mode_of_ceph_and_lvm_disks_to_the_operator_and_plans_a_full_backup_of_a_raw_disk
+    [10, 11].each { |id| add_vm(id) }
+    oned.find('vm', 11).template['DISK'].first.update('FORMAT' => 'raw', 'TM_MAD' => 'local')
+    assert_equal([true, false], step('plan')[:vms].map { |vm| vm[:incremental] })
+    oned.find('vm', 11).template['DISK'].first['TM_MAD'] = 'ceph'
+    step('prepare')
+    assert_nil oned.find('backupjob', 100).template['MODE']
+  end
+
+  def test_a_host_that_is_down_or_full_blocks_before_anything_changes
+    add_vm(10)
+    oned.add_host('dead', id: 7, state: 3)
+    @site.add_vm(11, host: 7, state: MachineState::POWEROFF)
+    assert_match(/\Avm11 .*host dead is unavailable: its state is error\z/, step('stop')[:failures].join)
+    oned.find('host', 7).fields['STATE'] = HostState::MONITORED
+    Check::Hypervisors.define_singleton_method(:runs?) { |host, _| host == 'dead' && 'no route' }
+    assert_match(/\Avm11 .*no route\z/, step('prepare')[:failures].join)
+    add_vm(12, state: MachineState::HOLD)
+    assert_match(/\Avm12 .*onehost disable dead`\z/, step('prepare', exclude: ['11'])[:failures].join)
+    oned.find('host', 7).fields['STATE'] = HostState::DISABLED
+    VmBackup::Room.define_singleton_method(:reasons) { |*, **| { 10 => 'no space' } }
+    assert_equal ['vm10 (10): no space'], step('stop', exclude: ['11'])[:failures]
+    assert_empty oned.calls
+  end
+
+  def test_names_what_stays_behind_and_blocks_until_its_data_is_accepted
+    add_vm(10, attributes: { 'SERVICE_ID' => 4 })
+    oned.find('vm', 10).template['SNAPSHOT'] = { 'SNAPSHOT_ID' => 0 }
+    oned.rules << '110000000a'
+    @site.add_datastore(102, 'nfs', 0, 'TM_MAD' => 'shared')
+    { 9 => [102, 'in use'], 20 => [102, 'detached'], 21 => [1, __FILE__], 22 => [1, '/lost'] }.each do |id, (datastore, source)|
+      oned.add('image', id, fields: { 'UID' => 2, 'TYPE' => 0, 'PERSISTENT' => 1, 'DATASTORE_ID' => datastore, 'SOURCE' => source })
+    end
+    list = ->(input) { step('plan', input)[:leftBehind].to_h { |each| each.values_at(:name, :blocking) } }
+    assert_equal({ 'image:20' => true, 'image:21' => true, 'snapshots:10' => true, 'service:10' => false, 'acl:10' => false }, list.call({}))
+    refute_includes list.call(hasImageBackups: true), 'image:21'
+    assert_match(/\A[^;]*--accept snapshots:10\z/, step('stop', accept: ['image:all'])[:failures].join(';'))
+    assert_empty oned.calls
+    hand_over(accept: %w[image:20 image:21 snapshots:10])
+  end
+
+  def test_an_excluded_vm_is_released_and_keeps_its_backups_and_restarts
+    [10, 11].each { |id| add_vm(id) }
+    hand_over
+    attempt = record.attempt
+    hand_over(exclude: ['11'])
+    assert_equal [{ 10 => 'poweroff 1', 11 => 'active' }, [10]], [states, record.vms.keys]
+    refute_includes [nil, attempt], record.attempt
+    run_backups(nightly: true)
+    assert_equal ['11'], oned.find('backupjob', 100).fields['UPDATED_VMS']['ID']
+    assert Recovery::Takeover.new(Oned.new(port: 2633), expected: false).restarts_allowed?
+  end
+
+  def test_a_vm_that_was_handed_over_is_not_excluded_after_the_second_site_has_taken_over
+    add_vm(10)
+    hand_over
+    Failover::Notice.stub(:read, write_notice) { assert_raises(Problem) { step('prepare', exclude: ['10']) } }
+    assert_equal({ 10 => 'poweroff 1' }, states)
+  end
+
+  def test_a_cancel_that_fails_for_one_vm_releases_the_others_and_can_be_repeated
+    [10, 11].each { |id| add_vm(id) }
+    hand_over
+    oned.find('vm', 11).template['OS'] = { 'KERNEL' => 'no-boot' }
+    assert_match(/\Avm11 /, step('cancel')[:failures].join)
+    assert_equal [{ 10 => 'active', 11 => 'poweroff' }, []], [states, record.moving]
+    oned.find('vm', 11).template.delete('OS')
+    assert_empty step('cancel')[:failures]
+    assert_equal [%w[active active], nil], [states.values, record.state]
+  end
+
+  def test_cancels_the_failover_of_an_earlier_release
+    add_vm(10, state: MachineState::POWEROFF)
+    @site.cloud.call('vm.lock', 10, 4, false)
+    record.replace(state: 'stopped', volatile: 'NO', vms: { 10 => { running: true, lock: 2, job: nil, since: 1, backup: 2 } })
+    assert_empty step('cancel')[:failures]
+    assert_equal({ 10 => 'active 2' }, states)
   end
 
   def test_resumes_after_losing_oned_at_any_change_and_never_boots_a_vm_on_hold
@@ -59,7 +145,7 @@ class FailoverTest < Minitest::Test
         oned.changes_left = nil
       end
       hand_over
-      assert_equal [[], [true, false], ['poweroff 4']], [oned.booted, record.vms.values_at(10, 13).map { |vm| vm['running'] }, states.values.uniq]
+      assert_equal [[], [true, false], ['poweroff 1']], [oned.booted, record.vms.values_at(10, 13).map { |vm| vm['running'] }, states.values.uniq]
     end
   end
 
@@ -94,13 +180,13 @@ class FailoverTest < Minitest::Test
     assert_match(/virtual router/, step('stop')[:failures].join)
     assert_empty oned.calls
     hand_over(exclude: ['vm11'])
-    assert_equal [{ 10 => 'poweroff 4', 11 => 'active' }, [11]], [states, record.excluded]
+    assert_equal [{ 10 => 'poweroff 1', 11 => 'active' }, [11]], [states, record.excluded]
   end
 
   def test_the_nightly_backup_includes_a_vm_that_a_restore_has_left_on_hold
     [13, 14].each { |id| add_vm(id, state: MachineState::HOLD) }
     oned.find('vm', 13).notes.update(SiteRestore::Marker.encode(13, 'status' => 'held'))
-    run_backups(VmBackup::Round)
+    run_backups(nightly: true)
     assert_equal [[13], [], { 13 => 'poweroff', 14 => 'hold' }], [backed_up, oned.booted, states]
   end
 
@@ -120,7 +206,7 @@ class FailoverTest < Minitest::Test
     ['', 'time=1 forged', write_notice('1' * 16)].each { |text| step('notice', text) }
     assert_empty oned.calls
     step('notice', write_notice)
-    assert_equal({ 10 => 'poweroff 4' }, states)
+    assert_equal({ 10 => 'poweroff 1' }, states)
     %w[cancel plan].each { |command| assert_match(/second site has taken over/, assert_raises(Problem) { step(command) }.message) }
     step('cancel', force: true)
     step('notice', write_notice)

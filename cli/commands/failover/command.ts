@@ -9,14 +9,18 @@ import { runFailover } from "./steps";
 
 const spec = {
   name: "failover",
-  description: `Hand this site's VMs over to a second site without losing data, for a failback or a planned move. Shuts down and locks all
-VMs, takes and replicates the last backups, and verifies the copies. Afterwards, restore the second site.`,
+  description: `Hand this site's VMs over to a second site without losing data, for a failback or a planned move. Copies the VMs while they run,
+shuts them down, copies what has changed, locks them, and verifies the copies. Afterwards, restore the second site.`,
   example: "--stack first-site",
   options: {
     stack: stackOption,
     exclude: repeatable("VM", "leave this VM at this site, by name or ID"),
+    accept: repeatable(
+      "NAME",
+      "let this data stay behind, by its name in the plan, or image:all or snapshots:all",
+    ),
     hard: flag("power off guests that don't shut down, which can lose their cached writes"),
-    cancel: flag("unlock the VMs, and start those that were running"),
+    cancel: flag("give each VM back its state, lock, backup job and scheduled actions"),
     force: flag("with --cancel: also if the second site has taken over, or can't be ruled out"),
     "dry-run": flag("only show the plan"),
     yes: { ...flag("don't prompt for confirmation"), short: "y" },
@@ -24,15 +28,18 @@ VMs, takes and replicates the last backups, and verifies the copies. Afterwards,
   },
   notes: `After an interruption, run the same command again.
 
-Exit codes: 0 the copies are complete, 1 a VM is blocked or a step failed, 2 invalid options or no confirmation.`,
+Exit codes: 0 the copies are complete, 1 the plan is blocked or a step failed, 2 invalid options or no confirmation.`,
 } as const;
 
 export const runFailoverCommand = createStackCommand(spec, async (options, context) => {
   if (options.force && !options.cancel) {
     throw new UsageError("MissingOption", "--force requires --cancel.");
   }
-  if (options.cancel && (options["dry-run"] || options.hard || options.exclude?.length)) {
-    const message = "--cancel can't be combined with --dry-run, --hard or --exclude.";
+  if (
+    options.cancel &&
+    (options["dry-run"] || options.hard || options.exclude?.length || options.accept?.length)
+  ) {
+    const message = "--cancel can't be combined with --dry-run, --hard, --exclude or --accept.";
     throw new UsageError("ConflictingOptions", message);
   }
   const { stack, cluster } = await openStack(options, context);

@@ -1,22 +1,18 @@
-import { CodedError, shell } from "../../../components/util";
-import { getCronJobName } from "../../../components/workload";
 import { commandName } from "../../lib/args/parser";
 import { runEntrypointWithInput } from "../../lib/frontend/entrypoint";
-import { buildJobFromCronJob, getJobStatus, waitForOutcome } from "../../lib/frontend/jobs";
 import type { FrontEndPod } from "../../lib/frontend/replicas";
-import { type KubeApi, toObjectRef } from "../../lib/kubernetes/client";
-import { getName } from "../../lib/kubernetes/objects";
-import type { Log } from "../../lib/kubernetes/streams";
 import type { CommandResult } from "../../lib/pulumi/commandContext";
 import { readCopySource } from "../../lib/siteRestore/sources";
 import { escapeControlCharacters, toSingleLine } from "../../lib/terminal/output";
 import { type Prompter, requireConfirmation } from "../../lib/terminal/prompt";
 import { formatCount } from "../../lib/util/format";
-import { formatJson, getObjects, type JsonObject } from "../../lib/util/json";
-import { formatPlan, isMoving, parsePlan } from "./plan";
+import { formatJson, getString, type JsonObject } from "../../lib/util/json";
+import { findCronJob, type JobContext, runCronJob } from "./jobs";
+import { formatPlan, isBlocked, isMoving, parsePlan } from "./plan";
 
 export interface FailoverOptions {
   readonly exclude?: readonly string[];
+  readonly accept?: readonly string[];
   readonly hard?: boolean;
   readonly cancel?: boolean;
   readonly force?: boolean;
@@ -48,44 +44,82 @@ export async function runFailover(
     vmCopy: await readCopySource(api, frontEnd),
     frontEndCopy: await readCopySource(api, frontEnd, "backup-copy"),
   };
-  const vms = parsePlan(await runStep("plan", { exclude: options.exclude }, context));
-  if (!options.json) prompter.log(formatPlan(vms, site));
-  const isBlocked = vms.some(({ action }) => action === "blocked");
-  if (isBlocked || options["dry-run"]) {
-    return { text: options.json ? formatJson({ vms }) : "", code: isBlocked ? 1 : 0 };
+  const { exclude, accept, hard } = options;
+  const hasImageBackups = (await findCronJob(api, frontEnd, "backup-datastores")) !== undefined;
+  const input = { exclude, accept, hard, hasImageBackups, vmCopy: copies.vmCopy };
+  const answer = await runStep("plan", input, context);
+  const plan = parsePlan(answer);
+  if (!options.json) prompter.log(formatPlan(plan, site));
+  if (isBlocked(plan) || options["dry-run"]) {
+    return { text: options.json ? formatJson(plan) : "", code: isBlocked(plan) ? 1 : 0 };
   }
   await confirm("Shut down these VMs?", options, prompter);
-  let failures = await takeLastBackups(options, context);
+  // An image of an earlier release only knows how to stop the VMs and then back them up.
+  const canPrepare = "leftBehind" in answer;
+  if (!canPrepare) {
+    context.log(
+      "The front-end's image is too old to ask the hosts or copy the VMs before they stop.",
+    );
+  }
+  const task = canPrepare ? "run --failover" : undefined;
+  const prepared = canPrepare ? await prepare(input, task, context) : {};
+  const outcome =
+    readList(prepared, "failures").length > 0
+      ? prepared
+      : await takeLastBackups(input, task, context);
+  let failures = readList(outcome, "failures");
   if (failures.length === 0) {
-    // The front-end's copy comes last, so a second site that sees the failover also finds the VMs' copies.
-    for (const suffix of ["backup-datastores", "backup", "vm-backup-copy", "backup-copy"]) {
-      await runJob(suffix, context);
-    }
+    await replicate(context);
     context.log("Verifying the copies.");
     failures = readList(await runStep("verify", copies, context), "failures");
   }
-  const success = `The copies of the front-end and of ${formatCount(vms.filter(isMoving).length, "VM")} are complete. Now restore the second site with ${commandName} up and vm-backup restore --all.`;
+  const success = `The copies of the front-end and of ${formatCount(plan.vms.filter(isMoving).length, "VM")} are complete. Now restore the second site with ${commandName} up and vm-backup restore --all.`;
   const failure =
     "The failover is incomplete. Fix the cause and run it again, or undo it with --cancel.";
-  return formatResult({ vms, failures }, options, failures.length === 0 ? success : failure);
+  const attempt = getString(outcome, "attempt") ?? null;
+  const result = { ...plan, attempt, failures, warnings: readList(outcome, "warnings") };
+  return formatResult(result, options, failures.length === 0 ? success : failure);
+}
+
+/** Runs every Job once while the VMs run. That leaves only the changes for the downtime, and finds a Job that would fail. */
+async function prepare(
+  input: object,
+  task: string | undefined,
+  context: FailoverContext,
+): Promise<JsonObject> {
+  const result = await runStep("prepare", input, context);
+  if (readList(result, "failures").length === 0 && result["needsCopy"] === true) {
+    context.log("Copying the VMs while they run.");
+    await runJob("vm-backup", context, task);
+    await replicate(context);
+  }
+  return result;
 }
 
 async function takeLastBackups(
-  { exclude, hard }: FailoverOptions,
+  input: object,
+  task: string | undefined,
   context: FailoverContext,
-): Promise<string[]> {
-  let pending: string[] = [];
+): Promise<JsonObject> {
+  let result: JsonObject = {};
   for (let round = 0; round < maxRounds; round++) {
-    const stopped = await runStep("stop", { exclude, hard }, context);
-    const failures = readList(stopped, "failures");
-    if (failures.length > 0) return failures;
-    if (readList(stopped, "pending").length > 0) await runJob("vm-backup", context);
-    pending = readList(await runStep("seal", {}, context), "pending");
-    if (pending.length === 0) break;
+    const stopped = await runStep("stop", input, context);
+    if (readList(stopped, "failures").length > 0) return stopped;
+    if (readList(stopped, "pending").length > 0) await runJob("vm-backup", context, task);
+    result = { ...stopped, ...(await runStep("seal", {}, context)) };
+    if (readList(result, "pending").length === 0) break;
   }
-  return pending.map(
+  const failures = readList(result, "pending").map(
     (id) => `VM ${id} has no backup of its present disks. See the log of the vm-backup Job`,
   );
+  return { ...result, failures };
+}
+
+// The front-end's copy comes last, so a second site that sees the failover also finds the VMs' copies.
+async function replicate(context: FailoverContext): Promise<void> {
+  for (const suffix of ["backup-datastores", "backup", "vm-backup-copy", "backup-copy"]) {
+    await runJob(suffix, context);
+  }
 }
 
 async function cancel(options: FailoverOptions, context: FailoverContext): Promise<CommandResult> {
@@ -98,8 +132,10 @@ async function cancel(options: FailoverOptions, context: FailoverContext): Promi
   );
   const result = await runStep("cancel", { vmCopy, force: options.force }, context);
   const canceled = result["canceled"] === true;
-  const summary = canceled ? "The failover is canceled." : "There is no failover to cancel.";
-  return formatResult({ canceled, failures: readList(result, "failures") }, options, summary);
+  const failures = readList(result, "failures");
+  const success = canceled ? "The failover is canceled." : "There is no failover to cancel.";
+  const failure = "The other VMs are released. Fix the cause, and run this command again.";
+  return formatResult({ canceled, failures }, options, failures.length === 0 ? success : failure);
 }
 
 async function confirm(
@@ -120,9 +156,9 @@ async function runStep(step: string, input: object, { api, findFrontEnd, log }: 
 }
 
 /** Does nothing if the CronJob doesn't exist. Only image backups are optional, and the verification finds other gaps. */
-async function runJob(suffix: string, context: FailoverContext): Promise<void> {
+async function runJob(suffix: string, context: FailoverContext, task?: string): Promise<void> {
   const cronJob = await findCronJob(context.api, await context.findFrontEnd(), suffix);
-  if (cronJob !== undefined) await runCronJob(cronJob, context);
+  if (cronJob !== undefined) await runCronJob(cronJob, context, task);
 }
 
 function readList(result: JsonObject, key: string): string[] {
@@ -132,47 +168,21 @@ function readList(result: JsonObject, key: string): string[] {
 }
 
 function formatResult(
-  result: { readonly failures: readonly string[]; readonly [key: string]: unknown },
+  result: {
+    readonly failures: readonly string[];
+    readonly warnings?: readonly string[];
+    readonly [key: string]: unknown;
+  },
   { json }: FailoverOptions,
   summary: string,
 ): CommandResult {
   const ok = result.failures.length === 0;
-  const lines = [...result.failures.map((failure) => toSingleLine(`Failed: ${failure}`)), summary];
+  const lines = [
+    ...(result.warnings ?? []).map(
+      (warning) => `Warning: an excluded VM isn't as it was: ${warning}`,
+    ),
+    ...result.failures.map((failure) => `Failed: ${failure}`),
+    summary,
+  ].map(toSingleLine);
   return { text: json ? formatJson({ ok, ...result }) : `${lines.join("\n")}\n`, code: ok ? 0 : 1 };
-}
-
-export interface JobContext {
-  readonly api: KubeApi;
-  readonly log: Log;
-  /** The delay between two polls of a Job. */
-  readonly pause: () => Promise<void>;
-}
-
-function findCronJob(api: KubeApi, frontEnd: FrontEndPod, suffix: string) {
-  const name = getCronJobName(frontEnd, suffix);
-  return api.find({ apiVersion: "batch/v1", kind: "CronJob", name, namespace: frontEnd.namespace });
-}
-
-/**
- * Runs a CronJob now, and throws if the Job fails. Its running Jobs finish first: they have started with older data, and
- * their results would otherwise count as the newest.
- */
-async function runCronJob(cronJob: JsonObject, { api, log, pause }: JobContext): Promise<void> {
-  const { name, namespace = "default" } = toObjectRef(cronJob);
-  const isActive = (job: JsonObject) =>
-    getJobStatus(job).state === "running" &&
-    getObjects(job, "metadata", "ownerReferences").some((owner) => owner["name"] === name);
-  for (const job of (await api.list("batch/v1", "Job", namespace)).filter(isActive)) {
-    log(`Waiting for Job ${getName(job) ?? ""}.`);
-    await waitForOutcome(api, toObjectRef(job), pause, log);
-  }
-  const job = toObjectRef(await api.create(buildJobFromCronJob(cronJob)));
-  log(`Running Job ${job.name}.`);
-  const { state, reason = "it was deleted" } = await waitForOutcome(api, job, pause, log);
-  if (state === "done") return;
-  const command = shell`kubectl -n ${namespace} logs job/${job.name}`;
-  throw new CodedError(
-    "FailoverFailed",
-    `Job ${job.name} failed: ${reason}\nSee ${command}. Then run the failover again, or undo it with --cancel.`,
-  );
 }

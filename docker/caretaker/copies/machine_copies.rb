@@ -57,7 +57,7 @@ module Copies
       present = @backups.select { |backup| backup['snapshots'].all? { |key| copied.key?(key) } }
       listed = @backups.to_set { |backup| identity(backup) }
       known = present.to_set { |backup| backup['snapshots'] }
-      others = former.reject { |backup| known.include?(backup['snapshots']) }.map(&:dup)
+      others = former.reject { |backup| known.include?(backup['snapshots']) }.map { |backup| backup.except('attempt') }
       # With a wrong clock, a copy would go before its time, now or later.
       doubt = Copy.doubt(@backups.map { |backup| Time.at(backup['time']) }.max)
       others.each { |backup| mark(backup, listed) } unless doubt

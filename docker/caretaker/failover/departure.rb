@@ -1,56 +1,64 @@
-require_relative '../agreement/planned_actions'
+require 'securerandom'
+require_relative '../vm-backup/cold_deployment'
 require_relative '../vm-backup/round'
-require_relative 'power'
-require_relative 'site'
+require_relative 'release'
 
 module Failover
   # The steps of a planned failover at the site that it leaves. Each step records a VM's state before changing it, so every step can be repeated.
   class Departure
-    # The value of `done` that keeps a scheduled action from being due, as after a restore.
-    NEVER = 2_147_483_647
+    # Why an excluded VM isn't as it was, by VM ID. That doesn't hold up the other VMs.
+    attr_reader :unreleased
 
     def initialize(cloud)
       @cloud = cloud
       @power = Power.new(cloud)
+      @unreleased = {}
     end
 
-    # Stops the scheduled work, and then the VMs that need their last backup, lowest priority first. Returns the failures by VM ID.
+    # Makes every VM ready for a backup, and stops none that is running. Returns the failures by VM ID.
+    def prepare(excluded, hard:)
+      without_backups { take_vms(excluded, hard) }
+    end
+
+    # Also shuts down the VMs that need their last backup, lowest priority first. Returns the failures by VM ID.
     def stop(excluded, hard:)
-      record = FailoverRecord.read(@cloud)
-      record.update(state: FailoverRecord::STOPPING, excluded: record.excluded | excluded) if excluded.any? || Site.new(@cloud).pending.any? || !record.state
       without_backups do
-        site = Site.new(@cloud)
-        pending = site.pending
-        prepare(site, pending)
-        stop_tiers(pending, hard)
+        failures = take_vms(excluded, hard)
+        # A tier that fails keeps the higher tiers running, because its guests may still depend on them.
+        Site.new(@cloud).pending.group_by(&:priority).sort.each do |priority, tier|
+          failures = power_off(tier.map(&:id)) { |vms| shut_down(vms, "with priority #{priority}", hard) } if failures.empty?
+        end
+        failures
       end
     end
 
     # Locks the VMs that have their last backup. Returns the IDs of the other VMs, which were created, started or changed meanwhile.
     def seal
       site = Site.new(@cloud)
-      (site.vms - site.pending).reject(&:lock).each { |vm| @cloud.call('vm.lock', vm.id, Vm::LOCK_LEVEL, false) }
+      lock(site.record, site.vms - site.pending)
       site = Site.new(@cloud)
-      pending = site.pending
-      return pending.map(&:id) if pending.any?
+      return site.pending.map(&:id) if site.pending.any?
 
-      vms = site.vms.to_h { |vm| [vm.id, { **site.record.vms.fetch(vm.id), 'backup' => site.find_last_backup(vm).time }] }
-      reset_volatile(site)
-      site.record.update(state: FailoverRecord::STOPPED, vms: site.record.vms.merge(vms))
+      BackupJobs.new(@cloud, site).restore_settings
+      record = site.record
+      vms = site.vms.to_h { |vm| [vm.id, record.vms[vm.id].merge('backup' => site.find_last_backup(vm).time)] }.merge(record.vms.slice(*record.excluded))
+      # A second site that has restored this attempt can go on after a run that has changed nothing.
+      attempt = (record.attempt if vms == record.vms) || "#{Time.now.utc.strftime('%Y%m%dT%H%M%SZ')}-#{SecureRandom.hex(2)}"
+      record.update(state: FailoverRecord::STOPPED, vms: vms, attempt: attempt)
       []
     end
 
-    # Undoes a failover, and starts the VMs that it has stopped, highest priority first. Returns the failures by VM ID.
+    # Undoes a failover. Returns the failures by VM ID, and stays in the state CANCELING if there are any.
     def cancel(dismissed)
       site = Site.new(@cloud)
-      record = site.record
-      # After an outage, the recovery pod decides which VMs to restart.
-      planned = record.state != FailoverRecord::HELD
-      record.update(state: FailoverRecord::CANCELING) if planned
-      @cloud.call('backupjob.cancel', site.job_id) if record.vms.any? && !VmBackup::Job.new(@cloud, site.job_id).idle?
+      site.record.update(state: FailoverRecord::CANCELING, excluded: nil) unless [nil, FailoverRecord::HELD].include?(site.record.state)
+      @cloud.call('backupjob.cancel', site.job_id) if site.record.vms.any? && !VmBackup::Job.new(@cloud, site.job_id).idle?
       without_backups do
-        failures = release(Site.new(@cloud), planned)
-        record.replace(dismissed: dismissed || record.dismissed)
+        BackupJobs.new(@cloud, Site.new(@cloud)).restore_settings
+        failures = Release.new(@cloud).run(site.record.vms.keys)
+        record = FailoverRecord.read(@cloud)
+        notices = { notice: nil, dismissed: dismissed || record.dismissed }
+        failures.empty? ? record.replace(**notices) : record.update(**notices)
         failures
       end
     end
@@ -62,81 +70,64 @@ module Failover
       Lock.hold('vm-backup-trial', 'waiting for the VM restore test to finish') { VmBackup::Round.alone(&block) }
     end
 
-    def prepare(site, pending)
+    def take_vms(excluded, hard)
+      site = Site.new(@cloud)
       record = site.record
-      added = pending.reject { |vm| record.vms.key?(vm.id) }.to_h { |vm| [vm.id, describe(vm, site)] }
-      record.update(vms: record.vms.merge(added))
-      pause_scheduled_actions(pending.map(&:id))
-      pending.select(&:lock).each { |vm| @cloud.call('vm.unlock', vm.id) }
-      pending.group_by { |vm| record.vms[vm.id]['job'] }.except(nil).each { |job, own| update_job(job) { |ids| ids - own.map(&:id) } }
-      include_volatile(site) if pending.any? { |vm| vm.summary['volatile'].any? }
+      is_done = record.state == FailoverRecord::STOPPED && site.pending.empty? && (excluded - record.excluded).empty?
+      record.update(state: FailoverRecord::STOPPING, excluded: record.excluded | excluded) unless is_done
+      @unreleased = Release.new(@cloud).run(record.excluded) if record.excluded.any? { |id| record.vms.key?(id) }
+      site = Site.new(@cloud)
+      unlock(site) if site.pending.any?
+      deploy(site.pending.reject { |vm| (vm.active? || vm.off?) && !vm.boot_disabled? }, hard)
     end
 
-    def describe(machine, site)
-      running = machine.summary['running'] && !VmBackup::ColdDeployment.interrupted?(machine)
-      job = machine.job unless [-1, site.job_id].include?(machine.job)
-      { 'running' => running, 'lock' => machine.summary['lock'], 'job' => job, 'since' => Time.now.to_i }
+    # oned refuses to back up a locked VM.
+    def unlock(site)
+      jobs = BackupJobs.new(@cloud, site)
+      site.record.update_vms(site.pending) { |entry, vm| { 'since' => Time.now.to_i, **jobs.record(Entry.refresh(entry, vm), vm) } }
+      site.pending.select(&:lock).each { |vm| @cloud.call('vm.unlock', vm.id) }
+      site.record.update_vms(site.pending) { |entry| entry.merge('unlocked' => true) }
+      jobs.take(site.pending)
     end
 
-    def pause_scheduled_actions(ids)
-      ids.each_slice(1000) do |some|
-        @cloud.call('system.sql', "UPDATE schedaction_pool SET done = #{NEVER} WHERE type = 'VM' AND parent_id IN (#{some.join(',')})", false)
+    def lock(record, vms)
+      record.update_vms(vms) { |entry, vm| Entry.record_power(entry, vm).except('unlocked') }
+      Schedule.pause(@cloud, vms.map(&:id))
+      vms.reject(&:sealed?).each { |vm| @cloud.call('vm.lock', vm.id, Vm::LOCK_LEVEL, false) }
+    end
+
+    # oned backs up only VMs that are running or powered off.
+    def deploy(idle, hard)
+      power_off(idle.map(&:id)) do |vms|
+        saved, cold = vms.partition(&:saved?)
+        warn "deploying #{cold.size} VMs without booting them" if cold.any?
+        failures = VmBackup::ColdDeployment.run(@cloud, cold.map(&:id))
+        failures.any? ? failures : shut_down(saved, 'that were suspended or stopped', hard)
       end
     end
 
-    # A VM can be in only one backup job, and only the backups of ours are replicated.
-    def update_job(id)
-      job = VmBackup::Job.new(@cloud, id)
-      job.update('BACKUP_VMS' => yield(job.listed).join(',')) if @cloud.exists?('backupjob', id)
+    def shut_down(vms, description, hard)
+      ids = vms.reject(&:off?).map(&:id)
+      return {} if ids.empty?
+
+      warn "shutting down #{ids.size} VMs #{description}"
+      @power.stop(ids, hard: hard)
     end
 
-    def include_volatile(site)
-      current = @cloud.show('backupjob', site.job_id).at_xpath('TEMPLATE/BACKUP_VOLATILE')&.text || 'NO'
-      site.record.update(volatile: site.record.volatile || current)
-      @cloud.update('backupjob', site.job_id, 'BACKUP_VOLATILE' => 'YES')
+    # Yields the VMs as they are now, and records their power state before and after.
+    def power_off(ids)
+      return {} if ids.empty?
+
+      vms = record_power(ids)
+      Schedule.pause(@cloud, ids)
+      yield(vms).tap { record_power(ids) }
     end
 
-    def reset_volatile(site)
-      @cloud.update('backupjob', site.job_id, 'BACKUP_VOLATILE' => site.record.volatile) if site.record.volatile
-    end
-
-    # A tier that fails keeps the higher tiers running, because its guests may still depend on them.
-    def stop_tiers(pending, hard)
-      cold, deployed = pending.partition { |vm| VmBackup::ColdDeployment::WAITING_STATES.include?(vm.state) || VmBackup::ColdDeployment.interrupted?(vm) }
-      warn "deploying #{cold.size} VMs without booting them" if cold.any?
-      failures = VmBackup::ColdDeployment.run(@cloud, cold.map(&:id))
-      deployed.reject(&:off?).group_by(&:priority).sort.each do |priority, tier|
-        break if failures.any?
-
-        warn "shutting down #{tier.size} VMs with priority #{priority}"
-        failures = @power.stop(tier.map(&:id), hard: hard)
-      end
-      failures
-    end
-
-    def release(site, planned)
-      record = site.record
-      vms = Vm.living(@cloud).select { |vm| record.vms.key?(vm.id) }
-      vms.select(&:lock).each { |vm| @cloud.call('vm.unlock', vm.id) }
-      failures = planned ? restart(site, vms) : {}
-      vms.each { |vm| record.vms[vm.id]['lock']&.then { |level| @cloud.call('vm.lock', vm.id, level, false) } }
-      failures
-    end
-
-    def restart(site, vms)
-      recorded = site.record.vms
-      reset_volatile(site)
-      vms.group_by { |vm| recorded[vm.id]['job'] }.except(nil).each do |job, own|
-        update_job(site.job_id) { |ids| ids - own.map(&:id) }
-        update_job(job) { |ids| ids | own.map(&:id) }
-      end
-      failures = VmBackup::ColdDeployment.run(@cloud, vms.select { |vm| VmBackup::ColdDeployment.interrupted?(vm) }.map(&:id))
-      vms.select { |vm| recorded[vm.id]['running'] }.group_by(&:priority).sort.reverse_each do |priority, tier|
-        warn "starting #{tier.size} VMs with priority #{priority}"
-        failures.update(@power.start(tier.map(&:id)))
-      end
-      vms.each { |vm| Agreement::PlannedActions.new(@cloud).resumed?(vm.id) if vm.text('SCHED_ACTIONS/ID') }
-      failures
+    # A VM that was created since `unlock` has no entry yet, and is left to the next round.
+    def record_power(ids)
+      record = FailoverRecord.read(@cloud)
+      wanted = record.vms.slice(*ids)
+      Vm.living(@cloud).select { |vm| wanted.key?(vm.id) }.tap { |vms| record.update_vms(vms) { |entry, vm| Entry.record_power(entry, vm) } }
     end
   end
 end

@@ -1,5 +1,6 @@
 require_relative '../agreement/comparison'
 require_relative '../runtime/failover_record'
+require_relative 'entry'
 require_relative 'notice'
 require_relative 'vm'
 
@@ -16,11 +17,12 @@ module Failover
       record = FailoverRecord.read(cloud)
       return false if [record.notice, record.dismissed].include?(text)
 
-      vms = Vm.living(cloud)
-      added = vms.reject { |vm| record.vms.key?(vm.id) || record.excluded.include?(vm.id) }
-      states = added.to_h { |vm| [vm.id, { 'running' => vm.summary['running'] || vm.crashed?, 'lock' => vm.summary['lock'] }] }
-      record.update(state: record.state || FailoverRecord::HELD, vms: record.vms.merge(states))
-      vms.each { |vm| cloud.call('vm.lock', vm.id, Vm::LOCK_LEVEL, false) if record.vms.key?(vm.id) }
+      vms = Vm.living(cloud).reject { |vm| record.excluded.include?(vm.id) }
+      record.update(state: record.state || FailoverRecord::HELD)
+      record.update_vms(vms) do |entry, vm|
+        Entry.record_power(entry, vm).except('unlocked').merge(vm.crashed? && !entry.key?('running') ? { 'running' => true } : {})
+      end
+      vms.each { |vm| cloud.call('vm.lock', vm.id, Vm::LOCK_LEVEL, false) }
       record.update(notice: text)
       Agreement.ask_soon
       true

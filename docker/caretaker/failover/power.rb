@@ -1,9 +1,11 @@
 require_relative '../runtime/clock'
 require_relative '../site-restore/outage'
-require_relative '../vm-backup/machine'
+require_relative '../vm-backup/cold_deployment'
+require_relative 'entry'
+require_relative 'vm'
 
 module Failover
-  # Shuts down or starts a group of VMs together, and waits for the result. One query covers all VMs, however many there are.
+  # Changes the power state of a group of VMs together, and waits for the result. One query covers all VMs, however many there are.
   class Power
     include Clock
 
@@ -11,7 +13,15 @@ module Failover
     # The time in which oned applies an action, and the maximum wait for a VM that is busy, for example with a migration.
     ACTION_SECONDS = 15
     TIMEOUT_SECONDS = 3600
-    RESUMABLE_STATES = [MachineState::POWEROFF, MachineState::SUSPENDED, MachineState::STOPPED].freeze
+    # For each goal, the action that brings a VM closer from its present state.
+    ACTIONS = {
+      MachineState::ACTIVE => [MachineState::POWEROFF, *Vm::SAVED_STATES].to_h { |state| [state, 'resume'] },
+      MachineState::SUSPENDED => { MachineState::POWEROFF => 'resume', MachineState::ACTIVE => 'suspend' },
+      MachineState::STOPPED => { MachineState::POWEROFF => 'resume', MachineState::ACTIVE => 'stop' },
+      MachineState::PENDING => { MachineState::POWEROFF => 'resume', MachineState::HOLD => 'release' },
+      MachineState::UNDEPLOYED => { MachineState::POWEROFF => 'undeploy' },
+      MachineState::HOLD => { MachineState::POWEROFF => 'undeploy' }
+    }.freeze
 
     def initialize(cloud)
       @cloud = cloud
@@ -19,23 +29,39 @@ module Failover
 
     # Returns why a VM isn't off, by VM ID. With `hard`, a guest that ignores the ACPI request is powered off after the driver's timeout.
     def stop(ids, hard:)
-      drive(ids, :off?) do |machine, sent|
-        next resume(machine, sent) unless machine.running?
+      drive(ids, :off?.to_proc) do |machine, sent|
+        next choose_action(machine, sent, MachineState::ACTIVE) unless machine.running?
 
         (['poweroff', *('poweroff-hard' if hard)] - sent).first or raise Problem, "its guest didn't shut down. Shut it down yourself, or add --hard"
       end
     end
 
-    # Returns why a VM isn't running, by VM ID.
-    def start(ids)
-      drive(ids, :running?) { |machine, sent| resume(machine, sent) }
+    # Brings each VM to its state in `goals`. Returns the failures by VM ID.
+    def restore(goals)
+      failures = drive(goals.keys, ->(machine) { reached?(machine, goals[machine.id]) }) { |machine, sent| choose_action(machine, sent, goals[machine.id]) }
+      failures.merge(VmBackup::ColdDeployment.hold(@cloud, goals.select { |_, goal| goal == MachineState::HOLD }.keys - failures.keys))
+    end
+
+    # A canceled backup takes a while to end, and oned changes no VM's configuration meanwhile.
+    def await_backups(ids)
+      drive(ids, ->(machine) { !machine.backed_up? }) { nil }
     end
 
     private
 
-    def resume(machine, sent)
+    # No action leads from HOLD to UNDEPLOYED, and a VM that was pending may wait for the scheduler as long as before.
+    def reached?(machine, goal)
+      return machine.running? if goal == MachineState::ACTIVE
+      return machine.running? || machine.state == goal if goal == MachineState::PENDING
+
+      (Entry::UNDEPLOYED_STATES.include?(goal) ? Entry::UNDEPLOYED_STATES : [goal]).include?(machine.state)
+    end
+
+    def choose_action(machine, sent, goal)
       return if machine.state == MachineState::PENDING
-      return 'resume' if RESUMABLE_STATES.include?(machine.state) && !sent.include?('resume')
+
+      action = ACTIONS.dig(goal, machine.state)
+      return action if action && !sent.include?(action)
 
       raise Problem, "it is #{machine.state_name}. See `onevm show #{machine.id}`"
     end
@@ -46,7 +72,7 @@ module Failover
       @sent_at = Hash.new(-Float::INFINITY)
       failures = {}
       within(TIMEOUT_SECONDS, every: POLL_SECONDS) do
-        machines = VmBackup::Machine.all(@cloud, Cloud::ALL).select { |machine| waiting.key?(machine.id) && !machine.public_send(goal) }
+        machines = Vm.all(@cloud, Cloud::ALL).select { |machine| waiting.key?(machine.id) && !goal.call(machine) }
         machines.each { |machine| failures.update(step(machine, waiting[machine.id], &choose)) }
         waiting = waiting.slice(*machines.map(&:id)).except(*failures.keys)
         waiting.empty?
@@ -56,8 +82,7 @@ module Failover
 
     # Returns the VM's failure by its ID, or an empty hash.
     def step(machine, sent)
-      failed = [ActiveState::UNKNOWN, *ActiveState::FAILURES].include?(machine.text('LCM_STATE').to_i)
-      raise Problem, "its state is unknown, or an operation has failed. See `onevm show #{machine.id}`" if failed
+      raise Problem, "its state is unknown, or an operation has failed. See `onevm show #{machine.id}`" if machine.failed?
       return {} if (machine.active? && !machine.running?) || now - @sent_at[machine.id] < ACTION_SECONDS
 
       action = yield(machine, sent) or return {}

@@ -1,15 +1,13 @@
 require_relative '../runtime/failover_record'
-require_relative '../runtime/reality'
 require_relative '../runtime/second_site'
 require_relative '../vm-backup/backups'
-require_relative '../vm-backup/cold_deployment'
-require_relative '../vm-backup/quotas'
 require_relative 'vm'
 
 module Failover
   # The VMs of this site and their backups at one time, as a planned failover sees them.
   class Site
-    attr_reader :record, :job_id
+    # `all` has the VMs that stay too, and `datastore` is the ID of the backups' datastore.
+    attr_reader :record, :job_id, :datastore, :all
 
     def initialize(cloud)
       @cloud = cloud
@@ -23,19 +21,33 @@ module Failover
 
     # The VMs that move. An earlier failover can have left records on another site's hosts.
     def vms
-      @vms ||= @all.reject { |vm| @other_hosts.include?(vm.host) || record.excluded.include?(vm.id) }
+      @vms ||= @all.reject { |vm| elsewhere?(vm) || record.excluded.include?(vm.id) }
+    end
+
+    def elsewhere?(machine)
+      @other_hosts.include?(machine.host)
     end
 
     # The VMs that still need their last backup.
     def pending
-      vms.reject { |vm| find_last_backup(vm) }
+      @pending ||= vms.reject { |vm| find_last_backup(vm) }
+    end
+
+    # The VMs that the failover has taken on, and that oned can back up now.
+    def list_ready
+      record.state == FailoverRecord::STOPPING ? pending.select { |vm| record.vms.dig(vm.id, 'since') && (vm.off? || vm.running?) } : []
+    end
+
+    # Returns true if the running VMs should be backed up and replicated before they stop. Once the downtime has begun, only a first backup is worth it.
+    def needs_copy?
+      running = pending.select(&:active?)
+      has_begun = vms.any? { |vm| vm.off? && record.vms.dig(vm.id, 'running') && record.vms.dig(vm.id, 'state') == MachineState::ACTIVE }
+      running.any? { |vm| !has_begun || find_backup(vm).nil? }
     end
 
     # Returns nil unless the VM is off and has a backup of its present disks from this failover.
     def find_last_backup(machine)
-      @newest ||= VmBackup::Backups.new(VmBackup::BackupImage.all(@cloud).flat_map(&:backups).select { |backup| backup.datastore == @datastore }).newest
-      backup = @newest[machine.id]
-      backup if record.vms.key?(machine.id) && machine.unchanged_since?(backup) && backup.time >= record.vms[machine.id]['since']
+      find_backup(machine)&.then { |backup| backup if machine.unchanged_since?(backup) }
     end
 
     # Returns the IDs for a list of IDs and names.
@@ -48,38 +60,12 @@ module Failover
       end
     end
 
-    # Returns what the failover does with each VM. A blocked VM must be fixed or excluded before anything stops.
-    def describe(excluded)
-      doubt = Reality.unknown(@cloud) and raise Problem, "a failover can't start, because #{doubt}"
-      quotas = VmBackup::Quotas.new(@cloud, @datastore)
-      @all.sort_by { |vm| [vm.priority, vm.id] }.map do |vm|
-        action, reason = decide(vm, excluded | record.excluded, quotas)
-        running = record.vms.dig(vm.id, 'running') || (vm.active? && vm.summary['running'])
-        { id: vm.id, name: vm.name, priority: vm.priority, state: vm.state_name, running: running, optedOut: vm.wish == 'NO', action: action, reason: reason }
-      end
-    end
-
     private
 
-    def decide(machine, excluded, quotas)
-      return ['exclude', "its record is on #{machine.host}, which belongs to another site"] if @other_hosts.include?(machine.host)
-      return ['exclude', 'it stays at this site'] if excluded.include?(machine.id)
-      return ['none', nil] if find_last_backup(machine)
-
-      obstacle = find_obstacle(machine) || quotas.obstacle(machine)
-      obstacle ? ['blocked', "it #{obstacle}"] : ['move', nil]
-    end
-
-    def find_obstacle(machine)
-      step = machine.text('LCM_STATE').to_i
-      return 'belongs to a virtual router, which no restore can recreate' if machine.summary['router']
-      return 'has a disk of type FILESYSTEM, which OpenNebula can\'t back up' if machine.text('TEMPLATE/DISK[TYPE="FILESYSTEM"]')
-      return 'has no disk to back up' if machine.summary['disks'].empty? && machine.summary['volatile'].empty?
-      return 'backs up only some of its disks: remove DISK_IDS from its BACKUP_CONFIG' unless machine.text('BACKUPS/BACKUP_CONFIG/DISK_IDS').to_s.empty?
-      return 'is locked by the consistency check: run `check`' if machine.lock && !machine.text('USER_TEMPLATE/LOCK_REASON').to_s.empty?
-
-      "is in a failed or unknown state: see `onevm show #{machine.id}`" if machine.active? && [ActiveState::UNKNOWN, *ActiveState::FAILURES].include?(step) &&
-                                                                           !VmBackup::ColdDeployment.interrupted?(machine)
+    def find_backup(machine)
+      @newest ||= VmBackup::Backups.new(VmBackup::BackupImage.all(@cloud).flat_map(&:backups).select { |backup| backup.datastore == @datastore }).newest
+      since = record.vms.dig(machine.id, 'since')
+      @newest[machine.id]&.then { |backup| backup if since && backup.time >= since }
     end
   end
 end

@@ -2,6 +2,8 @@ require_relative '../runtime/commands'
 require_relative '../runtime/lock'
 require_relative 'departure'
 require_relative 'hold'
+require_relative 'leftovers'
+require_relative 'plan'
 require_relative 'verification'
 
 module Failover
@@ -19,17 +21,21 @@ module Failover
     command 'plan', 'prints what a planned failover does with each VM'
     def plan
       site = Site.new(@cloud)
-      reject_takeover(site.record)
-      { state: site.record.state, vms: site.describe(site.find_ids(options['exclude'].to_a)) }
+      excluded = site.find_ids(options['exclude'].to_a)
+      reject_takeover(site.record, excluded)
+      plan = Plan.new(@cloud, site, excluded)
+      leftovers = Leftovers.new(@cloud, site, plan.moving, has_image_backups: options['hasImageBackups'] == true)
+      { state: site.record.state, vms: plan.describe, leftBehind: leftovers.describe(options['accept'].to_a) }
+    end
+
+    command 'prepare', 'releases the excluded VMs, and makes the others ready for a backup while they run'
+    def prepare
+      depart(:prepare)
     end
 
     command 'stop', 'stops the scheduled work and the VMs that need their last backup'
     def stop
-      exclusively do
-        blocked = plan[:vms].select { |vm| vm[:action] == 'blocked' }.to_h { |vm| vm.values_at(:id, :reason) }
-        failures = blocked.any? ? blocked : Departure.new(@cloud).stop(Site.new(@cloud).find_ids(options['exclude'].to_a), hard: options['hard'] == true)
-        { failures: describe(failures), pending: Site.new(@cloud).pending.map(&:id) }
-      end
+      depart(:stop)
     end
 
     command 'seal', 'locks the VMs that have their last backup, and prints the others'
@@ -38,7 +44,7 @@ module Failover
         state = FailoverRecord.read(@cloud).state
         raise Problem, 'the failover was canceled. Run it again to start over' unless [FailoverRecord::STOPPING, FailoverRecord::STOPPED].include?(state)
 
-        { pending: Departure.new(@cloud).seal }
+        { pending: Departure.new(@cloud).seal, attempt: FailoverRecord.read(@cloud).attempt }
       end
     end
 
@@ -47,7 +53,7 @@ module Failover
       { failures: Verification.new(@cloud).list_gaps(*options.fetch_values('vmCopy', 'frontEndCopy')) }
     end
 
-    command 'cancel', 'unlocks the VMs, and starts those that a planned failover has stopped'
+    command 'cancel', 'gives each VM back its state, lock, backup job and scheduled actions'
     def cancel
       exclusively do
         record = FailoverRecord.read(@cloud)
@@ -77,15 +83,33 @@ module Failover
       Lock.take_over('failover', 'stopping an earlier run of the failover', &block)
     end
 
-    def reject_takeover(record)
-      raise Problem, Hold::MESSAGE if record.notice
-      raise Problem, 'the failover is only partly canceled. Run the command with --cancel first' if record.state == FailoverRecord::CANCELING
+    # Plans again first, because the cloud may have changed since the operator saw the plan.
+    def depart(step)
+      exclusively do
+        current = plan
+        failures = describe(current[:vms].select { |vm| vm[:action] == 'blocked' }.to_h { |vm| vm.values_at(:id, :reason) })
+        failures += current[:leftBehind].select { |each| each[:blocking] }.map { |each| "#{each[:text]} would stay behind. Add --accept #{each[:name]}" }
+        departure = Departure.new(@cloud)
+        excluded = Site.new(@cloud).find_ids(options['exclude'].to_a)
+        failures = describe(departure.public_send(step, excluded, hard: options['hard'] == true)) if failures.empty?
+        site = Site.new(@cloud)
+        { failures: failures, warnings: describe(departure.unreleased), pending: site.pending.map(&:id), needsCopy: site.needs_copy? }
+      end
+    end
+
+    # Excluding a VM that was handed over starts it, and the second site may have done the same.
+    def reject_takeover(record, excluded)
+      raise Problem, Hold::MESSAGE if record.notice || (excluded.any? { |id| record.vms.dig(id, 'backup') } && read_notice(record))
     end
 
     # The bucket is read now, because the periodic checks may not have seen the notice yet.
-    def find_notice(record)
+    def read_notice(record)
       text = Notice.read(options['vmCopy'].to_h)
-      (text if Notice.valid?(text) && text != record.dismissed) || record.notice
+      text if Notice.valid?(text) && text != record.dismissed
+    end
+
+    def find_notice(record)
+      read_notice(record) || record.notice
     rescue Problem => e
       options['force'] ? record.notice : raise(Problem, "#{e.message}. If no VM runs at the second site, add --force")
     end

@@ -5,8 +5,12 @@ require_relative '../vm-backup/remains'
 module Failover
   # A VM at the site that a failover leaves.
   class Vm < VmBackup::Machine
-    # Blocks every operation, as `onevm lock --all` does.
-    LOCK_LEVEL = 4
+    # Blocks every operation, as `onevm lock --use` does.
+    LOCK_LEVEL = 1
+    # The LCM states of a VM that is shutting down, and of one that is off while oned works on its disks or NICs.
+    SHUTDOWN_POWEROFF = 18
+    POWEROFF_STEPS = [27, 33, 34, 43, 51, 52, 53, 63, 65, 70, 71].freeze
+    FILE_DRIVERS = %w[local qcow2 shared ssh].freeze
     SAVED_STATES = [MachineState::SUSPENDED, MachineState::STOPPED].freeze
 
     def summary
@@ -27,6 +31,49 @@ module Failover
       SAVED_STATES.include?(state)
     end
 
+    # Returns true if the VM runs, or is about to.
+    def wanted_on?
+      summary['running'] && !(active? && [SHUTDOWN_POWEROFF, *POWEROFF_STEPS].include?(step)) && !boot_disabled?
+    end
+
+    def failed?
+      active? && [ActiveState::UNKNOWN, *ActiveState::FAILURES].include?(step)
+    end
+
+    # Returns true if the VM has a lock like the failover's.
+    def sealed?
+      lock&.first == '0' && text('LOCK/LOCKED').to_i == LOCK_LEVEL
+    end
+
+    def locked_by_check?
+      !lock.nil? && !text('USER_TEMPLATE/LOCK_REASON').to_s.empty?
+    end
+
+    # The number of its last history record.
+    def sequence
+      read_history('SEQ')
+    end
+
+    # Returns true if the VM was started or undeployed after it was off in this history record.
+    def started_since?(number)
+      return true unless off? || (active? && POWEROFF_STEPS.include?(step))
+
+      sequence > number && read_history('RSTIME').between?(1, read_history('RETIME') - 1)
+    end
+
+    def snapshots_of_user?
+      !text('TEMPLATE/SNAPSHOT | SNAPSHOTS/SNAPSHOT').nil?
+    end
+
+    # Returns true if oned allows incremental backups of the VM. Otherwise it silently takes full ones.
+    def incremental?
+      raw = @element.xpath('TEMPLATE/DISK').any? do |disk|
+        type, format, driver = %w[TYPE FORMAT TM_MAD].map { |name| disk.at_xpath(name)&.text.to_s.downcase }
+        type != 'swap' && format == 'raw' && FILE_DRIVERS.include?(driver)
+      end
+      !raw && !snapshots_of_user?
+    end
+
     # Returns true if the VM went down without a command, as it does with its host.
     def crashed?
       off? && read_history('ACTION') == MachineAction::MONITOR
@@ -39,6 +86,10 @@ module Failover
     end
 
     private
+
+    def step
+      text('LCM_STATE').to_i
+    end
 
     def read_history(field)
       text("HISTORY_RECORDS/HISTORY[last()]/#{field}").to_i

@@ -1,6 +1,7 @@
 require_relative '../agreement/restored'
 require_relative '../placement/machine'
 require_relative '../runtime/clock'
+require_relative '../runtime/failover_record'
 require_relative '../runtime/final_step'
 require_relative 'host'
 require_relative 'merges'
@@ -37,6 +38,9 @@ module Recovery
       fallen = failed + others.select { |machine| machine.fell?(0) }
       return PAUSE if fallen.empty? || Reality.unknown(@cloud)
 
+      record = FailoverRecord.read(@cloud)
+      stopped = record.vms.slice(*record.moving)
+      fallen = fallen.reject { |machine| stopped[machine.id]&.key?('running') }
       hosts, all = Host.all(@cloud).to_h { |host| [host.id, host] }, Placement::Machine.all(@cloud)
       left_off, @sightings, @fallen = Agreement::LeftOff.new(@cloud.show('cluster', Reality::CLUSTER)), nil, fallen.map(&:id)
       fallen.group_by(&:host).each do |id, machines|

@@ -33,7 +33,7 @@ module Recovery
     end
 
     def restarts_allowed?
-      (@deadline.nil? || now > @deadline) && FailoverRecord.read(@cloud).state.nil?
+      (@deadline.nil? || now > @deadline) && FailoverRecord.read(@cloud).state != FailoverRecord::HELD
     end
   end
 end

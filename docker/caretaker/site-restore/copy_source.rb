@@ -69,6 +69,11 @@ module SiteRestore
         Failover::Notice.write(@store, SecondSite.get_previous_part(site))
     end
 
+    # Returns the ID of the planned failover that had locked the VMs when the catalog was written, or nil.
+    def attempt
+      @newest.each_value.filter_map { |entry| entry['attempt'] }.max
+    end
+
     # Returns nil for a catalog of an earlier release.
     def find_summary(id)
       @newest.dig(id, 'vm')

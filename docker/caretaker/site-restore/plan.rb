@@ -1,8 +1,8 @@
 require 'time'
 
 module SiteRestore
-  # What a site restore will do with each selected VM. `vms` are entries in start order.
-  Plan = Struct.new(:source, :request, :vms, :lost_hosts, :networks, :inventory, :warnings, keyword_init: true)
+  # What a site restore will do with each selected VM. `vms` are entries in start order. `mixed` is true if an AttemptMismatch blocks VMs.
+  Plan = Struct.new(:source, :request, :vms, :lost_hosts, :networks, :inventory, :warnings, :mixed, keyword_init: true)
 
   # Adds the tiers, the time estimate and the JSON form.
   class Plan

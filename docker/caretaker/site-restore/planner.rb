@@ -1,5 +1,6 @@
 require 'set'
 require_relative '../vm-backup/machine_template'
+require_relative 'attempt_mismatch'
 require_relative 'copy_source'
 require_relative 'host_survey'
 require_relative 'inventory'
@@ -36,10 +37,12 @@ module SiteRestore
       @networks = NetworkMatcher.new(@cloud, @request, @inventory, @source.same_cloud?)
       @placer = Placer.new(@inventory, @survey, @request)
       entries = merge_restored(entries).sort_by { |entry| [-entry.priority, entry.id] }
+      mismatch = AttemptMismatch.new(@cloud, @request, @inventory, @source)
+      mixed = entries.select { |entry| mismatch.affects?(entry) }.each { |entry| entry.reason = AttemptMismatch::REASON }
       # Within a tier, large VMs are placed first, because small VMs fit into the capacity that remains.
       entries.sort_by { |entry| [-entry.priority, -entry.summary['memory'], entry.id] }.each { |entry| decide(entry) }
       Plan.new(source: @source, request: @request, vms: entries, lost_hosts: list_lost_hosts(entries), networks: @networks, inventory: @inventory,
-               warnings: @source.warnings + list_warnings)
+               warnings: [*(mismatch.describe if mixed.any?), *@source.warnings, *list_warnings], mixed: mixed.any?)
     end
 
     private

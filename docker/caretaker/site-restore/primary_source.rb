@@ -42,6 +42,8 @@ module SiteRestore
       @disk_ids[backup.image] unless @disk_ids[backup.image].to_a.empty?
     end
 
+    def attempt; end
+
     def find_summary(_id); end
 
     def find_newest_time(_id); end

@@ -30,7 +30,8 @@ module SiteRestore
     def run
       outcomes = @plan.vms.map { |entry| build_outcome(entry) }
       pending = outcomes.select { |outcome| outcome.entry.pending? }
-      notified = @request.site_lost? && @plan.source.notify_first_site
+      # The notice would keep the first site from repeating its failover.
+      notified = @request.site_lost? && !@plan.mixed && @plan.source.notify_first_site
       take_lost_hosts_offline if pending.any?
       # Closing a VM's queue signals that the VM was created or has failed.
       @created = pending.to_h { |outcome| [outcome.entry.id, Queue.new] }

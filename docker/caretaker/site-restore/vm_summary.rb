@@ -34,14 +34,15 @@ module SiteRestore
         list.any? { |given| given.match?(/\A\d+\z/) ? given.to_i == id : given == name }
       end
 
-      # Adds the VM's summary to the newest catalog entry of each VM, or a flag if the VM is terminated.
+      # Adds the VM's summary and the attempt of a planned failover to the newest catalog entry of each VM, or a flag if the VM is terminated.
       def attach(cloud, entries)
         names = cloud.list('datastore').to_h { |element| Xml.read_texts(element).then { |datastore| [datastore['ID'].to_i, datastore['NAME']] } }
         pool = cloud.document('vmpool.infoextended', Cloud::EVERYBODY, Cloud::ALL, Cloud::ALL, Cloud::ALL)
         vms = pool.element_children.to_h { |element| [element.first_element_child.text.to_i, element] }
-        recorded = FailoverRecord.read(cloud).vms
+        failover = FailoverRecord.read(cloud)
         entries.group_by { |entry| entry[:machine] }.each do |id, own|
-          own.max_by { |entry| entry[:time] }.update(vms.key?(id) ? { vm: build(vms[id], names, [], recorded) } : { terminated: true })
+          fields = vms.key?(id) ? { vm: build(vms[id], names, [], failover.vms), attempt: failover.attempt }.compact : { terminated: true }
+          own.max_by { |entry| entry[:time] }.update(fields)
         end
         entries
       end

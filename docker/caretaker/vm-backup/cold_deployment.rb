@@ -22,18 +22,24 @@ module VmBackup
 
     # Returns why a VM couldn't be deployed, by VM ID.
     def self.run(cloud, ids)
+      collect_failures(ids) { |id| new(cloud, id).run }
+    end
+
+    # Puts undeployed VMs on hold. Returns the failures by VM ID.
+    def self.hold(cloud, ids)
+      collect_failures(ids) { |id| new(cloud, id).hold }
+    end
+
+    def self.collect_failures(ids)
       failures = Command.parallel(ids, at_once: PARALLEL) do |id|
-        new(cloud, id).run
+        yield id
         nil
       rescue Problem => e
         e.is_a?(Cloud::Silence) ? raise : [id, e.message]
       end
       failures.compact.to_h
     end
-
-    def self.interrupted?(machine)
-      machine.text('TEMPLATE/OS/MACHINE').to_s.start_with?(MachineTemplate::NO_BOOT)
-    end
+    private_class_method :collect_failures
 
     def initialize(cloud, id)
       @cloud = cloud
@@ -42,20 +48,30 @@ module VmBackup
 
     def run
       machine = show
-      return unless WAITING_STATES.include?(machine.state) || ColdDeployment.interrupted?(machine)
+      return unless WAITING_STATES.include?(machine.state) || machine.boot_disabled?
 
       @earlier_error = machine.error
-      type = machine.text('TEMPLATE/OS/MACHINE').to_s.delete_prefix(MachineTemplate::NO_BOOT)
-      update_machine_type("#{MachineTemplate::NO_BOOT}#{type}")
-      failure = power_off || record_deploy_id
-      update_machine_type(type)
+      failure = prevent_boot(machine) { power_off || record_deploy_id }
       raise Problem, "it can't be deployed for its backup: #{failure}" if failure
 
       # The driver has unpacked the UEFI variables, and would overwrite them at every start.
       @cloud.update('vm', @id, 'ERROR' => '', **(machine.uefi? && machine.text('TEMPLATE/TPM').nil? ? { Restorer::STATE => '' } : {}))
     end
 
+    # The way to HOLD leads through PENDING, where the scheduler may take the VM.
+    def hold
+      machine = show
+      prevent_boot(machine) { %w[resume hold].each { |action| @cloud.call('vm.action', action, @id) } } if machine.state == MachineState::UNDEPLOYED
+    end
+
     private
+
+    # If the block raises, the VM stays marked.
+    def prevent_boot(machine)
+      type = machine.text('TEMPLATE/OS/MACHINE').to_s.delete_prefix(MachineTemplate::NO_BOOT)
+      update_machine_type("#{MachineTemplate::NO_BOOT}#{type}")
+      yield.tap { update_machine_type(type) }
+    end
 
     def show
       Machine.new(@cloud.show('vm', @id))

@@ -54,6 +54,11 @@ module VmBackup
       active? && text('LCM_STATE').to_i == ActiveState::RUNNING
     end
 
+    # True during a ColdDeployment, and after one was interrupted.
+    def boot_disabled?
+      text('TEMPLATE/OS/MACHINE').to_s.start_with?(MachineTemplate::NO_BOOT)
+    end
+
     # By any backup job, or by somebody's `onevm backup`.
     def backed_up?
       active? && ActiveState::BACKUPS.include?(text('LCM_STATE').to_i)
@@ -115,7 +120,11 @@ module VmBackup
       return reason_against if reason_against
       return "is locked by user #{text('LOCK/OWNER')}: unlock it with `onevm unlock #{id}`" if lock
 
-      # All others would wait while OpenNebula works on it.
+      size_obstacle
+    end
+
+    # All others would wait while OpenNebula works on it.
+    def size_obstacle
       "has more than #{Limits::ATTRIBUTES >> 20} MiB of attributes: shorten them with `onevm update #{id}`" if @element.text.bytesize > Limits::ATTRIBUTES
     end
 
@@ -131,6 +140,10 @@ module VmBackup
     def reason_against
       return "is #{state_name}" unless (active? || off?) && @element.at_xpath('HISTORY_RECORDS/HISTORY')
 
+      disk_obstacle
+    end
+
+    def disk_obstacle
       'has a disk of type FILESYSTEM' if @element.xpath('TEMPLATE/DISK/TYPE').any? { |type| type.text.casecmp?('FILESYSTEM') }
     end
 

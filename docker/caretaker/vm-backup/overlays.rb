@@ -12,22 +12,22 @@ module VmBackup
     KEPT, COVERED = %r{\A/[\w./-]+/unmerged-\d+\z}.freeze, /\Aa snapshot was taken/.freeze
     REPAIR = 'run the `prepareCommand` output on the host as root'.freeze
 
-    # Reasons why machines can't be backed up now, by their numbers. Those that are being backed up are left alone.
-    def self.merge(machines)
+    # Reasons why machines can't be backed up now, by their numbers. Those that are being backed up are left alone. A dry run merges nothing.
+    def self.merge(machines, dry_run: false)
       groups = machines.select { |machine| machine.running? || machine.off? }.group_by(&:host).reject { |host, _| host.nil? }
-      Command.parallel(groups.to_a) { |host, own| new(host, own).merge }.reduce({}, :merge)
+      Command.parallel(groups.to_a) { |host, own| new(host, own).merge(dry_run) }.reduce({}, :merge)
     end
 
     def initialize(host, machines)
       @host, @machines = host, machines
     end
 
-    def merge
+    def merge(dry_run)
       several = @machines.select(&:needs_merges?)
       answer = Check::Hypervisors.answer(@host, @machines.map(&:place), merges: several.any?)
       places = answer.folders.to_a.reject { |folder| folder.overlays.empty? }.map(&:place)
       on, off = @machines.select { |machine| places.include?(machine.place) }.partition(&:running?)
-      { **(answer.confined ? several.to_h { |machine| [machine.id, forbidden] } : {}), **off.to_h { |machine| [machine.id, waiting] }, **left(on) }
+      { **(answer.confined ? several.to_h { |machine| [machine.id, forbidden] } : {}), **off.to_h { |machine| [machine.id, waiting] }, **left(dry_run ? [] : on) }
     rescue Problem => e
       @machines.to_h { |machine| [machine.id, "its host #{@host} can't be queried for its disks: #{e.message}"] }
     end

@@ -1,5 +1,3 @@
-require_relative '../recovery/host'
-require_relative '../recovery/sightings'
 require_relative '../runtime/lock'
 require_relative '../site-restore/marker'
 require_relative 'ceph_snapshots'
@@ -10,8 +8,8 @@ require_relative 'job'
 require_relative 'old_backups'
 require_relative 'nvram'
 require_relative 'overlays'
+require_relative 'preconditions'
 require_relative 'quotas'
-require_relative 'room'
 require_relative 'watch'
 
 module VmBackup
@@ -102,14 +100,16 @@ module VmBackup
       @resting = reasons.keys.select(&:chain?)
       # A check locks machines whose disks aren't merged, and unlocks them when they are.
       Overlays.merge(reasons.keys.select(&:running?))
-      whole = safe(machines - reasons.keys).then { |safe| leave_out(safe, hidden(safe)) }
-      leave_out(whole, Room.reasons(whole, increments: @job.increments?)).tap { |ready| Nvram.note(@cloud, ready) }
+      allowed = machines - reasons.keys
+      leave_out(allowed, Preconditions.find_failures(@cloud, allowed, increments: @job.increments?)).tap { |ready| Nvram.note(@cloud, ready) }
     end
 
-    # Machines that nobody has left out.
-    def wanted
+    # Machines that nobody has left out, except those with these IDs.
+    def wanted(skipped = [])
       former = @job.listed
       deploy_restored(ForeignJobs.new(@cloud).release(Machine.living(@cloud))).reject do |machine|
+        next true if skipped.include?(machine.id)
+
         reason = machine.opted_out(marked_only: @plan.marked_only?, job: @job.id)
         # Somebody may have done that who shouldn't, and a machine without backups raises no alert then.
         puts "#{machine} is no longer backed up: #{reason}" if reason && former.include?(machine.id)
@@ -119,7 +119,7 @@ module VmBackup
 
     # A site restore leaves the VMs that were off on hold, where they would never get a backup at this site. Returns the VMs as they are afterwards.
     def deploy_restored(machines)
-      held = machines.select { |machine| ColdDeployment.interrupted?(machine) || held_by_restore?(machine) }.reject(&:lock)
+      held = machines.select { |machine| machine.boot_disabled? || held_by_restore?(machine) }.reject(&:lock)
       return machines if held.empty? || Reality.unknown(@cloud)
 
       puts "deploying #{held.size} restored VMs without booting them, because OpenNebula can't back up a VM on hold"
@@ -137,15 +137,6 @@ module VmBackup
     # Those whose disks are whole, and stay so.
     def safe(machines)
       leave_out(machines, Overlays.merge(machines))
-    end
-
-    # Reasons against machines that run, though OpenNebula takes them for off. Its driver writes into the disks of those, and deletes files.
-    def hidden(machines)
-      off = machines.select(&:off?)
-      return {} if off.empty?
-
-      seen = Recovery::Sightings.new(Recovery::Host.all(@cloud))
-      off.to_h { |machine| [machine.id, seen.obstacle(machine)] }.compact.transform_values { |reason| "it #{reason}" }
     end
 
     def leave_out(machines, reasons)
@@ -166,7 +157,11 @@ module VmBackup
 
       own = BackupImage.all(@cloud).select { |image| image.job == @job.id }.group_by(&:machine).slice(*machines.map(&:id))
       chains = own.values.map { |all| all.max_by(&:id) }
-      Job.reset(@job.reset_requested? || chains.any? { |chain| chain.size >= @plan.keep_last || chain.datastore != @datastore })
+      Job.reset(@job.reset_requested? || chains.any? { |chain| complete?(chain) || chain.datastore != @datastore })
+    end
+
+    def complete?(chain)
+      chain.size >= @plan.keep_last
     end
 
     # Failures in spite of a second try.

@@ -1,6 +1,7 @@
 require 'time'
 require_relative '../agreement/comparison'
-require_relative '../failover/last_round'
+require_relative '../failover/departure_round'
+require_relative '../failover/nightly_round'
 require_relative '../runtime/commands'
 require_relative '../runtime/lock'
 require_relative '../site-restore/vm_summary'
@@ -93,12 +94,14 @@ module VmBackup
       nil
     end
 
-    command 'run SINCE', 'for a Job, with the settings on stdin: backs up the VMs, unless a run has started since this Unix timestamp'
-    def run(since)
+    command 'run SINCE', 'for a Job, with the settings on stdin: backs up the VMs, unless a run has started since this Unix timestamp',
+            '--failover' => 'backs up only the VMs that a planned failover moves'
+    def run(since, failover: false)
       record = FailoverRecord.read(@cloud)
-      return puts "no VMs are backed up, because #{record.reason}" unless [nil, FailoverRecord::STOPPING].include?(record.state)
+      return puts "no VMs are backed up, because #{record.reason}" if record.state == FailoverRecord::HELD
 
-      tell(back_up(*prepare, Integer(since), record.state ? Failover::LastRound : Round).map { |pair| pair.join(': ') })
+      nightly = record.state ? Failover::NightlyRound : Round
+      tell(back_up(*prepare, Integer(since), failover ? Failover::DepartureRound : nightly).map { |pair| pair.join(': ') })
     end
 
     command 'trial SECONDS', 'for a Job, with the settings on stdin: runs a restore test'

@@ -37,12 +37,15 @@ class FailoverRecord
 
   # - state, since: one of the constants above, or nil, and the time at which that state began
   # - notice, dismissed: the second site's notice that it has taken over, and a notice that an administrator has overruled
-  # - volatile: the backup job's BACKUP_VOLATILE before the failover
-  %w[state since notice dismissed volatile].each { |name| define_method(name) { @fields[name] } }
+  # - mode, volatile: the backup job's MODE and BACKUP_VOLATILE before the failover changed them
+  %w[state since notice dismissed mode volatile].each { |name| define_method(name) { @fields[name] } }
 
-  # Returns a hash for each VM ID, with these keys:
-  # - running, lock, job: whether the VM was running, its lock level, and the user's backup job that it was in
-  # - backup: the time of its last backup
+  # Identifies one set of last backups. Returns nil until the VMs are locked, and for a record of an earlier release.
+  def attempt
+    @fields['attempt'] if state == STOPPED
+  end
+
+  # Returns an entry for each VM ID. caretaker/failover/entry.rb lists its keys.
   def vms
     @vms ||= @fields.fetch('vms', {}).transform_keys(&:to_i)
   end
@@ -50,6 +53,11 @@ class FailoverRecord
   # The IDs of the VMs that stay at this site.
   def excluded
     @fields.fetch('excluded', [])
+  end
+
+  # The IDs of the VMs that the failover is responsible for. The others get their usual backups and restarts.
+  def moving
+    state == CANCELING && !notice ? [] : vms.keys - excluded
   end
 
   # Returns why VMs must not start at this site, in words that follow "because", or nil.
@@ -62,6 +70,12 @@ class FailoverRecord
   def update(**changes)
     changes[:since] = Time.now.to_i if changes[:state] && changes[:state] != state
     replace(**@fields.transform_keys(&:to_sym), **changes)
+  end
+
+  # Replaces the entry of each of these VMs with the block's result. Nil removes it.
+  def update_vms(machines)
+    entries = vms.merge(machines.to_h { |machine| [machine.id, yield(vms.fetch(machine.id, {}), machine)] }).compact
+    update(vms: entries) unless entries == vms
   end
 
   def replace(**fields)

@@ -143,13 +143,13 @@ describe("disaster recovery's round trip, with the manual's commands", function 
     await runbook.run(manual.removeFirstSite);
   });
 
-  it("cancels a planned failover that was killed", async () => {
+  it("cancels a planned failover that was killed before the shutdown", async () => {
     const { second, runbook } = state;
     await writeMarkers(second, 4);
-    const command = second.start("failover", "--yes");
+    const command = second.start("failover", "--yes", "--accept=image:all");
     await waitForOutput(command, /Running Job one-vm-backup-/);
     await kill(command);
-    expect(await countDomains(second)).to.equal(0);
+    expect(await countDomains(second)).to.equal(2);
     await runbook.run(manual.cancel);
     await expectVms(second, { "db-0": 4, "web-0": 4 });
   });
@@ -159,7 +159,7 @@ describe("disaster recovery's round trip, with the manual's commands", function 
     first.project.configText += `  opennebula-kubernetes:restore: ${JSON.stringify(sites.buildRestoreArgs(store, "second"))}\n`;
     await runbook.run(manual.returnPassword);
     await writeMarkers(second, 5);
-    const command = second.start("failover", "--yes");
+    const command = second.start("failover", "--yes", "--accept=image:all");
     await waitForOutput(command, /shutting down/);
     await kill(command);
     await runbook.run(manual.failBack);

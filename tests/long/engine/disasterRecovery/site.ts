@@ -141,6 +141,11 @@ export class Site {
     await waitForJob(this.namespace, name);
   }
 
+  /** Deletes the namespace, and waits until it is gone. */
+  async removeNamespace(): Promise<void> {
+    await kubectl(["delete", "namespace", this.namespace, "--ignore-not-found"], { seconds: 310 });
+  }
+
   /** Deletes the hosts with their disks, the namespace with its volumes, and the project with its state. */
   async destroy(): Promise<void> {
     if (this.isDestroyed) return;

@@ -34,13 +34,16 @@ describe("failover", () => {
   beforeEach(() => {
     [events, failingJob] = [[], undefined];
     results = {
-      plan: [{ vms: [vm] }],
+      plan: [{ vms: [vm], leftBehind: [] }],
+      prepare: [{ needsCopy: false }],
       stop: [{ pending: [7] }],
       seal: [{ pending: [] }],
       verify: [{ failures: [] }],
     };
+    const containers = [{ env: [{ name: "OPENNEBULA_TASK", value: "run" }] }];
+    const spec = { jobTemplate: { spec: { template: { spec: { containers } } } } };
     for (const name of ["one-vm-backup", ...copies]) {
-      add("batch/v1", "CronJob", { name, uid: name });
+      add("batch/v1", "CronJob", { name, uid: name }, { spec });
     }
     for (const name of ["vm-backup-copy", "backup-copy"]) {
       const labels = { "app.kubernetes.io/instance": "one", "app.kubernetes.io/component": name };
@@ -85,6 +88,7 @@ describe("failover", () => {
     expect((await run({ yes: true })).code).to.equal(0);
     expect(events).to.deep.equal([
       "plan",
+      "prepare",
       "stop",
       "nightly",
       "one-vm-backup",
@@ -94,11 +98,41 @@ describe("failover", () => {
     ]);
   });
 
-  it("changes nothing in a dry run, with a blocked VM, or without confirmation", async () => {
+  const listTasks = () =>
+    JSON.stringify(cluster.objects.filter(({ kind }) => kind === "Job")).match(/"run[^"]*"/g);
+
+  it("runs every Job before the first VM stops, and stops none if a Job fails", async () => {
+    results["prepare"] = [{ needsCopy: true }];
+    failingJob = "one-backup-copy";
+    await expectRejection(run({ yes: true }), "FailoverFailed");
+    expect(events).to.deep.equal(["plan", "prepare", "one-vm-backup", ...copies]);
+    expect(listTasks()).to.deep.equal(['"run --failover"', '"run"', '"run"', '"run"']);
+  });
+
+  it("uses only the steps that an image of an earlier release has", async () => {
+    results["plan"] = [{ vms: [vm] }];
+    expect((await run({ yes: true })).code).to.equal(0);
+    expect(events).to.deep.equal(["plan", "stop", "one-vm-backup", "seal", ...copies, "verify"]);
+    expect(new Set(listTasks())).to.deep.equal(new Set(['"run"']));
+  });
+
+  it("reports the attempt, and an excluded VM that couldn't be started", async () => {
+    results["stop"] = [{ warnings: ["web (8): its host is down"] }];
+    results["seal"] = [{ attempt: "first" }];
+    expect((await run({ yes: true })).text).to.contain("web (8): its host is down");
+    expect(JSON.parse((await run({ yes: true, json: true })).text)).to.include({
+      ok: true,
+      attempt: "first",
+    });
+  });
+
+  it("changes nothing in a dry run, with a blocked VM or data that would stay behind, or without confirmation", async () => {
     expect((await run({ "dry-run": true })).code).to.equal(0);
     await expectRejection(run({}), "Canceled");
     await expectRejection(run({ json: true }), "ConfirmationRequired");
     results["plan"] = [{ vms: [{ ...vm, action: "blocked" }] }];
+    expect((await run({ yes: true })).code).to.equal(1);
+    results["plan"] = [{ vms: [vm], leftBehind: [{ name: "image:1", blocking: true }] }];
     expect((await run({ yes: true })).code).to.equal(1);
     expect(new Set(events)).to.deep.equal(new Set(["plan"]));
   });
@@ -120,7 +154,7 @@ describe("failover", () => {
   });
 
   it("fails if a guest doesn't shut down, or if a copy is incomplete", async () => {
-    for (const step of ["verify", "stop"]) {
+    for (const step of ["verify", "stop", "prepare"]) {
       results[step] = [{ failures: [step] }];
       const { code, text } = await run({ yes: true, json: true });
       expect(JSON.parse(text)).to.deep.include({ ok: false, failures: [step] });

@@ -1,0 +1,97 @@
+require_relative '../vm-backup/job'
+
+module Failover
+  # Changes backup jobs for a planned failover, and undoes that. A VM can be in only one job, and only the backups of ours are replicated.
+  class BackupJobs
+    # The job's attributes that a failover changes, by their names in the FailoverRecord.
+    SETTINGS = { mode: 'MODE', volatile: 'BACKUP_VOLATILE' }.freeze
+    # What a job writes into the BACKUP_CONFIG of its VMs, with oned's defaults.
+    DEFAULTS = { 'MODE' => 'FULL', 'BACKUP_VOLATILE' => 'NO', 'KEEP_LAST' => '0', 'FS_FREEZE' => 'NONE', 'INCREMENT_MODE' => 'CBT' }.freeze
+
+    def initialize(cloud, site)
+      @cloud = cloud
+      @site = site
+      @own = VmBackup::Job.new(cloud, site.job_id)
+      @lists = Hash.new { |lists, id| lists[id] = cloud.exists?('backupjob', id) ? VmBackup::Job.new(cloud, id).listed : [] }
+    end
+
+    # Returns the entry with the VM's job. A user's job is always the latest, because the failover only takes VMs out of those.
+    def record(entry, machine)
+      job = machine.job unless machine.job == -1
+      return entry if entry.key?('job') && [nil, @own.id].include?(job)
+
+      entry.except('config').merge('job' => job, **(job ? { 'position' => @lists[job].index(machine.id) } : { 'config' => read_config(machine) }))
+    end
+
+    # Returns true if only an increment will follow a shutdown. On Ceph and LVM, increments leave snapshots, so the operator chooses the mode.
+    def increments?
+      @site.all.none?(&:snapshots?) || (@site.record.mode || read_settings['MODE']) == 'INCREMENT'
+    end
+
+    # Takes the VMs out of users' jobs, and configures ours. A changed setting starts new chains, so this precedes the first backup.
+    def take(vms)
+      vms.group_by(&:job).except(nil, -1, @own.id).each { |id, own| update_list(id) { |ids| ids - own.map(&:id) } }
+      current = read_settings
+      wanted = current.merge('MODE' => increments? ? 'INCREMENT' : 'FULL')
+      wanted['BACKUP_VOLATILE'] = 'YES' if vms.any? { |vm| vm.summary['volatile'].any? }
+      return if wanted == current
+
+      @site.record.update(**SETTINGS.to_h { |key, name| [key, @site.record.public_send(key) || current[name]] })
+      change_settings(wanted)
+    end
+
+    def restore_settings
+      former = SETTINGS.to_h { |key, name| [name, @site.record.public_send(key)] }.compact
+      return if former.empty?
+
+      change_settings(former)
+      @site.record.update(mode: nil, volatile: nil)
+    end
+
+    # Puts the VMs back into their jobs.
+    def restore_lists(vms)
+      entries = @site.record.vms.slice(*vms.map(&:id)).select { |_, entry| entry.key?('job') }
+      update_list(@own.id) { |ids| ids - entries.reject { |_, entry| entry['job'] == @own.id }.keys }
+      entries.group_by { |_, entry| entry['job'] }.except(nil).each do |job, own|
+        places = own.map { |id, entry| [entry['position'] || Float::INFINITY, id] }.sort
+        update_list(job) { |ids| places.each { |place, id| ids.insert([place, ids.size].min, id) unless ids.include?(id) }.then { ids } }
+      end
+    end
+
+    def restore_config(machine)
+      former = @site.record.vms[machine.id]['config']
+      return if former.nil? || former == read_config(machine)
+
+      @cloud.call('vm.updateconf', machine.id, Cloud.template('BACKUP_CONFIG' => DEFAULTS.merge(former)), Cloud::APPEND)
+    end
+
+    private
+
+    # Omits the defaults, which keeps the record small.
+    def read_config(machine)
+      DEFAULTS.keys.to_h { |name| [name, machine.text("BACKUPS/BACKUP_CONFIG/#{name}")] }.reject { |name, value| [nil, DEFAULTS[name]].include?(value) }
+    end
+
+    def read_settings
+      job = @cloud.show('backupjob', @own.id)
+      SETTINGS.values.to_h { |name| [name, job.at_xpath("TEMPLATE/#{name}")&.text || DEFAULTS[name]] }
+    end
+
+    # Leaving the job ends a VM's chain. Before OpenNebula 7.4, an increment with other disks than its chain would fail.
+    def change_settings(settings)
+      return if settings <= read_settings
+
+      listed = @own.listed
+      @own.update('BACKUP_VMS' => '', **settings)
+      update_list(@own.id) { listed }
+    end
+
+    def update_list(id)
+      return unless @cloud.exists?('backupjob', id)
+
+      job = VmBackup::Job.new(@cloud, id)
+      ids = yield(job.listed)
+      job.update('BACKUP_VMS' => ids.join(',')) unless ids == job.listed
+    end
+  end
+end
