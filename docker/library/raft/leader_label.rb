@@ -34,7 +34,7 @@ module Raft
         # A commit needs a majority too, and proves it when the others are too busy to answer in time.
         @heard = now if @commit && status.commit > @commit
         # So do accepted heartbeats, which need no write. Without the label, no write arrives.
-        @heard = [@heard, *@followers.find_confirmation(status.term, @members.needed)].max
+        @heard = [@heard, *@followers.find_confirmation(status.term, @members.needed)].max unless find_successor(status)
         @heard = now if majority?(status)
       elsif status || now - @answered > 1
         @heard = -Float::INFINITY
@@ -65,11 +65,15 @@ module Raft
       return "its oned doesn't answer" if status.nil?
       return "its oned doesn't lead in term #{status.term}" unless status.leads?
 
-      later, = @others.find { |_, each| each&.leads? && each.term > status.term }
+      later = find_successor(status)
       return "#{@members.pod(later)} leads in a later term" if later
 
       silent = @members.others.reject { |ordinal| @others[ordinal] }.map { |ordinal| @members.pod(ordinal) }
       "no quorum has confirmed term #{status.term} for #{PATIENCE} s. No answer from: #{silent.join(', ')}"
+    end
+
+    def find_successor(status)
+      @others.find { |_, each| each&.leads? && each.term > status.term }&.first
     end
 
     def explain(reason)
@@ -84,7 +88,7 @@ module Raft
       @asked = now
       @others = @members.statuses
       answers = @others.values.compact
-      later = answers.any? { |each| each.leads? && each.term > status.term }
+      later = find_successor(status)
       @heard = -Float::INFINITY if later
       return false if later || answers.size < @members.needed
 

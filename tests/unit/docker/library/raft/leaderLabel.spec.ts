@@ -73,7 +73,7 @@ describe("The leader label", () => {
     ],
     [
       "is removed when another replica leads in a later term",
-      "elected; STATES[2] = Status.new(3, 6, 9, 9); at(1.5, 3, 5, 9, 9)",
+      "elected; FOLLOWERS.heartbeat = 1; STATES[2] = Status.new(3, 6, 9, 9); at(1.5, 3, 5, 9, 9); at(1.7, 3, 5, 9, 9)",
       `${labelMoved}\nasks\none-1 does not`,
     ],
     [
