@@ -102,6 +102,8 @@ describe("a planned failover that is blocked, canceled and repeated", function (
     expect(lastTypes.split(/\s+/)).to.deep.equal(["INCREMENT", "INCREMENT", "INCREMENT"]);
     second = await createSecondSite("planned-second", store, first);
     remains.add(() => second.destroy());
+    // A generated password would be lost with the first deployment.
+    await second.project.configureSecret("backup.password", "of-the-second-site");
     await second.run("up", "--yes");
   });
 
