@@ -10,7 +10,7 @@ import { formatCount, formatShortList } from "../../lib/util/format";
 import { formatJson, getObjects, getString, getStrings } from "../../lib/util/json";
 import { pollUntil, withHeartbeat } from "../../lib/util/timeouts";
 import { buildNfsVolume } from "./datastores";
-import { copyDatastores } from "./images";
+import { copyDatastores, seedDatastores } from "./images";
 import { parseInventory, parseState } from "./inventory";
 import { type Plan, planMigration } from "./plan";
 import { call, type Program, sanitize } from "./program";
@@ -106,12 +106,11 @@ async function transfer(
     await call(primary, "mark", id, record.id);
     await call(destination.restore, "claim", id, record.id);
   }
+  const listCopied = async (): Promise<string[]> =>
+    parseState(await call(primary, "state")).datastores.filter((id) => !shared.includes(id));
   const copyImages = async (state: "running" | "stopped"): Promise<void> => {
-    const ids = parseState(await call(primary, "state")).datastores.filter(
-      (id) => !shared.includes(id),
-    );
     await copyDatastores(
-      ids,
+      await listCopied(),
       (id) => [
         [primary, "serve", id],
         [destination.restore, "pull", id, state],
@@ -121,6 +120,7 @@ async function transfer(
   };
   if (!isStopping) {
     log("Copying the images while the source runs.");
+    await seedDatastores(await listCopied(), primary, destination.restore, log);
     await copyImages("running");
     // A long copy leaves much to catch up on, and time for the configuration to change.
     await copyImages("running");

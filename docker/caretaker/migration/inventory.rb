@@ -49,6 +49,10 @@ module Migration
         text[/\A<!\[CDATA\[(.*)\]\]>\z/m, 1] || text.gsub('&lt;', '<').gsub('&gt;', '>').gsub('&amp;', '&')
       end
 
+      def find_key
+        KEYS.find { |key| !Server.query('ssh-keygen', '-y', '-P', '', '-f', key).empty? }
+      end
+
       private
 
       # A maintenance release, such as 6.10.0.1, has a fourth number.
@@ -58,10 +62,6 @@ module Migration
 
       def read_fields(body, names)
         names.transform_values { |name| read_field(body, name) }
-      end
-
-      def find_key
-        KEYS.find { |key| !Server.query('ssh-keygen', '-y', '-P', '', '-f', key).empty? }
       end
 
       def describe_login

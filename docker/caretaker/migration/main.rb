@@ -30,6 +30,7 @@ module Migration
         when 'state' then Inventory.describe_state.merge(isRunning: is_running, loaded: Transfer.read_loaded)
         when 'send' then Transfer.send_backup
         when 'serve' then Transfer.serve_datastore(args.first, args.last == 'writable')
+        when 'offer' then Transfer.describe_access(args)
         when 'mark' then Transfer.mark_datastore(*args)
         when 'receive' then Transfer.receive_backup(*args)
         when 'drivers' then { failures: Hosts.restore_drivers }

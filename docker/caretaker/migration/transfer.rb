@@ -40,6 +40,13 @@ module Migration
         end
       end
 
+      # Returns what the new pod needs to read these datastores over SSH. It gets the same key with the backup.
+      def describe_access(ids)
+        paths = ids.reject { |id| system_datastore?(id) }.map { |id| [id, File.realpath(Server.find_datastore_directory(id))] }.to_h
+        { addresses: Socket.ip_address_list.select { |address| address.ipv4? && !address.ipv4_loopback? }.map(&:ip_address), paths: paths,
+          hostKeys: Dir.glob('/etc/ssh/ssh_host_*_key.pub').map { |file| File.read(file).split.first(2).join(' ') }, key: File.read(Inventory.find_key) }
+      end
+
       # Creates a file that proves to the new front-end that its volume is this directory.
       def mark_datastore(id, name)
         FileUtils.touch("#{Server.find_datastore_directory(id)}/.#{File.basename(name)}")

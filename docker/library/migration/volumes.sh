@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Works on the volumes of a front-end that waits in an init container.
 
-load database/connection migration/hold storage/datastore-volumes storage/datastores
+load database/connection identity/credentials migration/hold storage/datastore-volumes storage/datastores
 
 require_waiting() {
   [[ -e $WAITING ]] || stop "the front-end isn't waiting for a migration. Run the command again."
@@ -12,10 +12,38 @@ find_datastore() {
   if [[ -d $DATASTORE_VOLUMES/$1 ]]; then echo "$DATASTORE_VOLUMES/$1"; else echo "$(find_datastores_directory "$VOLUME/home")/$1"; fi
 }
 
+readonly RSYNC_OPTIONS=(-rlptHS --partial-dir=.partial --exclude=/lost+found --info=progress2 --no-inc-recursive)
+# The copy of a command that was killed may still run, and must not overwrite a later one.
+readonly COPY_LOCK=/tmp/migration-copy
+
 # copy_datastore FROM TO [OPTION...]: the other end is an rsync daemon on stdin and stdout
 copy_datastore() {
   exec 3<&0 4>&1 >&2 </dev/null
-  rsync -rlptHS --partial-dir=.partial --exclude=/lost+found --info=progress2 --no-inc-recursive -e "ruby --disable=gems $LIBRARY/migration/channel.rb" "${@:3}" "$1/" "$2/"
+  flock --shared "$COPY_LOCK" rsync "${RSYNC_OPTIONS[@]}" -e "ruby --disable=gems $LIBRARY/migration/channel.rb" "${@:3}" "$1/" "$2/"
+}
+
+# seed_datastores: copies what it can straight from the source, whose addresses, keys and directories are one line of JSON on stdin
+seed_datastores() {
+  local access=$TMPDIR/access ssh address found='' id directory path
+  head -n 1 | write_secret "$access"
+  jq -r .key "$access" | write_secret "$TMPDIR/key"
+  jq -r '.hostKeys[] | select(test("\\A[\\w@.-]+ [\\w+/=]+\\z")) | "source " + .' "$access" >"$TMPDIR/known_hosts"
+  [[ -s $TMPDIR/known_hosts ]] || stop "the source has no SSH server."
+  ssh=(ssh -F /dev/null -i "$TMPDIR/key" -l oneadmin -o BatchMode=yes -o ConnectTimeout=3 -o ServerAliveInterval=15 -o HostKeyAlias=source
+    -o StrictHostKeyChecking=yes -o "UserKnownHostsFile=$TMPDIR/known_hosts" -c ^aes128-gcm@openssh.com)
+  for address in $(jq -r '.addresses[:8][] | select(test("\\A[0-9.]+\\z"))' "$access"); do
+    ! "${ssh[@]}" -n "$address" true || { found=$address && break; }
+  done
+  [[ -n $found ]] || stop "oneadmin can't log in to port 22 of the source."
+  for id in $(jq -r '.paths | keys[] | select(test("\\A[0-9]+\\z"))' "$access"); do
+    [[ ! -d $DATASTORE_VOLUMES/$id ]] || continue
+    directory=$(find_datastore "$id")
+    path=$(jq -r --arg id "$id" '.paths[$id]' "$access")
+    mkdir -p "$directory"
+    # 24 is for files that the running source has deleted meanwhile.
+    flock "$COPY_LOCK" rsync "${RSYNC_OPTIONS[@]}" --protect-args -e "${ssh[*]}" "$found:/${path#/}/" "$directory/" >&2 </dev/null || (($? == 24)) ||
+      stop "failed to copy datastore $id, for the reason above."
+  done
 }
 
 pull_datastore() {
@@ -26,7 +54,8 @@ pull_datastore() {
   copy_datastore source::datastore "$directory" --delete || code=$?
   # A running source deletes files meanwhile.
   [[ $code == 0 || ($code == 24 && $2 == running) ]] || stop "failed to copy datastore $1, for the reason above."
-  [[ $2 == running ]] || sync -f "$directory"
+  # After each pass, so that the downtime includes only the last one.
+  sync -f "$directory"
 }
 
 # push_datastore ID: deletes nothing, because the old server may be a host with disks in that directory

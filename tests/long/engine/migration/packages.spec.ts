@@ -170,12 +170,13 @@ describe("Migrating a package installation with SQLite", function () {
     expect(await readQemuPid()).to.equal(qemu);
   });
 
-  it("moves again", async () => {
+  it("moves again, also if the pod can't log in to the source", async () => {
     await migration.succeed("inspect", source.location);
+    await source.run("mv ~/.ssh/authorized_keys ~/.ssh/authorized_keys.off");
     await migration.expectNoLostWrite(source.address, migration.address, async () => {
-      expect(await migration.succeed("cutover", "--yes")).to.contain(
-        "Verified: 2 image files, 1 host, 3 VMs",
-      );
+      expect(await migration.succeed("cutover", "--yes"))
+        .to.contain("pass through this workstation")
+        .and.contain("Verified: 2 image files, 1 host, 3 VMs");
     });
     expect(await readQemuPid()).to.equal(qemu);
   });

@@ -79,9 +79,9 @@ describe("Migrating OpenNebula 6.10 with an upgrade", function () {
 
   it("cuts over without a lost write or a restart of the VM", async () => {
     await migration.expectNoLostWrite(source.address, migration.address, async () => {
-      expect(await migration.succeed("cutover", "--yes")).to.contain(
-        "Verified: 1 image file, 1 host, 1 VM",
-      );
+      expect(await migration.succeed("cutover", "--yes"))
+        .to.contain("Verified: 1 image file, 1 host, 1 VM")
+        .and.not.contain("pass through this workstation");
     });
     expect(await readQemuPid()).to.equal(qemu);
     expect(await source.succeeds("pgrep -x 'oned|mm_sched'")).to.equal(false);
