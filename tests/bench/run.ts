@@ -24,6 +24,7 @@ const benchmarks = [
   "copies",
   "check",
   "siteRestore",
+  "plannedFailover",
   "supportBundle",
   "commands",
 ] as const;
