@@ -104,7 +104,7 @@ module VmBackup
       leave_out(allowed, Preconditions.find_failures(@cloud, allowed, increments: @job.increments?)).tap { |ready| Nvram.note(@cloud, ready) }
     end
 
-    # Machines that nobody has left out, except those with these IDs.
+    # The VMs that haven't opted out, except those with these IDs.
     def wanted(skipped = [])
       former = @job.listed
       deploy_restored(ForeignJobs.new(@cloud).release(Machine.living(@cloud))).reject do |machine|

@@ -24,18 +24,20 @@ copy_datastore() {
 
 # seed_datastores: copies what it can straight from the source, whose addresses, keys and directories are one line of JSON on stdin
 seed_datastores() {
-  local access=$TMPDIR/access ssh address found='' id directory path
+  local access=$TMPDIR/access ssh addresses address found='' offered id directory path
   head -n 1 | write_secret "$access"
   jq -r .key "$access" | write_secret "$TMPDIR/key"
   jq -r '.hostKeys[] | select(test("\\A[\\w@.-]+ [\\w+/=]+\\z")) | "source " + .' "$access" >"$TMPDIR/known_hosts"
   [[ -s $TMPDIR/known_hosts ]] || stop "the source has no SSH server."
   ssh=(ssh -F /dev/null -i "$TMPDIR/key" -l oneadmin -o BatchMode=yes -o ConnectTimeout=3 -o ServerAliveInterval=15 -o HostKeyAlias=source
     -o StrictHostKeyChecking=yes -o "UserKnownHostsFile=$TMPDIR/known_hosts" -c ^aes128-gcm@openssh.com)
-  for address in $(jq -r '.addresses[:8][] | select(test("\\A[0-9.]+\\z"))' "$access"); do
+  addresses=$(jq -r '.addresses[:8][] | select(test("\\A[0-9.]+\\z"))' "$access")
+  for address in $addresses; do
     ! "${ssh[@]}" -n "$address" true || { found=$address && break; }
   done
   [[ -n $found ]] || stop "oneadmin can't log in to port 22 of the source."
-  for id in $(jq -r '.paths | keys[] | select(test("\\A[0-9]+\\z"))' "$access"); do
+  offered=$(jq -r '.paths | keys[] | select(test("\\A[0-9]+\\z"))' "$access")
+  for id in $offered; do
     [[ ! -d $DATASTORE_VOLUMES/$id ]] || continue
     directory=$(find_datastore "$id")
     path=$(jq -r --arg id "$id" '.paths[$id]' "$access")
