@@ -5,7 +5,10 @@ load database/live runtime/waiting
 
 # correct_drivers REMOTES HOME
 correct_drivers() {
-  [[ ! -e $1/auth/ldap/authenticate ]] || install -m 0750 "$LIBRARY/login/ldap.rb" "$1/auth/ldap/authenticate"
+  local driver
+  for driver in ldap saml; do
+    [[ ! -e $1/auth/$driver/authenticate ]] || install -m 0750 "$LIBRARY/login/$driver.rb" "$1/auth/$driver/authenticate"
+  done
   # The SAML driver renews this list of groups when it is five minutes old. A new list counts as fresh even if it is
   # empty, so it gets an old date.
   touch -d @0 "$2/saml_groups_1.yaml"
