@@ -2,6 +2,5 @@ module one-in-go
 
 go 1.24
 
-// `pulumi package add ../..` adds the component's SDK, which it makes in sdks/. From a folder, the path to import begins with
-// example.com/pulumi-opennebula-kubernetes.
+// `pulumi package add ../..` generates the component's SDK in sdks/, and adds it here.
 require github.com/pulumi/pulumi/sdk/v3 v3.248.0

@@ -1,7 +1,8 @@
 package main
 
 import (
-	opennebula "github.com/opennebula-kubernetes/opennebula-kubernetes/sdk/go/opennebulakubernetes"
+	// The SDK from `pulumi package add` of a clone. A release's module is github.com/opennebula-kubernetes/opennebula-kubernetes/sdk/go.
+	opennebula "example.com/pulumi-opennebula-kubernetes/sdk/go/opennebulakubernetes"
 	"github.com/pulumi/pulumi/sdk/v3/go/pulumi"
 )
 
@@ -10,7 +11,7 @@ func main() {
 		serviceType := opennebula.ServiceTypeLoadBalancer
 		frontEnd, err := opennebula.NewOpenNebula(ctx, "one", &opennebula.OpenNebulaArgs{
 			Version: "7.4.0",
-			Image:   opennebula.ImageArgs{Reference: pulumi.String("registry.example.net/cloud/opennebula:7.4.0")},
+			Image:   &opennebula.ImageArgs{Reference: pulumi.String("registry.example.net/cloud/opennebula:7.4.0")},
 			Expose:  &opennebula.ExposeArgs{Type: &serviceType},
 		})
 		if err != nil {

@@ -17,7 +17,7 @@ interface Language {
   readonly prepare: readonly (readonly string[])[];
 }
 
-const sdk = "github.com/opennebula-kubernetes/opennebula-kubernetes/sdk/go";
+const sdk = "example.com/pulumi-opennebula-kubernetes/sdk/go";
 const pip = ["-m", "pip", "install", "--quiet", "--requirement", "requirements.txt"];
 
 const languages: Readonly<Record<string, Language>> = {
