@@ -7,6 +7,12 @@ load identity/credentials runtime/replicas storage/lock storage/reserve
 readonly PRISTINE=/usr/share/opennebula-kubernetes
 readonly VOLUME=/data
 
+# require_oneadmin: files that another user creates would keep the next start from using the volume
+require_oneadmin() {
+  ((EUID == 9869)) ||
+    stop "the pod runs as UID $EUID, but OpenNebula needs oneadmin's UID 9869, as on the hosts. Exempt the namespace from the policy that assigns UIDs. On OpenShift, grant the SCC nonroot-v2."
+}
+
 # make_home: sshd and ssh refuse keys if a folder above them has another owner or is writable for others
 make_home() {
   mkdir -p "$VOLUME/home" "$VOLUME/log" 2>/dev/null ||

@@ -100,9 +100,10 @@ export class Pod {
     return (await docker(["inspect", "-f", format, this.name])).trim();
   }
 
-  /** Runs an entrypoint command until it exits. */
-  run(command: string, environment: Environment = {}): Promise<CommandResult> {
-    return tryDocker(["run", "--rm", ...this.options(command, environment), this.image, command]);
+  /** Runs an entrypoint command until it exits. `flags` override the pod's options of `docker run`. */
+  run(command: string, environment: Environment = {}, ...flags: string[]): Promise<CommandResult> {
+    const options = [...this.options(command, environment), ...flags];
+    return tryDocker(["run", "--rm", ...options, this.image, command]);
   }
 
   /** Runs an entrypoint command and returns its output. Throws unless it exits with `expectedCode`. */

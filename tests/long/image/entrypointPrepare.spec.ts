@@ -85,3 +85,16 @@ describe("entrypoint command prepare", () => {
     expect(await pod.asRoot(checksumAllFiles)).to.equal(first);
   });
 });
+
+describe("entrypoint command prepare under an arbitrary UID", () => {
+  const pod = usePod();
+
+  it("names the required UID, and leaves the volume usable", async () => {
+    const user = ["--user", "1000650000:0", "--group-add", "9869"];
+    const { code, stderr } = await pod.run("prepare", {}, ...user);
+    expect(code).to.equal(1);
+    expect(stderr).to.contain("UID 1000650000").and.contain("9869");
+    expect(await pod.asRoot("find /pod/data -uid 1000650000")).to.equal("");
+    await pod.complete("prepare");
+  });
+});
