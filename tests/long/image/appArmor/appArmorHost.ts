@@ -56,12 +56,17 @@ export class AppArmorHost {
   }
 
   /** Runs the product's host setup script, and returns its output. */
-  async runSetupScript(publicKey: string): Promise<string> {
+  async runSetupScript(publicKey: string, { lease = false } = {}): Promise<string> {
     const secrets = { ssh: { valid: [publicKey] }, host: { valid: [] } };
-    const options = { ...this.packages, timeoutSeconds: 600 };
+    const options = { ...this.packages, timeoutSeconds: 600, lease };
     const network = { hostname: "one.example.net" };
     const script = buildHostSetupScript(options, network as never, secrets as never);
     return this.run(`sh -s <<'SETUP_SCRIPT'\n${await resolveOutput(script)}\nSETUP_SCRIPT`);
+  }
+
+  /** Returns true once the host has been reset, which ends QEMU. */
+  async hasStopped(): Promise<boolean> {
+    return (await this.qemu.state("Running")) !== "true";
   }
 
   private tryRun(script: string, user: string): Promise<CommandResult> {
@@ -71,7 +76,7 @@ export class AppArmorHost {
   }
 
   private async isUp(): Promise<boolean> {
-    if ((await this.qemu.state("Running")) !== "true") {
+    if (await this.hasStopped()) {
       throw new Error(`QEMU exited:\n${await this.qemu.log()}`);
     }
     const { stdout } = await this.qemu.run("ssh-keyscan", "-T", "20", "-t", "ed25519", hostAddress);
