@@ -1,4 +1,12 @@
-import { cpSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { delimiter, join } from "node:path";
 import * as automation from "@pulumi/pulumi/automation";
 import { packageRoot } from "../../../components/util";
@@ -174,6 +182,8 @@ function copySources(checkout: string, directory: string): void {
   for (const path of sources) {
     const target = join(directory, path);
     rmSync(target, { recursive: true, force: true });
+    // An early release lacks some of the files.
+    if (!existsSync(join(checkout, path))) continue;
     cpSync(join(checkout, path), target, { recursive: true, preserveTimestamps: true });
   }
   rmSync(join(directory, "node_modules"), { force: true });

@@ -5,6 +5,9 @@ import { createTempDir } from "../util/tempDir";
 /** The commit of the previous release. Upgrade tests start from it, and benchmarks compare with it. */
 export const previousRelease = "7ddab446";
 
+/** The oldest release whose Pulumi state, data volume and backups every later release must open. */
+export const oldestRelease = "76ec1bd1";
+
 /** The last release that authenticates no monitoring, and encrypts neither replication nor database connections. */
 export const releaseWithoutTls = "efa39d4c";
 

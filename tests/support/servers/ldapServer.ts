@@ -7,14 +7,14 @@ import { ServerProcesses } from "./serverProcesses";
 
 const base = "dc=example,dc=net";
 
-const entries = `dn: ${base}
+const root = `dn: ${base}
 objectClass: dcObject
 objectClass: organization
 o: example
 dc: example
 `;
 
-/** OpenLDAP on the loopback interface, with a certificate for localhost. */
+/** OpenLDAP with a certificate for localhost and its address, by default on the loopback interface. */
 export class LdapServer {
   readonly base = base;
   readonly user = `cn=admin,${base}`;
@@ -24,14 +24,18 @@ export class LdapServer {
   port = 0;
   private readonly programs = new ServerProcesses();
 
-  constructor(private readonly directory: TempDir) {}
+  constructor(
+    private readonly directory: TempDir,
+    private readonly address = "127.0.0.1",
+  ) {}
 
-  async start(): Promise<void> {
-    const files = await new TestCa().issue(["localhost"]);
+  /** Starts the server with these entries in LDIF. */
+  async start(entries = ""): Promise<void> {
+    const files = await new TestCa().issue(["localhost", this.address]);
     const writeFile = (name: keyof typeof files): string => this.directory.write(name, files[name]);
     this.caFile = writeFile("ca.crt");
     const lines = [
-      "include /etc/ldap/schema/core.schema",
+      ...["core", "cosine"].map((name) => `include /etc/ldap/schema/${name}.schema`),
       ...["modulepath /usr/lib/ldap", "moduleload back_mdb"],
       ...[
         `TLSCertificateFile ${writeFile("tls.crt")}`,
@@ -41,10 +45,10 @@ export class LdapServer {
       ...[`rootdn "${this.user}"`, `rootpw ${this.password}`],
     ];
     const settings = ["-f", this.directory.write("slapd.conf", `${lines.join("\n")}\n`)];
-    execFileSync("slapadd", settings, { input: entries });
+    execFileSync("slapadd", settings, { input: `${root}\n${entries}` });
     this.port = Number((await findFreeLoopbackAddress()).split(":")[1]);
-    const args = ["-d", "0", ...settings, "-h", `ldaps://127.0.0.1:${this.port}`];
-    await this.programs.start("slapd", args, () => isPortOpen("127.0.0.1", this.port));
+    const args = ["-d", "0", ...settings, "-h", `ldaps://${this.address}:${this.port}`];
+    await this.programs.start("slapd", args, () => isPortOpen(this.address, this.port));
   }
 
   stop(): Promise<void> {

@@ -1,8 +1,8 @@
 import type { Page } from "playwright-core";
 import type { Browser } from "./browser";
 
-/** Logs in to Sunstone at a URL such as "https://one.example.net:2616", and returns the page with the dashboard. */
-export async function logIn(
+/** Opens Sunstone at a URL such as "https://one.example.net:2616", submits the login form, and returns the page. */
+export async function submitPassword(
   browser: Browser,
   origin: string,
   user: string,
@@ -12,6 +12,12 @@ export async function logIn(
   await page.fill("input[autocomplete=username]", user);
   await page.fill("input[autocomplete=current-password]", password);
   await page.click("[data-cy=login-button]");
+  return page;
+}
+
+/** Logs in to Sunstone, and returns the page with the dashboard. */
+export async function logIn(...args: Parameters<typeof submitPassword>): Promise<Page> {
+  const page = await submitPassword(...args);
   await page.waitForURL(/\/dashboard/);
   return page;
 }

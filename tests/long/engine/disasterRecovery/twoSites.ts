@@ -1,5 +1,6 @@
 import { replicaTestArgs } from "../../../support/cluster/replicaSettings";
 import { EngineProject } from "../../../support/engine/engineProject";
+import { Runbook } from "../../../support/engine/runbook";
 import { installNfsClient } from "../../../support/hosts/nfsClient";
 import { pushDatabaseImage } from "../../../support/image/auxiliaryImages";
 import { eventually } from "../../../support/image/docker";
@@ -10,7 +11,6 @@ import { readManualCommands } from "../../../support/util/manualCommands";
 import { sampleKeys } from "../../../support/util/sampleKeys";
 import { buildBackupArgs, importGuest } from "./createSites";
 import { LoggingObjectStore } from "./loggingObjectStore";
-import { Runbook } from "./runbook";
 import { Site } from "./site";
 import { listVms } from "./vms";
 

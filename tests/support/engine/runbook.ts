@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { buildEngineEnv } from "../../../support/engine/engineProject";
-import { kubectl } from "../../../support/kubernetes/kubectl";
-import { projectRoot } from "../../../support/projectFiles";
-import { type CommandResult, runCommand } from "../../../support/util/runCommand";
-import { createTempDir, TempDir } from "../../../support/util/tempDir";
+import { kubectl } from "../kubernetes/kubectl";
+import { projectRoot } from "../projectFiles";
+import { type CommandResult, runCommand } from "../util/runCommand";
+import { createTempDir, TempDir } from "../util/tempDir";
+import { buildEngineEnv } from "./engineProject";
 
 /** Answers every prompt with yes, and deploys the second site with plain Pulumi. */
 const npx = `#!/bin/bash
