@@ -15,18 +15,9 @@ operations/runbook.md:
   The stack is locked, but no update is running: *cluster
 security/security-model.md:
   VM confinement with AppArmor: *reads
-security/users.md:
-  Let a helpdesk restart VMs but not delete them: &packages it needs real OpenNebula packages
-  "Audit log: find who deleted a VM": *packages
-  "Audit log: find who deleted a VM, 2": *packages
-  Offboard a user: *packages
-  Offboard a user, 2: *packages
-  Offboard a user, 3: *packages
-  Create a read-only auditor: *packages
-  Create a read-only auditor, 2: *cluster
 hosts/shared-storage.md:
   "Shared storage: NFS, Ceph and LVM": &function it only defines a shell function
-  LVM on a SAN: *packages
+  LVM on a SAN: it needs a SAN
 backup/front-end.md:
   Front-end backup and point-in-time restore: *reads
   Configure scheduled backups to S3: &asks it needs a value from the user
@@ -83,7 +74,4 @@ backup/undo.md:
   Restore a deleted image file: &file it needs the user's own repository
   Restore a deleted image file, 2: *file
 operations/pulumi-state.md:
-  Use local state: *asks
-  Share state in a remote backend: *bucket
-  Share state in a remote backend, 2: *bucket
   Change the passphrase: *asks

@@ -1,0 +1,63 @@
+import { readFileSync, realpathSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { requireInitialized } from "../../../support/mocha/requireInitialized";
+import { projectRoot } from "../../../support/projectFiles";
+import { findInstalledCommand } from "../../../support/tools/toolbox";
+import { runForOutput } from "../../../support/util/runCommand";
+import { createTempDir, TempDir } from "../../../support/util/tempDir";
+
+/** The newest Node.js, as .ci/tools names it. */
+export const newestNode = "node@26";
+
+let clone: Promise<string> | undefined;
+
+/** Returns a PATH that starts with the newest Node.js and its npm. */
+export function prependNewestNode(path = process.env["PATH"] ?? ""): string {
+  const node = realpathSync(requireInitialized(findInstalledCommand(newestNode)));
+  return dirname(node) + delimiter + path;
+}
+
+/** Returns a built clone of the last commit, with the newest Pulumi SDK. All specs share it. */
+export function getClone(): Promise<string> {
+  clone ??= createClone();
+  return clone;
+}
+
+async function createClone(): Promise<string> {
+  const cwd = join(createTempDir(), "opennebula-kubernetes");
+  const options = { cwd, env: { ...process.env, PATH: prependNewestNode() }, seconds: 900 };
+  await runForOutput("git", ["clone", "--quiet", projectRoot, cwd]);
+  await runForOutput(
+    "npm",
+    ["install", "--no-audit", "--save-dev", "@pulumi/pulumi@latest"],
+    options,
+  );
+  await runForOutput("npm", ["run", "build"], options);
+  return cwd;
+}
+
+/**
+ * Creates a Pulumi home whose plugin cache has the providers on PATH, under the versions that a checkout requires. Pulumi
+ * downloads the others.
+ */
+export function createPulumiHome(checkout: string): string {
+  const home = new TempDir(createTempDir());
+  const versions = ["docker", "kubernetes", "random", "tls"].map((name) => {
+    const manifest = readFileSync(
+      join(checkout, "node_modules/@pulumi", name, "package.json"),
+      "utf8",
+    );
+    return [name, (JSON.parse(manifest) as { version: string }).version] as const;
+  });
+  for (const [name, version] of [...versions, ["terraform-provider", "1.0.0"]]) {
+    const command = `pulumi-resource-${name}`;
+    const installed = findInstalledCommand(command);
+    if (installed === undefined) continue;
+    home.write(
+      `plugins/resource-${name}-v${version}/${command}`,
+      `#!/bin/sh\nexec '${installed}' "$@"\n`,
+      0o755,
+    );
+  }
+  return home.path;
+}
