@@ -72,11 +72,11 @@ export interface Services {
   oneflow?: OptionalLoggingRole;
   /** OneGate, the API through which VMs query and report to OpenNebula. */
   onegate?: OptionalLoggingRole;
-  /** OneForm, which provisions host clusters with Terraform and Ansible. Requires OpenNebula 7.2 or later. */
+  /** OneForm, which provisions host clusters with Terraform and Ansible. Experimental. Requires OpenNebula 7.2 or later. */
   oneform?: AdditionalRole;
   /**
-   * OneKS, which runs Kubernetes clusters on VMs. Requires OpenNebula 7.4 or later, and `tproxy`, through which those
-   * VMs reach OpenNebula.
+   * OneKS, which runs Kubernetes clusters on VMs. Experimental. Requires OpenNebula 7.4 or later, and `tproxy`, through
+   * which those VMs reach OpenNebula.
    */
   oneks?: AdditionalRole;
   /** Proxy that terminates TLS for the other services. Runs only if `tls` is set. */

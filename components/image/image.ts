@@ -38,13 +38,13 @@ export interface ImageBuild {
   username?: pulumi.Input<string>;
   /** Registry password or token, stored as a secret. Requires `username`. */
   password?: pulumi.Input<string>;
-  /** Base image: Debian 12 or 13, or Ubuntu 24.04. Default: "debian:12-slim". */
+  /** Base image: Debian 12 or 13, or Ubuntu 24.04, which is experimental. Default: "debian:12-slim". */
   baseImage?: string;
   /** Base URL of OpenNebula's package repository or of a mirror. Default: `packageLogin.repository`, or the Community Edition's repository. */
   packageRepository?: string;
   /** URL of the package repository's signing key. Default: the official key. */
   packageKey?: string;
-  /** Target platform. OpenNebula's packages for "linux/arm64" are in beta. Default: "linux/amd64". */
+  /** Target platform. "linux/arm64" is experimental, and OpenNebula's packages for it are in beta. Default: "linux/amd64". */
   platform?: string;
   /** Network for the build's RUN steps (`docker build --network`), such as "host". Default: Docker's default. */
   network?: string;

@@ -25,7 +25,7 @@ export interface S3Bucket {
   secretAccessKey?: pulumi.Input<string>;
   /**
    * Name of a ServiceAccount in the front-end's namespace that has access to the bucket, instead of an access key. On
-   * Amazon EKS, use IAM roles for service accounts or Pod Identity. Not supported for `vmBackup`.
+   * Amazon EKS, use IAM roles for service accounts or Pod Identity. Experimental, and not supported for `vmBackup`.
    */
   existingServiceAccount?: pulumi.Input<string>;
   /** PEM certificate of the private CA that signed the S3 service's certificate. Default: the public CAs. */
