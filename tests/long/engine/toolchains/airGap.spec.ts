@@ -65,6 +65,8 @@ describe("A bundle on the newest Node.js and Pulumi SDK", function () {
     const { KUBECONFIG, DOCKER_HOST } = process.env;
     const env = {
       HOME: home.path,
+      // Pulumi ignores HOME, and would log the real user in to the test's backend.
+      PULUMI_HOME: home.resolve(".pulumi"),
       PATH: prependNewestNode("/usr/bin:/bin"),
       KUBECONFIG,
       DOCKER_HOST,
