@@ -14,7 +14,7 @@ o: example
 dc: example
 `;
 
-/** OpenLDAP with a certificate for localhost and its address, by default on the loopback interface. */
+/** OpenLDAP with a certificate for its host name or address, by default localhost. */
 export class LdapServer {
   readonly base = base;
   readonly user = `cn=admin,${base}`;
@@ -26,12 +26,12 @@ export class LdapServer {
 
   constructor(
     private readonly directory: TempDir,
-    private readonly address = "127.0.0.1",
+    private readonly host = "localhost",
   ) {}
 
   /** Starts the server with these entries in LDIF. */
   async start(entries = ""): Promise<void> {
-    const files = await new TestCa().issue(["localhost", this.address]);
+    const files = await new TestCa().issue([this.host]);
     const writeFile = (name: keyof typeof files): string => this.directory.write(name, files[name]);
     this.caFile = writeFile("ca.crt");
     const lines = [
@@ -47,8 +47,8 @@ export class LdapServer {
     const settings = ["-f", this.directory.write("slapd.conf", `${lines.join("\n")}\n`)];
     execFileSync("slapadd", settings, { input: `${root}\n${entries}` });
     this.port = Number((await findFreeLoopbackAddress()).split(":")[1]);
-    const args = ["-d", "0", ...settings, "-h", `ldaps://${this.address}:${this.port}`];
-    await this.programs.start("slapd", args, () => isPortOpen(this.address, this.port));
+    const args = ["-d", "0", ...settings, "-h", `ldaps://${this.host}:${this.port}`];
+    await this.programs.start("slapd", args, () => isPortOpen(this.host, this.port));
   }
 
   stop(): Promise<void> {
