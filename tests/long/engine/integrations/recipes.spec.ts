@@ -42,7 +42,11 @@ describe("The manual's task and ACL recipes", function () {
     const { project } = cloud;
     project.setInput("hypervisors", [{ ...server.toHypervisorArgs(), name: "kvm1" }]);
     project.setInput("services", coreServices);
-    project.setInput("settings", [...quickStart, ...slowProbes(170, "EXEC_VM", "MONITOR_VM")]);
+    project.setInput("settings", [
+      ...quickStart,
+      ...slowProbes(170, "EXEC_VM", "MONITOR_VM"),
+      { file: "/etc/one/oned.conf", action: "rm", path: "VM_RESTRICTED_ATTR", value: "BACKUP" },
+    ]);
     project.setInput("showback", { costs: { cpu: 3600, memory: 0.01, disk: 0.0001 } });
     await project.stack.up();
     shell = await Runbook.create(project.directory);
@@ -158,6 +162,13 @@ describe("The manual's task and ACL recipes", function () {
     );
     expect(await runAs("hedda", `onevm poweroff --hard ${id}`)).to.equal("");
     await waitForState("web1", "poff");
+  });
+
+  it("lets users set BACKUP once its restriction is removed, but still not RECOVERY", async () => {
+    const id = await read("onevm show web1", "ID");
+    const append = (line: string) => runAs("hedda", `echo ${line} | onevm update ${id} --append`);
+    expect(await append("BACKUP=NO")).to.equal("");
+    expect(await append("RECOVERY=NO")).to.contain("restricted attribute");
   });
 
   it("resizes a VM and its disk", async () => {
