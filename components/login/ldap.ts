@@ -23,7 +23,7 @@ export const LdapEncryption = {
 } as const;
 export type LdapEncryption = (typeof LdapEncryption)[keyof typeof LdapEncryption];
 
-/** An LDAP directory, such as OpenLDAP or, experimentally, Active Directory. Configures /etc/one/auth/ldap_auth.conf. */
+/** An LDAP directory, such as OpenLDAP or Active Directory. Configures /etc/one/auth/ldap_auth.conf. */
 export interface LdapDirectory {
   /**
    * DNS names or IP addresses of the directory's servers, which must hold the same data. The first server that responds

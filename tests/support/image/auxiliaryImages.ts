@@ -47,6 +47,16 @@ export async function pushDatabaseImage(): Promise<string> {
   return pushTestImage(await buildDatabaseImage());
 }
 
+/** Builds an Active Directory domain controller from Debian's Samba. */
+export function buildDomainControllerImage(): Promise<string> {
+  return buildOnce("domain-controller", "opennebula-test-domain-controller");
+}
+
+/** Builds the kernel and initramfs of a Linux guest with QEMU's guest agent. */
+export function buildAgentGuestImage(): Promise<string> {
+  return buildOnce("agent-guest", "opennebula-test-agent-guest");
+}
+
 /** Builds a front-end from OpenNebula's own packages, which must be configured. `version` defaults to the repository's. */
 export function buildSourceImage(version?: string): Promise<string> {
   const repository = requireInitialized(getConfiguredRepository());

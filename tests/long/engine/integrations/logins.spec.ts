@@ -16,6 +16,7 @@ import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { useTools } from "../../../support/mocha/tools";
 import { Browser } from "../../../support/servers/browser";
+import { startDomainController } from "../../../support/servers/domainController";
 import { IdentityProvider } from "../../../support/servers/identityProvider";
 import { LdapServer } from "../../../support/servers/ldapServer";
 import { logIn, submitPassword } from "../../../support/servers/sunstone";
@@ -40,6 +41,15 @@ const entries = [
   formatGroup("physics", "marie", "max"),
   formatGroup("leads", "marie"),
 ].join("\n");
+
+const domain = "DC=corp,DC=example,DC=net";
+const domainPassword = "Secret-of-the-domain";
+const domainSetUp = `for user in reader Anna nils dora olga; do samba-tool user create $user ${domainPassword}; done
+for group in cloud team biology; do samba-tool group add $group; done
+samba-tool group addmembers cloud Anna,dora,team
+samba-tool group addmembers team nils
+samba-tool group addmembers biology Anna
+samba-tool user disable dora`;
 
 // The tests share one deployment and run in order.
 describe("Logins", function () {
@@ -85,6 +95,23 @@ describe("Logins", function () {
       group: `cn=cloud,ou=groups,${base}`,
       adminGroup: `cn=leads,ou=groups,${base}`,
     };
+    const controller = await startDomainController(cleanup, domainSetUp);
+    const activeDirectory = {
+      hosts: [controller.address],
+      caCertificate: controller.caCertificate,
+      user: "reader@corp.example.net",
+      password: domainPassword,
+      base: domain,
+      userField: "sAMAccountName",
+      group: `CN=cloud,CN=Users,${domain}`,
+    };
+    // The default group shows which of the two entries has accepted a user.
+    const nested = {
+      ...activeDirectory,
+      encryption: "start_tls",
+      groupField: "member:1.2.840.113556.1.4.1941",
+      defaultGroup: 100,
+    };
     const { project } = cloud;
     project.setInput("expose", {
       type: "LoadBalancer",
@@ -92,13 +119,15 @@ describe("Logins", function () {
     });
     project.setInput("services", { ...coreServices, fireedge: {} });
     project.setInput("settings", quickStart);
-    project.setInput("login", { ldap: [ldap], saml, defaultAuth: "ldap" });
+    project.setInput("login", { ldap: [ldap, activeDirectory, nested], saml, defaultAuth: "ldap" });
     shell = await Runbook.create(project.directory);
     const secrets = readManualCommands("security/authentication.md", "LDAP and Active Directory")
       .replace("cn=reader", "cn=admin")
       .replace("--secret", `--secret <<<${directory.password}`);
     await shell.run(`cat >ca.crt <<<'${readFileSync(directory.caFile, "utf8")}'\n${secrets}`);
     await project.stack.up();
+    await one(`onegroup create nested && onegroup create biology
+      echo GROUP_DN=\\"CN=biology,CN=Users,${domain}\\" | onegroup update biology --append`);
     await shell.run(readManualCommands("security/authentication.md", "Map LDAP groups"));
     await one(
       "onegroup create chemistry && echo SAML_GROUP=chemistry | onegroup update chemistry --append",
@@ -171,6 +200,23 @@ describe("Logins", function () {
     expect(found).to.equal(sessionUser);
     return assertion;
   }
+
+  describe("with Active Directory as a further directory", () => {
+    it("creates a user in the group that `memberOf` maps to", async () => {
+      expect(await identify("Anna", domainPassword)).to.equal("anna in biology");
+    });
+
+    it("admits the member of a nested group, over StartTLS", async () => {
+      expect(await identify("nils", domainPassword)).to.equal("nils in nested");
+    });
+
+    it("rejects a wrong or empty password, a disabled user, and a user outside `group`", async () => {
+      expect(await identify("anna", "wrong")).to.equal("rejected");
+      expect(await identify("anna", "")).to.equal("rejected");
+      expect(await identify("dora", domainPassword)).to.equal("rejected");
+      expect(await identify("olga", domainPassword)).to.equal("rejected");
+    });
+  });
 
   describe("with LDAP, whose first server is down", () => {
     it("creates users in their mapped group or the default one, whatever case they type", async () => {
