@@ -1,5 +1,6 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
+import { buildEngineEnv, useInstalledEngine } from "../../../support/engine/engineProject";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { projectRoot } from "../../../support/projectFiles";
 import { findInstalledCommand } from "../../../support/tools/toolbox";
@@ -34,6 +35,18 @@ async function createClone(): Promise<string> {
   );
   await runForOutput("npm", ["run", "build"], options);
   return cwd;
+}
+
+/** Returns a function that runs commands in a project, with the newest Node.js and the clone's providers. */
+export async function createShell(cwd: string): Promise<(commands: string) => Promise<string>> {
+  useInstalledEngine();
+  const env = {
+    ...process.env,
+    ...buildEngineEnv(cwd),
+    PATH: prependNewestNode(),
+    PULUMI_HOME: createPulumiHome(await getClone()),
+  };
+  return (commands) => runForOutput("bash", ["-ec", commands], { cwd, env, seconds: 1100 });
 }
 
 /**

@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { callOned } from "../../../image/support/xmlRpc";
 import { coreServices, lowCpuServices, quickStart } from "../../../support/cluster/replicaSettings";
-import { buildEngineEnv, useInstalledEngine } from "../../../support/engine/engineProject";
 import { findInstallCommand } from "../../../support/engine/releaseRepository";
 import { getTestImage } from "../../../support/image/testImage";
 import { execInPod, removeNamespace } from "../../../support/kubernetes/kubectl";
@@ -12,7 +11,6 @@ import { useTools } from "../../../support/mocha/tools";
 import { serveGuestImage } from "../../../support/servers/guestImageServer";
 import { findInstalledCommand } from "../../../support/tools/toolbox";
 import { readManualCommands } from "../../../support/util/manualCommands";
-import { runForOutput } from "../../../support/util/runCommand";
 import { sampleKeys } from "../../../support/util/sampleKeys";
 import { createTempDir, TempDir } from "../../../support/util/tempDir";
 import type { KvmHost } from "../../cluster/faults/kvmHost";
@@ -21,7 +19,7 @@ import {
   createDatastoreDirectory,
   requireRealHosts,
 } from "../../cluster/faults/realCloud";
-import { createPulumiHome, getClone, newestNode, prependNewestNode } from "./clone";
+import { createShell, getClone, newestNode } from "./clone";
 
 const namespace = "provider";
 
@@ -31,24 +29,16 @@ describe("examples/cloud, with OpenNebula's Terraform provider", function () {
   useTools("git", "qemu-img", newestNode);
   const cleanup = new Cleanup();
   const project = new TempDir(createTempDir());
-  let env: NodeJS.ProcessEnv;
+  let type: (commands: string) => Promise<string>;
   let server: KvmHost;
 
-  const type = (commands: string) =>
-    runForOutput("bash", ["-ec", commands], { cwd: project.path, env, seconds: 1100 });
   const listDomains = () => server.exec("virsh", "-c", "qemu:///system", "list", "--name");
   const readProgram = () => readFileSync(project.resolve("index.ts"), "utf8");
 
   before(async function () {
     await requireRealHosts(this);
-    useInstalledEngine();
     const clone = await getClone();
-    env = {
-      ...process.env,
-      ...buildEngineEnv(project.path),
-      PATH: prependNewestNode(),
-      PULUMI_HOME: createPulumiHome(clone),
-    };
+    type = await createShell(project.path);
     symlinkSync(clone, project.resolve("opennebula-kubernetes"));
     project.write("Pulumi.yaml", "name: cloud\nruntime: nodejs\n");
     project.write("index.ts", readFileSync(join(clone, "examples/cloud/index.ts")));
