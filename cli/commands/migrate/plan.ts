@@ -255,11 +255,14 @@ function planFederation(
     );
     return undefined;
   }
-  const others = mode === "master" ? ", and MASTER_ONED of the other zones" : "";
+  const step =
+    mode === "master"
+      ? "set this zone's ENDPOINT with `onezone update`, and give the other zones the new address"
+      : "restart the master's oned, so that it uses this zone's new address";
   report.add(
     "blocking",
     "federation",
-    `moving a federation's ${mode} is experimental. After the cutover, check this zone's endpoint${others}.`,
+    `the source is a federation's ${mode}. Replication stops at the cutover, until you ${step}.`,
   );
   const master = getOnedValue(conf, "FEDERATION", "MASTER_ONED") ?? "";
   return mode === "master"

@@ -41,7 +41,10 @@ export class Guests {
     const isRunning = async (): Promise<boolean> => {
       const state = await this.read(id, "LCM_STATE");
       if (failedStates.includes(state)) {
-        throw new Error(`VM ${id} failed to start: ${await this.read(id, "USER_TEMPLATE/ERROR")}`);
+        // OpenNebula truncates the error.
+        const log = await this.run(`tail -n 20 /var/log/one/${id}.log`).catch(String);
+        const error = await this.read(id, "USER_TEMPLATE/ERROR");
+        throw new Error(`VM ${id} failed to start: ${error}\n${log}`);
       }
       return state === "3";
     };

@@ -180,4 +180,22 @@ describe("Migrating a package installation with SQLite", function () {
     });
     expect(await readQemuPid()).to.equal(qemu);
   });
+
+  it("goes to a new server with `back --to`, which takes over the host and its VMs", async () => {
+    const server = await SourceServer.boot(remains);
+    await server.start();
+    await migration.expectNoLostWrite(migration.address, server.address, () =>
+      migration.succeed("back", "--to", server.location, "--yes"),
+    );
+    expect(await source.succeeds("pgrep -x oned"), "the former source").to.equal(false);
+    await eventually(
+      "the host is monitored",
+      async () => (await server.run("onehost list --no-header -l STAT")) === "on",
+      240,
+      2000,
+    );
+    const guests = new Guests((script) => server.run(script));
+    expect(await guests.start(host, host.host.address)).to.equal(3);
+    expect(await readQemuPid()).to.equal(qemu);
+  });
 });
