@@ -1,6 +1,6 @@
 require_relative 'backup_cloud'
 
-# Mounting datastores with NFS_AUTO_ENABLE on all hosts. tests/long/cluster/storage/sharedStorage.spec.ts runs OpenNebula's real mount script.
+# Mounting datastores with NFS_AUTO_ENABLE on all hosts. tests/long/cluster/storage/nfs.spec.ts runs OpenNebula's real mount script.
 class NfsMountsTest < Minitest::Test
   include BackupCloud
 

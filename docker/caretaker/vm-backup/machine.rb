@@ -176,11 +176,11 @@ module VmBackup
       text('HISTORY_RECORDS/HISTORY[last()]/TM_MAD') == 'ceph'
     end
 
-    # Advice after a failed backup, if OpenNebula leaves something dangerous behind.
+    # Advice after a failed backup, if OpenNebula leaves something dangerous behind or truncates the likely cause.
     def advice
-      return unless lvm?
+      return 'its disks are on LVM, so read docs/hosts/shared-storage.md before you migrate it to another host' if lvm?
 
-      'its disks are on LVM, so read docs/hosts/shared-storage.md before you migrate it to another host'
+      "FS_FREEZE is AGENT, so check that it runs QEMU's guest agent" if running? && text('BACKUPS/BACKUP_CONFIG/FS_FREEZE').to_s.casecmp?('AGENT')
     end
 
     # True if it starts with UEFI.

@@ -95,7 +95,7 @@ export class StorageCloud {
   async importGuest(datastore: string): Promise<void> {
     const hasSize = async (): Promise<boolean> =>
       /<TOTAL_MB>[1-9]/.test(await this.frontEnd.run(`onedatastore show -x ${datastore}`));
-    await eventually(`${datastore} has reported its size`, hasSize, 600, 3000);
+    await eventually(`${datastore} has reported its size`, hasSize, 600, 1000);
     const guest = readFileSync(join(this.servers[0].host.root, "usr/share/guest"), "base64");
     await this.frontEnd.run(
       `base64 -d <<<${guest} >/var/tmp/guest && truncate -s 16M /var/tmp/guest
@@ -103,13 +103,16 @@ export class StorageCloud {
     );
     const isReady = async (): Promise<boolean> =>
       (await this.frontEnd.run(`oneimage show -x ${datastore}`)).includes("<STATE>1</STATE>");
-    await eventually("the image is ready", isReady, 300, 3000);
+    await eventually("the image is ready", isReady, 300, 1000);
   }
 
-  /** Starts a VM with an imported guest, a volatile disk and a context CD, and returns its ID. */
-  async startVm(storage: "ceph" | "nfs", server: KvmHost): Promise<number> {
-    const template = `CPU=0.1 MEMORY=64 DISK=[IMAGE=${storage}-images] DISK=[TYPE=fs,FORMAT=raw,SIZE=4,DEV_PREFIX=vd]
-      CONTEXT=[NETWORK=NO] OS=[ARCH=x86_64,MACHINE=pc,BOOT=disk0] FEATURES=[ACPI=yes,GUEST_AGENT=no]`;
+  /** Starts a VM and returns its ID. By default, it has the imported guest, a volatile disk and a context CD. */
+  async startVm(
+    storage: "ceph" | "nfs",
+    server: KvmHost,
+    template = `CPU=0.1 MEMORY=64 DISK=[IMAGE=${storage}-images] DISK=[TYPE=fs,FORMAT=raw,SIZE=4,DEV_PREFIX=vd]
+      CONTEXT=[NETWORK=NO] OS=[ARCH=x86_64,MACHINE=pc,BOOT=disk0] FEATURES=[ACPI=yes,GUEST_AGENT=no]`,
+  ): Promise<number> {
     const output = await this.frontEnd.run(`onevm create --hold <<<'${template}'`);
     const id = Number(/\d+/.exec(output)?.[0]);
     await this.frontEnd.run(`onevm deploy ${id} ${server.host.name} ${storage}-disks`);
@@ -128,6 +131,13 @@ export class StorageCloud {
     return runJob(this.frontEnd.namespace, "one-vm-backup", `backup-${Date.now()}`);
   }
 
+  /** Sets an option of OpenNebula's backup job, which the first backup has created. */
+  async configureBackupJob(option: string): Promise<void> {
+    await this.frontEnd.run(
+      `echo ${option} >/tmp/job && onebackupjob update vm-backup /tmp/job --append`,
+    );
+  }
+
   /** Restores a VM's newest backup as a new VM, and returns the new ID. */
   async restoreCopy(id: number): Promise<number> {
     const output = await this.runEntrypoint("vm-backup", "restore", String(id));
@@ -142,14 +152,20 @@ export class StorageCloud {
     }
     const areOn = async (): Promise<boolean> =>
       (await this.frontEnd.run("onehost list --csv --no-header -l STAT")) === "on\non";
-    await eventually("both hosts are monitored", areOn, 600, 3000);
+    await eventually("both hosts are monitored", areOn, 600, 1000);
+  }
+
+  /** Returns all hosts to service, and terminates all VMs. */
+  async reset(): Promise<void> {
+    await this.restoreHosts();
+    await this.vms.terminateAll();
   }
 
   /** Waits until the front-end has fenced a host and finished its failover. */
   async waitUntilOffline({ host }: KvmHost): Promise<void> {
     const isOffline = async (): Promise<boolean> =>
       (await this.frontEnd.run("onehost list --csv -l NAME,STAT")).includes(`${host.name},off`);
-    await eventually(`${host.name} is offline`, isOffline, 600, 3000);
+    await eventually(`${host.name} is offline`, isOffline, 600, 1000);
   }
 
   /** Waits until OpenNebula reports that a VM is running on a host. */
@@ -157,7 +173,7 @@ export class StorageCloud {
     const row = new RegExp(`^${id},runn,${host.name}$`, "m");
     const isRunning = async (): Promise<boolean> =>
       row.test(await this.frontEnd.run("onevm list --csv -l ID,STAT,HOST"));
-    await eventually(`VM ${id} is running on ${host.name}`, isRunning, 600, 3000);
+    await eventually(`VM ${id} is running on ${host.name}`, isRunning, 600, 1000);
   }
 }
 
