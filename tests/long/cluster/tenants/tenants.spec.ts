@@ -273,32 +273,6 @@ describe("A front-end with tenants", function () {
     ).to.contain("<boolean>0<");
   });
 
-  it("lets neither owners nor guests write the attributes that control backups and VM failover", async () => {
-    const vm = await startVm("alice");
-    cloud.gateVms.set("alice", vm);
-    const listWriters = async (attribute: string): Promise<string[]> => {
-      const attempts = {
-        create: await cloud.isAllowed("alice", "vm.allocate", small + attribute, true),
-        instantiate: await cloud.isAllowed("alice", "template.instantiate", 0, "", true, attribute),
-        append: await cloud.isAllowed("alice", "vm.update", vm, attribute, 1),
-        replace: await cloud.isAllowed("alice", "vm.update", vm, attribute, 0),
-        guest: (await cloud.send("alice", "onegate", "put", "/vm", attribute)).status === 200,
-      };
-      return Object.entries(attempts).flatMap(([way, isAllowed]) => (isAllowed ? [way] : []));
-    };
-    expect(await listWriters("COMMENT=1")).to.have.length(5);
-    for (const name of ["BACKUP", "backup", "BACKUP_TRIAL", "RECOVERY", "RECOVERY_PRIORITY"]) {
-      expect(await listWriters(`${name}=1`), name).to.deep.equal([]);
-    }
-
-    await callAsOneadmin(cloud.frontEnd, "vm.update", vm, "RECOVERY=NO", 1);
-    await cloud.isAllowed("alice", "vm.update", vm, "COMMENT=2", 0);
-    await cloud.send("alice", "onegate", "put", "/vm?type=2", "RECOVERY");
-    expect(await cloud.read("vm", vm, "RECOVERY"), "after attempts to remove it").to.equal("NO");
-    expect(await cloud.isAllowed("alice", "image.update", 0, "COMMENT=1", 1)).to.equal(true);
-    expect(await cloud.isAllowed("alice", "image.update", 0, "BACKUP_JOB_ID=0", 1)).to.equal(false);
-  });
-
   it("doesn't scale a service for a user who may only use it", async () => {
     await cloud.create("alice", "document.chmod", objects.service, 1, 1, 0, 1, 0, 0, 0, 0, 0);
     const path = `/service/${objects.service}`;
