@@ -55,8 +55,8 @@ function loadSuite(level: Level, root: string, { long, shard }: TestOptions): Su
     .filter((file) => specs.includes(file));
   return {
     ...level,
-    // Two long suites would overload a small cluster.
-    jobs: long && level.resource === "cluster" ? 1 : level.jobs,
+    // Most long specs need all of a small cluster.
+    jobs: long && level.resource === "cluster" ? (shard?.jobs ?? 1) : level.jobs,
     specs: [...new Set([...slow, ...specs])].map((file) => join(directory, file)),
     access: long ? "long" : level.resource === undefined ? "local" : "integration",
   };

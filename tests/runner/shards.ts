@@ -6,6 +6,8 @@ export interface Shard {
   readonly specs: readonly string[];
   /** Whether the specs inject faults that only the stub packages can simulate. */
   readonly stubs?: boolean;
+  /** Number of specs that share the cluster at a time, for specs that mostly wait and measure no time. Default: 1. */
+  readonly jobs?: number;
 }
 
 /** The shards by name. The long workflow reads the same file. */

@@ -99,16 +99,17 @@ describe("A front-end with other `expose` settings", () => {
 
   it("receives monitoring at a node port equal to `monitorPort`", async () => {
     const node = getFirstNodeAddress();
+    // Kubernetes allocates the lowest node ports last, so the Services of other specs don't have these.
     await frontEnd.update({
-      monitorPort: 31124,
+      monitorPort: 30024,
       monitorAddress: node,
       hostname: address,
-      expose: { type: "NodePort", nodePorts: { ssh: 31022 } },
+      expose: { type: "NodePort", nodePorts: { ssh: 30022 } },
       tproxy: { enabled: false },
     });
-    await expectMonitoring(node, 31124);
-    expect(await host.listUnreachablePorts(node, [31022])).to.deep.equal([]);
-    expect(await frontEnd.run("grep -w PORT /etc/one/monitord.conf")).to.match(/PORT *= *31124/);
+    await expectMonitoring(node, 30024);
+    expect(await host.listUnreachablePorts(node, [30022])).to.deep.equal([]);
+    expect(await frontEnd.run("grep -w PORT /etc/one/monitord.conf")).to.match(/PORT *= *30024/);
   });
 
   it("is reachable by hostname from hosts and from itself", async () => {

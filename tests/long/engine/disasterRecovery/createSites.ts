@@ -98,9 +98,10 @@ export async function backUpSite(site: Site, generation: number): Promise<void> 
   const isChecked = async () => !/RESTORED_BACKUP="\d/.test(await site.exec("onecluster show 0"));
   await eventually("the database has been checked against the hosts", isChecked, 600, 5000);
   await writeMarkers(site, generation);
-  for (const job of ["vm-backup", "backup", "vm-backup-copy", "backup-copy"]) {
-    await site.runJob(job, `${job}-${generation}`);
-  }
+  const run = (job: string) => site.runJob(job, `${job}-${generation}`);
+  await run("vm-backup");
+  await run("backup");
+  await Promise.all([run("vm-backup-copy"), run("backup-copy")]);
 }
 
 /**

@@ -116,8 +116,9 @@ describe("disaster recovery's round trip, with the manual's commands", function 
     ]);
   });
 
-  it("restores and exports one VM from an earlier backup of the first site", async () => {
-    const { second, runbook, earlier } = state;
+  it("restores and exports one VM from an earlier backup of the first site, whose power returns", async () => {
+    const { first, second, runbook, earlier } = state;
+    await sites.setPower(first, true);
     const fill = (commands: string) =>
       commands.replaceAll("web1", "web-0").replaceAll("2026-01-31T12:00", earlier);
     await runbook.run(`${fill(manual.restoreAgain).trimEnd()} --map-network public=second-public`);
@@ -129,17 +130,18 @@ describe("disaster recovery's round trip, with the manual's commands", function 
     await backUpAndCheck();
   });
 
-  it("locks the VMs of the first site when its power returns", async () => {
+  it("locks the VMs of the first site", async () => {
     const { first, runbook } = state;
-    await sites.setPower(first, true);
     const areHeld = async () => (await listVms(first)).every((vm) => vm.isLocked && vm.state === 8);
     await eventually("the first site's VMs are locked and found powered off", areHeld, 600, 5000);
     // The recovery pod looks for VMs to restart every 10 seconds.
-    await setTimeout(40_000);
+    const [{ code, stderr }] = await Promise.all([
+      first.start("failover", "--cancel", "--yes").ended,
+      setTimeout(40_000),
+    ]);
+    expect([code, stderr.includes("--force")], stderr).to.deep.equal([1, true]);
     expect(await countDomains(first)).to.equal(0);
     expect(await kubectl(["get", "events", "-n", first.namespace])).to.contain("SiteFailedOver");
-    const { code, stderr } = await first.start("failover", "--cancel", "--yes").ended;
-    expect([code, stderr.includes("--force")], stderr).to.deep.equal([1, true]);
     await runbook.run(manual.removeFirstSite);
   });
 
