@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Changes to OpenNebula's configuration, one line each for onecfg. The user's come last, so that they win.
 
-load runtime/replicas database/connection storage/uploads storage/volume
+load runtime/network runtime/replicas database/connection storage/uploads storage/volume
 
 readonly SETTINGS=/etc/opennebula/settings SECRET_SETTINGS=/etc/opennebula/secret-settings
 readonly ONED_CONF=/etc/one/oned.conf
@@ -71,7 +71,7 @@ pod_settings() {
   setting "$ONED_CONF" MAX_CONN text 400
   setting "$ONED_CONF" MAX_CONN_BACKLOG text 400
   # The packaged address is for IPv6. Without IPv6, onemonitord would end, and oned with it.
-  [[ -s /proc/net/if_inet6 ]] || setting "$MONITORD_CONF" NETWORK/ADDRESS quoted 0.0.0.0
+  has_ipv6 || setting "$MONITORD_CONF" NETWORK/ADDRESS quoted 0.0.0.0
 }
 
 # raft_settings: settings for several replicas

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # The configuration of the TLS proxy. It passes bytes on to the daemons' gates, and knows no protocol.
 
-load edge/haproxy
+load edge/haproxy runtime/network
 
 # all_addresses PORT: with IPv6 if the pod has it
 all_addresses() {
-  if [[ -s /proc/net/if_inet6 ]]; then echo ":::$1 v4v6"; else echo "0.0.0.0:$1"; fi
+  if has_ipv6; then echo ":::$1 v4v6"; else echo "0.0.0.0:$1"; fi
 }
 
 # haproxy_configuration CERTIFICATE SOCKET PORT=PORT[/PROTOCOL]...: from which port to which; the protocol "h2" is announced.
