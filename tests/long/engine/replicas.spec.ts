@@ -14,6 +14,7 @@ import {
   waitForLeaderPod,
 } from "../../support/cluster/replicaSettings";
 import { ReplicationTraffic } from "../../support/cluster/replicationTraffic";
+import { saturateLeader } from "../../support/cluster/saturation";
 import { Writers } from "../../support/cluster/writers";
 import { EngineProject } from "../../support/engine/engineProject";
 import { readLoadBalancerIp } from "../../support/engine/planEffects";
@@ -140,7 +141,7 @@ describe("lifecycle of a front-end with several replicas", function () {
   });
 
   // The leader and the first pod are the last to stop, and two of five replicas can't commit.
-  it("scales down to one replica while another pod leads, with a write in flight", async () => {
+  it("scales down to one replica while another pod leads, and blocked writes hold all its connections", async () => {
     await whileWriting("leader change", async (writers) => {
       while ((await waitForLeaderPod({ namespace: name })) === `${name}-0`) {
         await zone.failLeader(forceDeletionFault, writers);
@@ -155,7 +156,14 @@ describe("lifecycle of a front-end with several replicas", function () {
     );
     await project.configure({ replicas: "1" });
     await direct.start();
-    await update("5 -> 1").finally(() => direct.stop());
+    const [isSaturated] = await Promise.all([
+      saturateLeader(
+        { namespace: name, pod: leader, container: "oned" },
+        "test -e /run/one/raft/leaving",
+      ),
+      update("5 -> 1").finally(() => direct.stop()),
+    ]);
+    expect(isSaturated, "the leader was saturated").to.equal(true);
     expect(await direct.findLost(address)).to.deep.equal([]);
   });
 
