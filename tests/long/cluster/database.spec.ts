@@ -75,7 +75,8 @@ describe("A front-end with a bundled database in another team's namespace", () =
     const selector = ["--field-selector", `involvedObject.name=${frontEnd.pod}`];
     const isReported = async (): Promise<boolean> =>
       cause.test(await readJsonPath("{..message}", "events", "-n", team.name, ...selector));
-    await eventually("an event reports the cause", isReported, 180);
+    // After 25 events, which the startup probes of a slow start use up, the kubelet sends one per pod in 5 minutes.
+    await eventually("an event reports the cause", isReported, 360, 2000);
     const pod = await frontEnd.getPod();
     expect(isReady(pod)).to.equal(true);
     expect(getRestartCounts(pod)["oneflow"]).to.equal(0);
