@@ -67,7 +67,6 @@ backup/virtual-machines.md:
   Restore a single disk or file: *hosts
   Restore with kubectl only: *hosts
   Export a VM to plain libvirt: *hosts
-  Incremental and application-consistent backups: *hosts
 backup/undo.md:
   Restore deleted objects: *undo
   Restore deleted objects, 2: *undo

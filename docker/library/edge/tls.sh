@@ -11,7 +11,7 @@ all_addresses() {
 # haproxy_configuration CERTIFICATE SOCKET PORT=PORT[/PROTOCOL]...: from which port to which; the protocol "h2" is announced.
 # The handshake must end within 30 seconds, and then the gate's limits apply.
 haproxy_configuration() {
-  local certificate=$1 socket=$2 pair from to protocol processors
+  local certificate=$1 socket=$2 pair from to addresses protocol processors
   shift 2
   # HAProxy would start a thread for each processor of the node, and each needs memory.
   processors=$(nproc)
@@ -26,7 +26,8 @@ haproxy_configuration() {
   for pair in "$@"; do
     from=${pair%%=*} to=${pair#*=} protocol=http/1.1
     [[ $to != */h2 ]] || protocol=h2
+    addresses=$(all_addresses "$from")
     printf 'listen %s\n  bind %s ssl crt %s alpn %s\n  server pod %s:%s\n' \
-      "$from" "$(all_addresses "$from")" "$certificate" "$protocol" "$GATE_ADDRESS" "${to%%/*}"
+      "$from" "$addresses" "$certificate" "$protocol" "$GATE_ADDRESS" "${to%%/*}"
   done
 }
