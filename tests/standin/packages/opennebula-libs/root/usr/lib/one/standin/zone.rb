@@ -76,13 +76,18 @@ module Standin
     def choose
       others = servers.reject { |id, *| id == @id }
       found = others.map { |id, _, endpoint| Thread.new { ask(id, endpoint) } }.map(&:value).compact
-      found.each { |other| follow(other[:term]) if other[:state] == LEADER && other[:term] > @term }
+      found.each { |other| follow(other[:term]) if outranked_by?(other) }
       return @state = CANDIDATE if (found.length + 1) * 2 <= others.length + 1
       return if @state == LEADER
 
       @state = FOLLOWER
       @heard = now if found.any? { |other| other[:state] == LEADER }
       lead(found) if now - @heard > @timeout && found.all? { |other| other[:id] > @id }
+    end
+
+    # As in Raft, any server's higher term deposes a leader. There are no votes, so the lower ID wins if two lead in one term.
+    def outranked_by?(other)
+      other[:term] > @term || (other[:term] == @term && other[:state] == LEADER && other[:id] < @id)
     end
 
     def follow(term)
