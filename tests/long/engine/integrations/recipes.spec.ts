@@ -164,9 +164,9 @@ describe("The manual's task and ACL recipes", function () {
     await waitForState("web1", "poff");
   });
 
-  it("lets users set BACKUP once its restriction is removed, but still not RECOVERY", async () => {
-    const id = await read("onevm show web1", "ID");
-    const append = (line: string) => runAs("hedda", `echo ${line} | onevm update ${id} --append`);
+  it("lets owners set BACKUP once its restriction is removed, but still not RECOVERY", async () => {
+    await run("onevm chown web1 bob");
+    const append = (line: string) => runAs("bob", `echo ${line} | onevm update web1 --append`);
     expect(await append("BACKUP=NO")).to.equal("");
     expect(await append("RECOVERY=NO")).to.contain("restricted attribute");
   });
@@ -235,7 +235,6 @@ describe("The manual's task and ACL recipes", function () {
 
   it("finds who deleted a VM and a template", async () => {
     const bob = await read("oneuser show bob", "ID");
-    await run("onevm chown web1 bob");
     expect(await runAs("bob", "onevm terminate --hard web1 && onetemplate delete large")).to.equal(
       "",
     );
