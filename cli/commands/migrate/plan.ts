@@ -147,7 +147,7 @@ function checkHome({ login, home, hasCrontab }: Inventory, conf: OnedConf, repor
     report.add(
       "fatal",
       "ssh-key",
-      "oneadmin has no SSH key without a passphrase in /var/lib/one/.ssh. Remove the passphrase with `ssh-keygen -p`.",
+      "oneadmin has no usable id_rsa, id_ed25519 or id_ecdsa in /var/lib/one/.ssh. Give the key mode 0600, and remove any passphrase with `ssh-keygen -p`.",
     );
   }
   report.add(

@@ -34,7 +34,7 @@ export class SourceServer {
     await server.runAsRoot(`systemctl disable --now ${units}
       install -d ~user/.ssh && echo '${sampleKeys.openssh.publicKey}' >~user/.ssh/authorized_keys
       cd /var/lib/one && rm -rf one.db .one/* && echo oneadmin:${password} >.one/one_auth
-      echo '${sampleKeys.pkcs1.privateKey}' >.ssh/id_rsa
+      echo '${sampleKeys.pkcs1.privateKey}' >.ssh/id_rsa && chmod 600 .ssh/id_rsa
       echo '${sampleKeys.pkcs1.publicKey}' | tee .ssh/id_rsa.pub >.ssh/authorized_keys && chown -R oneadmin: .one .ssh
       echo 'HOSTNAME = "${server.address}"' >>/etc/one/oned.conf
       sed -i 's/MONITOR_ADDRESS *= *"auto"/MONITOR_ADDRESS = "${server.address}"/' /etc/one/monitord.conf
