@@ -64,7 +64,7 @@ describe("entrypoint command prepare", () => {
     ]) {
       expect(oned).to.contain(line);
     }
-    expect(await pod.read("etc/oneflow-server.conf")).to.match(/^:host: 0\.0\.0\.0$/m);
+    expect(await pod.read("etc/oneflow-server.conf")).to.match(/^:host: 127\.0\.0\.1$/m);
     const monitord = await pod.read("etc/monitord.conf");
     expect(monitord).to.match(/^\s*MONITOR_ADDRESS\s+=\s+"monitor\.example\.net"/m);
     expect(monitord).to.match(/^\s*PORT\s+=\s+30124/m);
