@@ -30,9 +30,10 @@ describe("image build", () => {
   });
 
   it("includes every shared library that its programs need", async () => {
+    // If OpenNebula's packages depend on iproute2, its ATM plugin comes without libatm1, which Debian only recommends.
     const missing = await runInImage(`
       export LD_LIBRARY_PATH=/usr/share/one/guacd/lib
-      files=$(find /usr /var/lib -xdev -type f \\( -perm -u=x -o -name '*.so*' \\))
+      files=$(find /usr /var/lib -xdev -type f ! -name q_atm.so \\( -perm -u=x -o -name '*.so*' \\))
       { xargs ldd <<<"$files" 2>/dev/null || true; } |
         awk '/^\\//{ file = $1 } /not found/{ print file, $0 }'`);
     expect(missing).to.equal("");
