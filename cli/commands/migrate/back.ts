@@ -110,17 +110,20 @@ async function restoreServers(
 }
 
 /** Throws unless the server can take the front-end's data, and has nothing newer. `fences` are the IDs of this stack. */
-function checkServer(
+export function checkServer(
   state: Server,
   statefulSet: JsonObject,
   fences: readonly (string | undefined)[],
 ): void {
   const { server, version, fence, loaded } = state;
   if (loaded !== undefined && fences.includes(loaded)) return;
-  if (state.hosts > 0 && (fence === undefined ? state.isRunning : !fences.includes(fence))) {
+  // An interrupted load into MySQL may have dropped the fence.
+  const isInterrupted = !state.isRunning && state.startedLoads.some((id) => fences.includes(id));
+  const isOwn = fence === undefined ? isInterrupted : fences.includes(fence);
+  if (!isOwn && !state.isEmpty) {
     throw new CodedError(
       "ServerInUse",
-      `${server.place} runs another cloud, or belongs to another migration. Use a new installation.`,
+      `${server.place} has a cloud that this migration hasn't stopped, and its data would be overwritten. Use --to with a new installation.`,
     );
   }
   const own = getDeployedRelease(statefulSet).version ?? "";

@@ -126,9 +126,12 @@ export function parseState(report: JsonObject) {
     fence: getString(report, "fence"),
     /** ID of the last rollback whose data this server has. */
     loaded: getString(report, "loaded"),
+    /** IDs of the rollbacks that have begun to replace the database. */
+    startedLoads: getStrings(report, "startedLoads"),
     /** Index of the last Raft record in the database. */
     applied: toCount(report["applied"]),
-    hosts: toCount(report["hosts"]),
+    /** Whether the database is that of a new installation. */
+    isEmpty: report["isEmpty"] === true,
     /** IDs of the datastores that have a directory. */
     datastores: getArray(report, "datastores").map((id) => String(toCount(id))),
     /** The VMs and images that a driver is working on. */

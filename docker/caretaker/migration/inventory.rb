@@ -14,6 +14,8 @@ module Migration
     # Images in the states LOCKED, CLONE, DELETE, LOCKED_USED and LOCKED_USED_PERS.
     BUSY_IMAGES = [4, 6, 7, 9, 10].map { |state| "body LIKE '%<STATE>#{state}</STATE><PREV_STATE>%'" }.join(' OR ').freeze
     WILD_VMS = "state <> 6 AND body LIKE '%<IMPORTED><![CDATA[YES]]>%'".freeze
+    # A new installation has only oneadmin, serveradmin and its own zone.
+    INITIAL_ROWS = { user_pool: 2, zone_pool: 1, host_pool: 0, vm_pool: 0, image_pool: 0, template_pool: 0, network_pool: 0 }.freeze
 
     class << self
       def describe
@@ -29,7 +31,7 @@ module Migration
       def describe_state
         { fence: Database.read_fence, version: Server.read_version, backend: Database.mysql? ? 'mysql' : 'sqlite',
           applied: Database.read_value("SELECT COALESCE(MAX(log_index), 0) FROM logdb WHERE applied = '1';").to_i,
-          hosts: Database.list_ids('host_pool', '1 = 1').size,
+          isEmpty: INITIAL_ROWS.all? { |table, rows| Database.read_value("SELECT COUNT(*) FROM #{table};").to_i <= rows },
           datastores: Database.list_ids('datastore_pool', '1 = 1').select { |id| File.directory?(Server.find_datastore_directory(id)) },
           busyVms: Database.list_ids('vm_pool', BUSY_VMS), busyImages: Database.list_ids('image_pool', BUSY_IMAGES) }
       end

@@ -27,7 +27,7 @@ module Migration
       def run_unprivileged(action, is_running, *args)
         case action
         when 'inspect' then Inventory.describe
-        when 'state' then Inventory.describe_state.merge(isRunning: is_running, loaded: Transfer.read_loaded)
+        when 'state' then Inventory.describe_state.merge(isRunning: is_running, loaded: Transfer.read_loaded, startedLoads: Transfer.list_started_loads)
         when 'send' then Transfer.send_backup
         when 'serve' then Transfer.serve_datastore(args.first, args.last == 'writable')
         when 'offer' then Transfer.describe_access(args)

@@ -56,6 +56,11 @@ module Migration
         File.read(LOADED) if File.exist?(LOADED)
       end
 
+      # Returns the IDs of the rollbacks that have begun to replace the database.
+      def list_started_loads
+        Dir.glob("#{ZONES}-*").map { |file| file.delete_prefix("#{ZONES}-") }
+      end
+
       # Replaces the database and the keys with those in the tar archive on stdin. The database stays fenced.
       def receive_backup(id)
         in_scratch do |directory|

@@ -181,9 +181,16 @@ describe("Migrating a package installation with SQLite", function () {
     expect(await readQemuPid()).to.equal(qemu);
   });
 
-  it("goes to a new server with `back --to`, which takes over the host and its VMs", async () => {
+  it("goes to another server with `back --to`, unless that has a cloud of its own", async () => {
     const server = await SourceServer.boot(remains);
+    // With the same password, the test's client would write to this server's own database.
+    await server.run("echo oneadmin:Another-password >~/.one/one_auth");
     await server.start();
+    await server.run("oneuser create tenant A-password-of-a-tenant");
+    const refused = await migration.migrate(["back", "--to", server.location, "--yes"]);
+    expect(refused.output).to.contain("would be overwritten").and.not.contain("Stopping");
+    await server.run("oneuser delete tenant");
+
     await migration.expectNoLostWrite(migration.address, server.address, () =>
       migration.succeed("back", "--to", server.location, "--yes"),
     );
