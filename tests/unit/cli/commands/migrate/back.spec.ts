@@ -13,7 +13,7 @@ const buildCheck = (report: JsonObject) => (): void => {
 };
 
 describe("the server that `migrate back` overwrites", () => {
-  for (const [title, report] of Object.entries({
+  for (const [title, report] of Object.entries<JsonObject>({
     "a new installation": { isEmpty: true, isRunning: true },
     "the fenced source": { fence: "ours" },
     "one whose load was interrupted": { startedLoads: ["other", "ours"] },
@@ -24,7 +24,7 @@ describe("the server that `migrate back` overwrites", () => {
     });
   }
 
-  for (const [title, report] of Object.entries({
+  for (const [title, report] of Object.entries<JsonObject>({
     "a running cloud": { isRunning: true },
     "a stopped cloud": { isRunning: false },
     "another migration's source": { fence: "other", startedLoads: ["ours"] },
