@@ -183,6 +183,7 @@ describe("Migrating a package installation with SQLite", function () {
 
   it("goes to another server with `back --to`, unless that has a cloud of its own", async () => {
     const server = await SourceServer.boot(remains);
+    await server.runAsRoot(buildCustomization(server.address));
     // With the same password, the test's client would write to this server's own database.
     await server.run("echo oneadmin:Another-password >~/.one/one_auth");
     await server.start();
