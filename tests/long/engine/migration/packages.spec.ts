@@ -181,7 +181,7 @@ describe("Migrating a package installation with SQLite", function () {
     expect(await readQemuPid()).to.equal(qemu);
   });
 
-  it("goes to another server with `back --to`, unless that has a cloud of its own", async () => {
+  it("moves to a new server with `back --to`, and rejects one that has data", async () => {
     const server = await SourceServer.boot(remains);
     await server.runAsRoot(buildCustomization(server.address));
     // With the same password, the test's client would write to this server's own database.
