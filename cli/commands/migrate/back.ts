@@ -1,21 +1,16 @@
 // Hands the cloud back to the source, or to another server with OpenNebula's packages.
-import { CodedError } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
-import { getDeployedRelease } from "../../lib/kubernetes/frontEnd";
 import { getReplicas } from "../../lib/kubernetes/objects";
 import type { CommandResult } from "../../lib/pulumi/commandContext";
 import { UsageError } from "../../lib/util/errors";
-import { formatJson, getObjects, getStrings, type JsonObject } from "../../lib/util/json";
+import { formatJson, getStrings } from "../../lib/util/json";
 import { copyDatastores } from "./images";
-import { parseState, type ServerState } from "./inventory";
-import { getSeries } from "./plan";
 import { call, connect, type Program, sanitize } from "./program";
 import { writeRecord } from "./record";
+import { checkCompatibility, checkOwnership, readServer } from "./server";
 import { confirm, type Session } from "./session";
 import { openSource } from "./source";
 import { removeStaging } from "./staging";
-
-type Server = ServerState & { readonly server: Program };
 
 /** `to` replaces the migration's source. With `discardsChanges`, the source starts with the data that it had at the cutover. */
 export async function handBack(
@@ -59,9 +54,7 @@ async function restoreServers(
   const source = await openSource(location, session.execOptions);
   await source.scale(1);
   const programs = source.listServers(location === record?.source ? record.servers : []);
-  const servers = await Promise.all(
-    programs.map(async (server) => ({ server, ...parseState(await call(server, "state")) })),
-  );
+  const servers = await Promise.all(programs.map(readServer));
   const live = await destination.read();
   const needsData =
     !discardsChanges &&
@@ -78,10 +71,11 @@ async function restoreServers(
       "Only a single replica can hand its data back. Deploy `replicas: 1` first.",
     );
   }
-  const checkServers = (hold: string | undefined): void => {
-    for (const server of servers) checkServer(server, live?.statefulSet ?? {}, [record?.id, hold]);
+  const checkServers = async (hold: string | undefined): Promise<void> => {
+    await checkOwnership(servers, { migration: record?.id, hold });
+    for (const server of servers) checkCompatibility(server, live?.statefulSet ?? {});
   };
-  if (needsData) checkServers(live?.hold);
+  if (needsData) await checkServers(live?.hold);
   const loss = discardsChanges ? " All changes since the cutover are lost." : "";
   await confirm(
     session,
@@ -91,12 +85,9 @@ async function restoreServers(
   const hold = live && (await destination.hold());
   if (hold?.hasData === true && !discardsChanges) {
     // The pod may have proceeded since it was asked.
-    checkServers(hold.id);
-    await returnData(
-      session,
-      servers.filter(({ loaded }) => loaded !== hold.id),
-      hold.id,
-    );
+    await checkServers(hold.id);
+    const pending = servers.filter(({ loaded }) => loaded !== hold.id).map(({ server }) => server);
+    await returnData(session, pending, hold.id);
   }
   const [first] = programs;
   const hasRun = hold?.hasData ?? record?.state === "moved";
@@ -109,46 +100,18 @@ async function restoreServers(
     : failures;
 }
 
-/** Throws unless the server can take the front-end's data, and has nothing newer. `fences` are the IDs of this stack. */
-export function checkServer(
-  state: Server,
-  statefulSet: JsonObject,
-  fences: readonly (string | undefined)[],
-): void {
-  const { server, version, fence, loaded } = state;
-  if (loaded !== undefined && fences.includes(loaded)) return;
-  // An interrupted load into MySQL may have dropped the fence.
-  const isInterrupted = !state.isRunning && state.startedLoads.some((id) => fences.includes(id));
-  const isOwn = fence === undefined ? isInterrupted : fences.includes(fence);
-  if (!isOwn && !state.isEmpty) {
-    throw new CodedError(
-      "ServerInUse",
-      `${server.place} has a cloud that this migration hasn't stopped, and its data would be overwritten. Use --to with a new installation.`,
-    );
-  }
-  const own = getDeployedRelease(statefulSet).version ?? "";
-  const variables = getObjects(statefulSet, "spec", "template", "spec", "containers").flatMap(
-    (container) => getObjects(container, "env"),
-  );
-  const backend = variables.some(
-    ({ name, value }) => name === "OPENNEBULA_DB_BACKEND" && value === "mysql",
-  )
-    ? "mysql"
-    : "sqlite";
-  if (getSeries(own) === getSeries(version) && backend === state.backend) return;
-  const message = `${server.place} has OpenNebula ${version} with ${sanitize(state.backend)}, and can't open the data of ${own} with ${backend}. Nothing was stopped. Use --to with a matching installation, or --discard-changes.`;
-  throw new CodedError("VersionMismatch", message);
-}
-
 async function returnData(
-  { destination: { prepare }, log }: Session,
-  servers: readonly Server[],
+  { destination: { prepare }, record, log }: Session,
+  servers: readonly Program[],
   id: string,
 ): Promise<void> {
   const datastores = getStrings(await call(prepare, "waiting"), "datastores");
-  await Promise.all(servers.map(({ server }) => call(server, "stop", id)));
+  await Promise.all(servers.map((server) => call(server, "stop", id)));
+  // A new installation has accepted writes until now.
+  const stopped = await Promise.all(servers.map(readServer));
+  await checkOwnership(stopped, { migration: record?.id, hold: id });
   // The database comes last, because it marks a server as done.
-  for (const { server } of servers) {
+  for (const server of servers) {
     log(`Copying the images and the database to ${server.place}.`);
     await copyDatastores(
       datastores,

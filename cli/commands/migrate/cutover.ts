@@ -11,11 +11,12 @@ import { formatJson, getObjects, getString, getStrings } from "../../lib/util/js
 import { pollUntil, withHeartbeat } from "../../lib/util/timeouts";
 import { buildNfsVolume } from "./datastores";
 import { copyDatastores, seedDatastores } from "./images";
-import { parseInventory, parseState } from "./inventory";
+import { parseInventory } from "./inventory";
 import { type Plan, planMigration } from "./plan";
 import { call, type Program, sanitize } from "./program";
 import { type MigrationRecord, writeRecord } from "./record";
 import { formatReport, isBlocking } from "./report";
+import { readServer } from "./server";
 import { confirm, prepareStaging, requireInspection, runCommand, type Session } from "./session";
 import { openSource, type Source } from "./source";
 import { buildNamespace, removeStaging, stageBackup } from "./staging";
@@ -107,7 +108,7 @@ async function transfer(
     await call(destination.restore, "claim", id, record.id);
   }
   const listCopied = async (): Promise<string[]> =>
-    parseState(await call(primary, "state")).datastores.filter((id) => !shared.includes(id));
+    (await readServer(primary)).datastores.filter((id) => !shared.includes(id));
   const copyImages = async (state: "running" | "stopped"): Promise<void> => {
     await copyDatastores(
       await listCopied(),
@@ -139,9 +140,7 @@ async function transfer(
 
 /** Reads every server, so that an unreachable one blocks the cutover before another has stopped. */
 async function readStates(servers: readonly Program[], { id }: MigrationRecord) {
-  const states = await Promise.all(
-    servers.map(async (server) => ({ server, ...parseState(await call(server, "state")) })),
-  );
+  const states = await Promise.all(servers.map(readServer));
   const taken = states.find(({ fence }) => fence !== undefined && fence !== id);
   if (taken === undefined) return states;
   throw new UsageError(
@@ -206,7 +205,7 @@ async function deploy(
 async function waitUntilIdle(server: Program, log: Session["log"]): Promise<void> {
   let reported = "";
   const isIdle = await pollUntil(600, 2000, async () => {
-    const { busy } = parseState(await call(server, "state"));
+    const { busy } = await readServer(server);
     if (busy.length > 0 && formatShortList(busy) !== reported) {
       log(`Waiting for ${(reported = formatShortList(busy))}.`);
     }

@@ -9,11 +9,12 @@ import { UsageError } from "../../lib/util/errors";
 import { formatCount, formatList } from "../../lib/util/format";
 import { formatJson, getObject, getObjects, getValue } from "../../lib/util/json";
 import { readProject } from "../../lib/yaml/project";
-import { parseInventory, parseState } from "./inventory";
+import { parseInventory } from "./inventory";
 import { planMigration } from "./plan";
 import { call } from "./program";
 import { type MigrationRecord, readRecord, writeRecord } from "./record";
 import { formatReport, isBlocking } from "./report";
+import { readServer } from "./server";
 import { openSource } from "./source";
 import { ownProgramKey, StackInputs } from "./stackInputs";
 
@@ -31,7 +32,7 @@ export async function inspectSource(
   const newClaims = parseClaims(options.volume ?? []);
   const { server } = await openSource(location, execOptions);
   log(`Inspecting ${server.place}.`);
-  if (parseState(await call(server, "state")).fence !== undefined) {
+  if ((await readServer(server)).fence !== undefined) {
     const message = `A migration has stopped ${server.place}. Finish it with \`migrate cutover\`, or undo it with \`migrate back\`.`;
     throw new UsageError("MigrationInProgress", message);
   }

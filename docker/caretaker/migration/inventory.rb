@@ -14,8 +14,10 @@ module Migration
     # Images in the states LOCKED, CLONE, DELETE, LOCKED_USED and LOCKED_USED_PERS.
     BUSY_IMAGES = [4, 6, 7, 9, 10].map { |state| "body LIKE '%<STATE>#{state}</STATE><PREV_STATE>%'" }.join(' OR ').freeze
     WILD_VMS = "state <> 6 AND body LIKE '%<IMPORTED><![CDATA[YES]]>%'".freeze
-    # A new installation has only oneadmin, serveradmin and its own zone.
-    INITIAL_ROWS = { user_pool: 2, zone_pool: 1, host_pool: 0, vm_pool: 0, image_pool: 0, template_pool: 0, network_pool: 0 }.freeze
+    # The objects that oned creates at its first start. It also imports the marketplaces' apps, so those don't count.
+    INITIAL_ROWS = { user_pool: 2, group_pool: 2, zone_pool: 1, cluster_pool: 1, datastore_pool: 3, secgroup_pool: 1, vdc_pool: 1,
+                     host_pool: 0, vm_pool: 0, vmgroup_pool: 0, image_pool: 0, template_pool: 0, network_pool: 0, vn_template_pool: 0,
+                     vrouter_pool: 0, document_pool: 0, hook_pool: 0 }.freeze
 
     class << self
       def describe

@@ -13,7 +13,7 @@ import {
   EngineProject,
   getTestImageConfig,
 } from "../../../support/engine/engineProject";
-import { execInPod, removeNamespace } from "../../../support/kubernetes/kubectl";
+import { execInPod, readJsonPath, removeNamespace } from "../../../support/kubernetes/kubectl";
 import type { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { findExecutableOnPath } from "../../../support/util/findExecutable";
@@ -102,6 +102,13 @@ export class Migration {
       (message) => this.printed.filter(({ text }) => text.includes(message)).at(-1)?.time,
     );
     return (end - start) / 1000;
+  }
+
+  /** Returns true once a rollback has begun to stop the front-end. */
+  async isHeld(): Promise<boolean> {
+    const path = "{.spec.template.spec.initContainers[*].env[*].name}";
+    const variables = await readJsonPath(path, "statefulset", this.name, "-n", this.name);
+    return variables.includes("OPENNEBULA_HANDED_BACK");
   }
 
   run(script: string): Promise<string> {

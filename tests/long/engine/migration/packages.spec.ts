@@ -192,9 +192,18 @@ describe("Migrating a package installation with SQLite", function () {
     expect(refused.output).to.contain("would be overwritten").and.not.contain("Stopping");
     await server.run("oneuser delete tenant");
 
-    await migration.expectNoLostWrite(migration.address, server.address, () =>
-      migration.succeed("back", "--to", server.location, "--yes"),
-    );
+    await migration.expectNoLostWrite(migration.address, server.address, async () => {
+      const late = migration.migrate(["back", "--to", server.location, "--yes"]);
+      await eventually("the first check has passed", () => migration.isHeld());
+      await server.run("onegroup create late");
+      expect((await late).output)
+        .to.contain("would be overwritten")
+        .and.not.contain("Copying");
+      await eventually("the server runs again with its data", () =>
+        server.succeeds("su oneadmin -c 'onegroup delete late'"),
+      );
+      await migration.succeed("back", "--to", server.location, "--yes");
+    });
     expect(await source.succeeds("pgrep -x oned"), "the former source").to.equal(false);
     await eventually(
       "the host is monitored",
