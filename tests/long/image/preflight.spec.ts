@@ -20,7 +20,11 @@ exec /tmp/oned "$@"\n`;
     const wrapper = new TempDir(createTempDir()).write("oned", script, 0o755);
 
     const flags = ["-v", `${wrapper}:/usr/bin/oned:ro`];
-    const { code, stdout, stderr } = await pod.run("preflight", {}, ...flags);
+    const { code, stdout, stderr } = await pod.run(
+      "preflight",
+      { OPENNEBULA_DAEMONS: "" },
+      ...flags,
+    );
     return { code, output: stdout + stderr };
   }
 
