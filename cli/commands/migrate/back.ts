@@ -73,7 +73,7 @@ async function restoreServers(
   }
   const checkServers = async (hold: string | undefined): Promise<void> => {
     await checkOwnership(servers, { migration: record?.id, hold });
-    for (const server of servers) checkCompatibility(server, live?.statefulSet ?? {});
+    for (const server of servers) checkCompatibility(server, live?.statefulSet ?? {}, hold);
   };
   if (needsData) await checkServers(live?.hold);
   const loss = discardsChanges ? " All changes since the cutover are lost." : "";

@@ -24,10 +24,9 @@ export async function checkOwnership(servers: readonly Server[], fences: Fences)
   const used = servers.find((server) => !server.isEmpty && !hasOwnData(server, fences));
   if (used === undefined) return;
   if (fences.hold !== undefined && used.fence === fences.hold) await call(used.server, "start");
-  const stopped = fences.hold === undefined ? "" : " The front-end stays stopped until then.";
   throw new CodedError(
     "ServerInUse",
-    `${used.server.place} has a cloud that this migration hasn't stopped, and its data would be overwritten. Use --to with a new installation.${stopped}`,
+    `${used.server.place} has a cloud that this migration hasn't stopped, and its data would be overwritten. Use --to with a new installation. ${describeFrontEnd(fences.hold)}`,
   );
 }
 
@@ -43,11 +42,13 @@ function hasOwnData(
   return loaded === hold || (isStopped && startedLoads.includes(hold));
 }
 
-/** Throws unless the server can open the database of this front-end. */
+/** Throws unless the server can open the database of this front-end, or has already loaded it in the rollback `hold`. */
 export function checkCompatibility(
-  { server, version, backend }: Server,
+  { server, version, backend, loaded }: Server,
   statefulSet: JsonObject,
+  hold: string | undefined,
 ): void {
+  if (hold !== undefined && loaded === hold) return;
   const ownVersion = getDeployedRelease(statefulSet).version ?? "";
   const variables = getObjects(statefulSet, "spec", "template", "spec", "containers").flatMap(
     (container) => getObjects(container, "env"),
@@ -58,6 +59,10 @@ export function checkCompatibility(
     ? "mysql"
     : "sqlite";
   if (getSeries(ownVersion) === getSeries(version) && ownBackend === backend) return;
-  const message = `${server.place} has OpenNebula ${version} with ${sanitize(backend)}, and can't open the data of ${ownVersion} with ${ownBackend}. Nothing was stopped. Use --to with a matching installation, or --discard-changes.`;
+  const message = `${server.place} has OpenNebula ${version} with ${sanitize(backend)}, and can't open the data of ${ownVersion} with ${ownBackend}. Use --to with a matching installation, or --discard-changes. ${describeFrontEnd(hold)}`;
   throw new CodedError("VersionMismatch", message);
+}
+
+function describeFrontEnd(hold: string | undefined): string {
+  return hold === undefined ? "Nothing was stopped." : "The front-end stays stopped until then.";
 }

@@ -55,12 +55,23 @@ describe("the server that `migrate back` overwrites", () => {
     expect(server.actions).to.deep.equal(["start"]);
   });
 
+  const check = (report: JsonObject, hold?: string) => (): void => {
+    checkCompatibility(buildServer(report), statefulSet, hold);
+  };
+
   it("must have the same series and kind of database", () => {
-    const check = (report: JsonObject) => (): void => {
-      checkCompatibility(buildServer(report), statefulSet);
-    };
     expect(check({})).not.to.throw();
     expectError(check({ version: "7.2.0" }), "VersionMismatch");
     expectError(check({ backend: "mysql" }), "VersionMismatch");
+  });
+
+  it("may be upgraded once it has the data of this rollback", () => {
+    expect(check({ version: "7.6.0", loaded: "back" }, "back")).not.to.throw();
+    expectError(check({ version: "7.6.0", loaded: "other" }, "back"), "VersionMismatch");
+  });
+
+  it("is rejected with the state of the front-end", () => {
+    expect(check({ version: "7.2.0" })).to.throw("Nothing was stopped");
+    expect(check({ version: "7.2.0" }, "back")).to.throw("stays stopped");
   });
 });
