@@ -169,6 +169,21 @@ describe("test runner", () => {
     expect(code).to.equal(1);
   });
 
+  it("counts the tests that depend on a failed one as skipped, and runs the next suite", async () => {
+    folder.write(
+      "unit/a.spec.ts",
+      `const { skipAfterFailure } = require(${JSON.stringify(join(root, "tests/support/mocha/skip"))});
+      for (const name of ["first", "second"]) describe(name, function () {
+        skipAfterFailure(this);
+        it("a", () => {});
+        it("b", () => { throw new Error("broken"); });
+        it("c", () => {});
+      });`,
+    );
+    const { stdout } = await runTests(["unit"]);
+    expect(stdout).to.match(/\n2 passed, 2 failed, 2 skipped\n$/);
+  });
+
   for (const [title, text, jobs] of [
     ["a spec can't be loaded", 'import "./missing";', 1],
     ["a test exits the process", 'it("a", () => { process.exit(0); });', 2],

@@ -10,7 +10,7 @@ import { getTestbedSkipReason } from "../../support/hosts/testbed";
 import { getTestImage } from "../../support/image/testImage";
 import { watchUntil, kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
 import { requireInitialized } from "../../support/mocha/requireInitialized";
-import { skipBecause } from "../../support/mocha/skip";
+import { skipAfterFailure, skipBecause } from "../../support/mocha/skip";
 import { findNodeOf, WorkerNodes } from "../../support/nodeFaults/workerNodes";
 import { readManualCommands } from "../../support/util/manualCommands";
 import { type CommandResult, runForOutput, runCommand } from "../../support/util/runCommand";
@@ -182,7 +182,7 @@ function deployForSuite(
 
 describe("Three replicas with local volumes on three nodes", function () {
   this.timeout(1_200_000);
-  this.bail(true);
+  skipAfterFailure(this);
   const get = deployForSuite("nodes-local", "standard", false);
   const uid = ".metadata.uid";
 
@@ -308,7 +308,7 @@ describe("Three replicas with local volumes on three nodes", function () {
 
 describe("Three replicas with network volumes in three zones", function () {
   this.timeout(1_200_000);
-  this.bail(true);
+  skipAfterFailure(this);
   const get = deployForSuite("nodes-network", "network", true);
 
   async function drain(deployment: Deployment, pod: string): Promise<string> {

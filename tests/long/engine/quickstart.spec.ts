@@ -3,13 +3,13 @@ import { frontEndImage, QuickstartHost } from "../../support/hosts/quickstartHos
 import { eventually } from "../../support/image/docker";
 import { getConfiguredRepository } from "../../support/image/packageRepository";
 import { getTestImage } from "../../support/image/testImage";
-import { skipBecause } from "../../support/mocha/skip";
+import { skipAfterFailure, skipBecause } from "../../support/mocha/skip";
 
 const quickstart = `cli quickstart --yes --image ${frontEndImage}`;
 
 describe("quickstart on a new server", function () {
   this.timeout(1_800_000);
-  this.bail(true);
+  skipAfterFailure(this);
   const host = new QuickstartHost();
   let sshCommand = "";
 

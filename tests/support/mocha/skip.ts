@@ -1,4 +1,4 @@
-import type { Context } from "mocha";
+import type { Context, Suite } from "mocha";
 
 /**
  * Skips the current test, or the whole suite if called in a `before` hook. Appends the reason to the titles, because a
@@ -15,4 +15,19 @@ export function skipBecause(context: Context, reason: string): never {
     test.title += suffix;
   }
   return context.skip();
+}
+
+/**
+ * Skips the rest of a suite once one of its tests has failed. Mocha's `bail` also reacts to the failures of other suites,
+ * and omits the remaining tests from the counts.
+ */
+export function skipAfterFailure(suite: Suite): void {
+  suite.afterEach(function () {
+    if (this.currentTest?.isFailed() !== true) return;
+    suite.eachTest((test) => {
+      if (test.state !== undefined) return;
+      test.pending = true;
+      test.title += " (skipped: an earlier test failed)";
+    });
+  });
 }

@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
+import { skipAfterFailure } from "../../../support/mocha/skip";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
 import { Migration } from "./migration";
 import { SourceServer, units } from "./sourceServer";
@@ -48,7 +49,7 @@ async function expectReplication(round: string, ...zones: readonly Zone[]): Prom
 // The tests share both zones and run in order.
 describe("Migrating a federation, one zone at a time", function () {
   this.timeout(900_000);
-  this.bail(true);
+  skipAfterFailure(this);
   const remains = new Cleanup();
   let master: SourceServer;
   let zone: SourceServer;

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { usePod } from "../../../image/support/suiteHooks";
 import { getConfiguredRepository } from "../../../support/image/packageRepository";
 import { Cleanup } from "../../../support/mocha/cleanup";
-import { skipBecause } from "../../../support/mocha/skip";
+import { skipAfterFailure, skipBecause } from "../../../support/mocha/skip";
 import { AppArmorHost } from "./appArmorHost";
 import { BackupCloud } from "./backupCloud";
 
@@ -13,7 +13,7 @@ const onBothDisks = (...blocks: number[]): number[][] => [blocks, blocks];
 // The tests share one host and run in order.
 describe("VM backups on a host that enforces AppArmor", function () {
   this.timeout(3_600_000);
-  this.bail(true);
+  skipAfterFailure(this);
   const remains = new Cleanup();
   after(() => remains.run());
   const pod = usePod();

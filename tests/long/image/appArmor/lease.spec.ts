@@ -3,7 +3,7 @@ import { usePod } from "../../../image/support/suiteHooks";
 import { eventually } from "../../../support/image/docker";
 import { getConfiguredRepository } from "../../../support/image/packageRepository";
 import { Cleanup } from "../../../support/mocha/cleanup";
-import { skipBecause } from "../../../support/mocha/skip";
+import { skipAfterFailure, skipBecause } from "../../../support/mocha/skip";
 import { AppArmorHost } from "./appArmorHost";
 
 const library = "/usr/local/lib/opennebula-kubernetes";
@@ -22,7 +22,7 @@ interface View {
 // The tests share one host and run in order.
 describe("A host's lease, with sanlock, a watchdog and the kernel's NFS client and server", function () {
   this.timeout(3_600_000);
-  this.bail(true);
+  skipAfterFailure(this);
   const remains = new Cleanup();
   after(() => remains.run());
   const pod = usePod();
