@@ -14,10 +14,13 @@ module Check
 
     # Seconds for which a look counts. Copies take hours, and much changes meanwhile.
     FRESH = 30
+    # Seconds to wait for a host's report. oned ignores reports for 30 seconds after a VM's start or stop, so a second one counts.
+    REPORT_TIMEOUT = 45
 
     def initialize(cloud, look)
       @cloud, @look, @time = cloud, look, now
       @guard, @repaired = Guard.new(cloud), []
+      @silent_hosts = []
     end
 
     # Reasons why findings still stand, by their IDs. One that is gone already is repaired.
@@ -35,7 +38,7 @@ module Check
       return "this requires manual repair: #{finding.advice}" if finding.repair.to_a.empty?
 
       case finding.kind
-      when 'running-though-off', 'not-running' then final(finding, still_so: -> { out_of_service(finding.machine) }) { ask_again(finding.machine.host) }
+      when 'running-though-off', 'not-running' then correct_state(finding)
       when 'unmerged-overlay' then merge(finding)
       when 'deleted-disk' then final(finding) { restore(finding) }.tap { |reason| release(finding) if reason.nil? }
       when 'disk-elsewhere' then finding.place ? copy(finding) : recover(finding)
@@ -50,10 +53,21 @@ module Check
       e.message
     end
 
+    # Returns nil once oned has changed the VM's state. A report covers all VMs of its host, so they share the attempts.
+    def correct_state(finding)
+      machine = finding.machine
+      return if changed(machine)
+      return if !@silent_hosts.include?(machine.host) && 2.times.any? { ask_again(finding) }
+
+      @silent_hosts |= [machine.host]
+      "OpenNebula still has the wrong state of #{machine.name}: run `onehost show #{machine.host}` to check the monitoring of #{machine.host_name}"
+    end
+
     # OpenNebula then hears what runs there. For a moment, the host is offline, so this ends by itself if the check is killed.
-    def ask_again(host)
-      Command.must('setsid', '--wait', 'onehost', 'forceupdate', host)
-      nil
+    def ask_again(finding)
+      machine = finding.machine
+      final(finding, still_so: -> { out_of_service(machine) }) { Command.must('setsid', '--wait', 'onehost', 'forceupdate', machine.host) }
+      within(REPORT_TIMEOUT, every: 1) { changed(machine) }
     end
 
     # It would be in service afterwards.

@@ -112,6 +112,7 @@ describe("`check` on real KVM hosts", function () {
     await vms.waitForState(id, "runn");
     expect(await listFindingIds()).to.deep.equal([`not-running-${id}`]);
     await repair(`not-running-${id}`);
+    expect(await listFindingIds()).to.deep.equal([]);
     await vms.waitForState(id, "poff");
     await expectResume(id, starts);
 

@@ -53,6 +53,7 @@ const toolsByFile: Readonly<Record<string, string>> = {
   saturated_leader: "sqlite3",
   saved_disk: "qemu-img",
   site_restore: "gem:webrick qemu-img restic",
+  state_repair: "qemu-img",
   storage: "qemu-img",
   strange_files: "qemu-img",
   undo_calls: "cc",
