@@ -15,6 +15,12 @@ PHYDEV=eth0
 AUTOMATIC_VLAN_ID=YES
 GUEST_MTU=1450
 AR=[TYPE=ETHER,SIZE=4]`;
+// Without /dev/kvm, hosts use the `qemu` driver, which by default backs up only one VM per host at a time.
+const parallelActions = {
+  file: "/etc/one/oned.conf",
+  path: 'VM_MAD/"qemu"/ARGUMENTS',
+  value: "-t 15 -r 0 kvm -p",
+};
 
 describe("`check` on real KVM hosts", function () {
   this.timeout(1_800_000);
@@ -26,7 +32,7 @@ describe("`check` on real KVM hosts", function () {
 
   before(async function () {
     await requireRealHosts(this);
-    cloud = await startRealCloud(remains, 2, withBackups);
+    cloud = await startRealCloud(remains, 2, { ...withBackups, settings: [parallelActions] });
     [first, second] = [requireInitialized(cloud.servers[0]), requireInitialized(cloud.servers[1])];
     vms = new WritingVms(cloud);
     await vms.createImage();
