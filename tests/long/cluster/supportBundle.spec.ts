@@ -94,11 +94,9 @@ describe("`support-bundle` and `logs` with real OpenNebula", function () {
     let frontEnd: TestFrontEnd;
 
     before(async () => {
-      frontEnd = await TestFrontEnd.deploy(
-        { services: coreServices, backup: { password: "password-of-the-backups" } },
-        undefined,
-        true,
-      );
+      // `logs` shows the newest run, which must be the test's.
+      const backup = { password: "password-of-the-backups", schedule: "0 0 1 1 *" };
+      frontEnd = await TestFrontEnd.deploy({ services: coreServices, backup }, undefined, true);
       cleanup.add(() => frontEnd.remove());
       await getSimulatedCloud(frontEnd).populate(["kvm1", "kvm2", "kvm3"], 4);
     });
