@@ -1,0 +1,3 @@
+import { describeConfiguration } from "./scenarios";
+
+describeConfiguration(3);
