@@ -3,6 +3,7 @@ import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import type { Access } from "./runner/environment";
 import { type Level, parseTestOptions, type TestOptions } from "./runner/levels";
+import { listDueShards, startRecord } from "./runner/records";
 import {
   emptyResults,
   formatCounts,
@@ -24,6 +25,7 @@ import { TempDir, createTempDir } from "./support/util/tempDir";
 
 /** Directory with other specs, for the tests of this runner. */
 const customDirectory = process.env["OPENNEBULA_TEST_FOLDER"];
+const checkout = join(customDirectory ?? __dirname, "..");
 
 /** A level with its spec files. */
 interface Suite extends Level {
@@ -175,7 +177,14 @@ function printMissingTools(file: string): void {
   print(`To install them on Debian or Ubuntu, run: export PATH="$(.ci/tools):$PATH"`);
 }
 
+async function printStatus(): Promise<number> {
+  const lines = await listDueShards(checkout);
+  print(lines.join("\n") || "Every shard has a current, passing result.");
+  return lines.length === 0 ? 0 : 1;
+}
+
 async function main(): Promise<number> {
+  if (process.argv.includes("--status")) return printStatus();
   process.umask(0o022);
   const missingToolsFile = new TempDir(createTempDir()).write("missing-tools");
   process.env[missingToolsVariable] = missingToolsFile;
@@ -183,6 +192,7 @@ async function main(): Promise<number> {
   const { levels, mochaArgs, long, shard } = options;
   if (shard?.stubs === true) process.env["OPENNEBULA_TEST_REPOSITORY"] = "";
   const root = join(customDirectory ?? __dirname, long ? "long" : "");
+  const finishRecord = await startRecord(checkout, options, print);
   const client = await findDockerClient();
   if (client !== undefined) process.env["TEST_DOCKER"] = client;
   const buildResults = customDirectory === undefined ? await build() : {};
@@ -199,6 +209,7 @@ async function main(): Promise<number> {
   const results = { ...buildResults, ...localResults, ...integrationResults };
   const total = printSummary(shard === undefined ? suites : withSpecs, root, results);
   printMissingTools(missingToolsFile);
+  await finishRecord?.(total);
   if (shard !== undefined && total.skipped > 0) {
     print("The shard failed, because it skipped tests. Their titles say what is missing.");
     return 1;

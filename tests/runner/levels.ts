@@ -65,6 +65,8 @@ export interface TestOptions {
   long: boolean;
   /** The only shard of the long tests to run. */
   shard?: Shard | undefined;
+  /** Whether levels or Mocha options are given, which can omit tests. */
+  isFiltered: boolean;
 }
 
 const optionsWithValue = new Set(["--grep", "-g", "--fgrep", "-f", "--timeout", "-t"]);
@@ -92,5 +94,6 @@ export function parseTestOptions(argv: readonly string[]): TestOptions {
     mochaArgs: args.filter((arg, index) => !isLevel(arg, index)),
     long: argv.includes("--long") || shard !== undefined,
     shard,
+    isFiltered: args.length > 0,
   };
 }

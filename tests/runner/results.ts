@@ -11,6 +11,9 @@ export interface Results {
   cpuSeconds: number;
 }
 
+/** The numbers of tests by outcome. */
+export type Counts = Pick<Results, "passed" | "failed" | "skipped">;
+
 /** Results by the path of the spec file. */
 export type ResultsBySpec = Record<string, Results>;
 
@@ -52,11 +55,11 @@ export function formatTime({ seconds, cpuSeconds }: Results): string {
   return `${seconds.toFixed(1)} s, ${cpuSeconds.toFixed(1)} s of CPU`;
 }
 
-export function formatCounts({ passed, failed, skipped }: Results): string {
+export function formatCounts({ passed, failed, skipped }: Counts): string {
   return `${passed} passed, ${failed} failed, ${skipped} skipped`;
 }
 
 /** Returns true if no test failed and at least one passed. A run without tests proves nothing. */
-export function isSuccess({ passed, failed }: Results): boolean {
+export function isSuccess({ passed, failed }: Counts): boolean {
   return failed === 0 && passed > 0;
 }

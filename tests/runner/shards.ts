@@ -4,6 +4,8 @@ import table from "../long/shards.json";
 export interface Shard {
   /** Prefixes of spec paths, relative to tests/long. A spec belongs to the shard with the longest matching prefix. */
   readonly specs: readonly string[];
+  /** The feature directories and files that the specs test. A change to one makes the shard's result stale. */
+  readonly covers: readonly string[];
   /** Whether the specs inject faults that only the stub packages can simulate. */
   readonly stubs?: boolean;
   /** Number of specs that share the cluster at a time, for specs that mostly wait and measure no time. Default: 1. */
