@@ -11,6 +11,7 @@ import { createTempDir } from "./support/util/tempDir";
 const driverSources = {
   im: "im_mad/remotes",
   tm: "tm_mad",
+  vmm: "vmm_mad/remotes",
   datastore: "datastore_mad/remotes",
 };
 

@@ -39,7 +39,7 @@ write_configuration() {
   correct_drivers /var/lib/one/remotes "$1"
   add_probe /var/lib/one/remotes
   patch_drivers /var/lib/one/remotes | while read -r mismatch; do
-    say "warning: $mismatch of OpenNebula $(<"$PRISTINE/remotes/VERSION"). Test \`onevm restore\` before you rely on it."
+    say "warning: $mismatch of OpenNebula $(<"$PRISTINE/remotes/VERSION"). Test that driver before you rely on it."
   done
   copy_own_files remotes "$OWN_REMOTES" /var/lib/one/remotes ! -path "$OWN_REMOTES/etc/*"
   write_remotes_digest /var/lib/one/remotes

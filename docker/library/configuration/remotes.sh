@@ -9,11 +9,12 @@ readonly REMOTES_DIGEST=/run/one/remotes-digest
 # Enrollment reads the hosts' driver directory from this file.
 readonly SCRIPTS_REMOTE_DIR_FILE=/run/one/scripts-remote-dir
 
-# add_probe FOLDER: adds what hosts run beside OpenNebula's agent: the sealing of its reports, and the probes for patches and the proxy
+# add_probe FOLDER: adds what hosts run beside OpenNebula's scripts: the sealing of reports, the checkpoint guard, and the probes for patches and the proxy
 add_probe() {
   local folder
   install -D -m 0640 -t "$1/im/lib" "$LIBRARY"/monitoring/{envelope,sender}.rb
   install -D -m 0640 "$LIBRARY/tproxy/sync.rb" "$1/vnm/tproxy_sync.rb"
+  install -D -m 0640 -t "$1/vmm/kvm" "$LIBRARY/drivers/checkpoint.sh"
   for folder in "$1"/im/{kvm,qemu}-probes.d/host; do
     [[ -d $folder ]] || continue
     install -D -m 0750 "$LIBRARY/enrolment/patches-probe" "$folder/system/patches.sh"
@@ -80,9 +81,11 @@ copy_own_files() {
   done <<<"$files"
 }
 
-# write_remotes_digest FOLDER: the digest covers the names, modes and content of the user's files
+# write_remotes_digest FOLDER: the digest covers the patches, and the names, modes and content of the user's files.
+# OpenNebula itself updates a host's drivers only when its version changes.
 write_remotes_digest() {
-  rm -f "$REMOTES_DIGEST"
-  [[ -d $OWN_REMOTES ]] || return 0
-  (cd "$1" && list_own_files "$OWN_REMOTES" | xargs -r -d '\n' tar -cf - --sort=name --mtime=@0) | sha256sum >"$REMOTES_DIGEST"
+  {
+    cat "$LIBRARY"/configuration/patches/*.sed "$LIBRARY/drivers/checkpoint.sh"
+    [[ ! -d $OWN_REMOTES ]] || (cd "$1" && list_own_files "$OWN_REMOTES" | xargs -r -d '\n' tar -cf - --sort=name --mtime=@0)
+  } | sha256sum >"$REMOTES_DIGEST"
 }

@@ -25,6 +25,7 @@ const toolsByFile: Readonly<Record<string, string>> = {
   commands: "gem:aws-sdk-s3 gem:webrick",
   copies_of_disks: "qemu-img",
   copies: "gem:aws-sdk-s3",
+  drivers: "flock qemu-img",
   failover: "gem:webrick",
   failover_attempts: "gem:webrick",
   failover_sequences: "gem:webrick",

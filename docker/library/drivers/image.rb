@@ -1,0 +1,49 @@
+require_relative 'location'
+
+module Drivers
+  # A persistent image in a file datastore: a file or a symlink to its active snapshot, and the snapshots in PATH.snap.
+  class Image < Location
+    def snapshots = "#{path}.snap"
+
+    # Yields a path at which to create the new image of this size, and then moves its files into place.
+    def replace(bytes, staged_name)
+      stage do |staging|
+        make_room(bytes)
+        staged = "#{staging}/#{staged_name}"
+        yield staged
+        run('flush', staging)
+        publish(staged)
+      end
+    end
+
+    private
+
+    # If only one version fits, the old one is deleted first. The VM's disk is newer, and stays until the image is complete.
+    def make_room(bytes)
+      missing = (bytes * 1.01) - Integer(run('df', '-B1', '--output=avail', directory).split.last)
+      return unless missing.positive?
+
+      old = list(directory, path)
+      # A raw image keeps its snapshots, which the new version may not include.
+      old = list(directory, path, snapshots).reject { |file, entry| entry.link && file != name } if old[name]&.link
+      paths = old.keys.map { |file| "#{directory}/#{file}" }
+      return if paths.empty? || measure(paths) < missing - (bytes * 0.01)
+
+      warn "The datastore has no space for a second copy of #{self}, so the old version is deleted first."
+      run('rm', '-f', *paths)
+    end
+
+    # Backing files precede their overlays, and the image comes last, so its chain is complete after each step.
+    def publish(staged)
+      names = list("#{staged}.snap", "#{staged}.snap").keys.sort_by(&:to_i)
+      run('mkdir', '-p', snapshots) if names.any?
+      names.each { |file| run('rename_durably', "#{staged}.snap/#{file}", "#{snapshots}/#{file}") }
+      run('rm', '-f', "#{path}.md5sum")
+      run('rename_durably', staged, path)
+      return if names.empty?
+
+      obsolete = list(snapshots, snapshots).except(*names).reject { |_, file| file.link }
+      run('rm', '-f', *obsolete.keys.map { |file| "#{snapshots}/#{file}" })
+    end
+  end
+end
