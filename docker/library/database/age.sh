@@ -76,7 +76,7 @@ renewing() {
   # The last start or move of a machine that it knows, or else when it was made.
   time=$(ask_live "SELECT COALESCE(MAX(CASE WHEN etime > stime THEN etime ELSE stime END), (SELECT MAX(timestamp) FROM db_versioning)) FROM history") &&
     tables=$(ask_live "SELECT $names") && marking_statements "$time" "" "$tables" && waiting_statements "" "$tables" &&
-    later_addresses "" "$tables" ask_live || return
+    print_logout_statement "" "$tables" && later_addresses "" "$tables" ask_live || return
   sed -E "s/(.*) (.*)/REPLACE INTO pool_control (tablename, last_oid) VALUES ('\1', \2);/" <<<"$1"
   skipping_statements "" "$tables"
 }

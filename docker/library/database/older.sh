@@ -73,9 +73,14 @@ later_addresses() {
   [[ -z $networks ]] || ruby "$LIBRARY/database/addresses.rb" "$1network_pool" "$kind" <<<"$networks"
 }
 
+# print_logout_statement PREFIX TABLES: ends the Sunstone logins of fireedge/store.js, because the database lacks later logouts
+print_logout_statement() {
+  ! grep -qx document_pool <<<"$2" || echo "DELETE FROM $1document_pool WHERE type = 9869;"
+}
+
 # outdated_statements TIME PREFIX TABLES: all of these, for a database of this time
 outdated_statements() {
-  skipping_statements "${@:2}" && marking_statements "$@" && waiting_statements "${@:2}"
+  skipping_statements "${@:2}" && marking_statements "$@" && waiting_statements "${@:2}" && print_logout_statement "${@:2}"
 }
 
 # change_file FILE FUNCTION...: runs the statements that the function prints for SQLite's tables, all or none

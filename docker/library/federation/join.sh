@@ -29,7 +29,7 @@ refuse_losses() {
     count images "image_pool WHERE $others"
     count networks "network_pool WHERE $others"
     count templates "template_pool WHERE $others"
-    count services "document_pool WHERE $others"
+    count services "document_pool WHERE name NOT LIKE 'sunstone-login-%' AND $others"
   )
   [[ -z $found ]] ||
     stop "federation: users of this front-end own $(paste -sd , <<<"$found" | sed 's/,/, /g'), which would pass to the master's users with the same IDs. Transfer all of them to oneadmin first, for example with \`onevm chown ID oneadmin oneadmin\`."

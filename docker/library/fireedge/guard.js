@@ -4,14 +4,15 @@
 const { denyCommands } = require("./commands");
 const { replaceConsoleServer } = require("./console_server");
 const { filterEvents } = require("./events");
+const logins = require("./logins");
 const { actAsCaller } = require("./oned");
 const { guardRoutes } = require("./routes");
-const { sealSessions } = require("./session");
+const { replaceSessions } = require("./session");
 const { limitStrangers } = require("./strangers");
 
 // FireEdge starts a process for each API call, with this file too. That process only passes the call on to oned.
 if (process.send === undefined) {
-  sealSessions();
+  replaceSessions(logins);
   limitStrangers();
   guardRoutes();
   actAsCaller();

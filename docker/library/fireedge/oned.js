@@ -9,6 +9,7 @@ const { callers } = require("./session");
 const ownZone = process.env.OWN_ZONE ?? "0";
 // The image build selects a free port.
 const localEndpoint = process.env.FIREEDGE_XMLRPC ?? "http://127.0.0.1:2633/RPC2";
+const serverTimeoutMs = 15_000;
 
 // Sunstone's forms need some of oned's configuration, and FireEdge passes on only those keys.
 const serverAdminMethods = ["one.system.config"];
@@ -44,14 +45,17 @@ function actAsCaller() {
   });
 }
 
-/** Returns a caller that acts as the user with this name for a minute. */
-function impersonate(name) {
-  const file = readFileSync(`${process.env.HOME}/.one/sunstone_auth`, "utf8");
-  const [server, password] = file.trim().split(/:(.*)/, 2);
+/** Returns serveradmin's login as NAME:PASSWORD. Each zone of a federation has its own account. */
+function readServerLogin() {
+  return readFileSync(`${process.env.HOME}/.one/sunstone_auth`, "utf8").trim();
+}
+
+/** Returns a caller that acts as the user with this name, by default for a minute. */
+function impersonate(name, expiry = Math.floor(Date.now() / 1000) + 60) {
+  const [server, password] = readServerLogin().split(/:(.*)/, 2);
   const key = createHash("sha256").update(password).digest("hex").slice(0, 32);
   const cipher = createCipheriv("aes-256-cbc", key, key.slice(0, 16));
   const user = `${server}:${name}`;
-  const expiry = Math.floor(Date.now() / 1000) + 60;
   return {
     user,
     token: Buffer.concat([cipher.update(`${user}:${expiry}`), cipher.final()]).toString("base64"),
@@ -70,38 +74,69 @@ function getEndpoint(zone) {
   return endpoint;
 }
 
+/** Returns the contents of the root element. */
 function parseXml(text) {
   const parser = load("fast-xml-parser");
   // OpenNebula 7.0 has version 3 of the parser.
-  if (!parser.XMLParser) return parser.parse(text, { parseNodeValue: false });
-  return new parser.XMLParser({ parseTagValue: false }).parse(text);
+  const document = parser.XMLParser
+    ? new parser.XMLParser({ parseTagValue: false }).parse(text)
+    : parser.parse(text, { parseNodeValue: false });
+  return Object.values(document)[0];
 }
 
-/** Reads an object, such as a "vm" or "marketapp", as the caller. Rejects with oned's refusal. */
-function readObject(caller, zone, kind, id) {
-  return new Promise((resolve, reject) => {
-    const endpoint = getEndpoint(zone);
-    const xmlrpc = load("xmlrpc");
-    const client = endpoint.startsWith("https:")
-      ? xmlrpc.createSecureClient(endpoint)
-      : xmlrpc.createClient(endpoint);
-    client.methodCall(`one.${kind}.info`, [formatLogin(caller), id, true], (error, answer) => {
+/** Calls a method, such as "vm.info", as the caller. Rejects with oned's refusal. */
+async function callOned(caller, zone, method, values, signal) {
+  const endpoint = getEndpoint(zone);
+  const xmlrpc = load("xmlrpc");
+  const client = endpoint.startsWith("https:")
+    ? xmlrpc.createSecureClient(endpoint)
+    : xmlrpc.createClient(endpoint);
+  client.options.signal = signal;
+  const [isSuccess, result, code] = await new Promise((resolve, reject) => {
+    client.methodCall(`one.${method}`, [formatLogin(caller), ...values], (error, answer) => {
       if (error) reject(error);
       else resolve(answer);
     });
-  }).then(([isSuccess, text, code]) => {
-    if (!isSuccess) throw new Refusal(statuses[code] ?? 400, text);
-    return Object.values(parseXml(text))[0];
+  });
+  if (!isSuccess) throw new Refusal(statuses[code] ?? 400, result);
+  return result;
+}
+
+/** Reads an object, such as a "vm" or "marketapp", as the caller. Rejects with oned's refusal. */
+async function readObject(caller, zone, kind, id) {
+  return parseXml(await callOned(caller, zone, `${kind}.info`, [id, true]));
+}
+
+/** Calls a method of this zone as serveradmin, even during a user's request. */
+function callAsServer(method, ...values) {
+  // oned starts a process to verify each new token, so the token changes only once an hour.
+  const expiry = (Math.floor(Date.now() / 3_600_000) + 2) * 3600;
+  const server = impersonate(readServerLogin().split(":")[0], expiry);
+  const signal = AbortSignal.timeout(serverTimeoutMs);
+  return callers.run(server, () => callOned(server, ownZone, method, values, signal));
+}
+
+/** Gives FireEdge the addresses of a federation's zones, which it reads only when a user logs in. */
+async function loadZones() {
+  const { ZONE } = parseXml(await callAsServer("zonepool.info"));
+  globalThis.zones = [ZONE].flat().map(({ ID, NAME, TEMPLATE }) => {
+    const { ENDPOINT: rpc = "", FIREEDGE_ENDPOINT: fireedge } = TEMPLATE;
+    const host = URL.canParse(rpc) ? new URL(rpc).hostname : "";
+    return { id: ID, name: NAME, rpc, zeromq: `tcp://${host}:2101`, fireedge };
   });
 }
 
 module.exports = {
   Refusal,
   actAsCaller,
+  callAsServer,
   formatLogin,
   getEndpoint,
   getZoneId,
   impersonate,
+  loadZones,
   ownZone,
+  parseXml,
   readObject,
+  readServerLogin,
 };

@@ -4,6 +4,7 @@
 const { STATUS_CODES } = require("node:http");
 const { downloadApp, exportApp, importApp, readVmLog, saveAsTemplate } = require("./actions");
 const { issueConsoleToken } = require("./console_token");
+const { delayResponse, logOut } = require("./logins");
 const { patchModule } = require("./modules");
 const { Refusal } = require("./oned");
 const { callers, findCaller, runCheck, setLoginCheck } = require("./session");
@@ -17,6 +18,7 @@ function refuseFiles() {
 }
 
 const replacements = {
+  "post /auth/logout": logOut,
   "post /vm/save/:id": saveAsTemplate,
   "get /vm/:id/logs": readVmLog,
   "get /vm/:id/guacamole/:type": (request, caller) =>
@@ -69,8 +71,16 @@ function maskToken(response, { token }) {
     send.call(response, typeof body === "string" ? body.replaceAll(token, "***") : body);
 }
 
+/** The routes for hosts and clusters report an unreachable oned as 401, which makes the browser log out. */
+function correctOutageStatus(response) {
+  const { status } = response;
+  response.status = (code) => status.call(response, code === 401 ? 503 : code);
+}
+
 async function handle(route, request, response, caller, next) {
   rejectTraversal(request);
+  if (route.startsWith("post /auth")) delayResponse(response);
+  if (/ \/(host|cluster)/.test(route)) correctOutageStatus(response);
   const action = replacements[route];
   if (action === undefined) return next();
   const user = caller ?? findCaller(request.headers);

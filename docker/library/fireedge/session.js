@@ -4,25 +4,23 @@
 const { AsyncLocalStorage } = require("node:async_hooks");
 const querystring = require("node:querystring");
 const { patchModule } = require("./modules");
-const { seal, unseal } = require("./seal");
 
-/** The user whose request is being handled, as `{ id, user, token }`. `user` has the form SERVERADMIN:NAME. */
+/** The user whose request is being handled, as `{ id, user, token, login }`. `user` has the form SERVERADMIN:NAME. */
 const callers = new AsyncLocalStorage();
 
 let decoded;
 let checkLogin;
 
-/** Encrypts the token inside each JWT that FireEdge issues. */
-function sealSessions() {
+/** Makes each JWT that FireEdge issues a reference to a login, which has the claims. */
+function replaceSessions({ startLogin, resumeLogin }) {
   patchModule("jwt-simple", (jwt) => {
-    const { encode, decode } = jwt;
-    jwt.encode = (claims, ...rest) =>
-      encode({ ...claims, jti: seal("session", claims.jti) }, ...rest);
-    jwt.decode = (...args) => {
-      const claims = decode(...args);
-      const token = unseal("session", claims.jti);
-      decoded = { id: Number(claims.iss), user: claims.aud, token };
-      return { ...claims, jti: token };
+    const { encode } = jwt;
+    jwt.encode = (claims, ...rest) => startLogin(claims, (visible) => encode(visible, ...rest));
+    jwt.decode = (text) => {
+      const login = resumeLogin(text);
+      const { claims } = login;
+      decoded = { id: Number(claims.iss), user: claims.aud, token: claims.jti, login };
+      return claims;
     };
   });
 }
@@ -50,4 +48,4 @@ function findCaller(headers) {
   return caller;
 }
 
-module.exports = { callers, findCaller, runCheck, sealSessions, setLoginCheck };
+module.exports = { callers, findCaller, replaceSessions, runCheck, setLoginCheck };

@@ -14,14 +14,16 @@ make_daemon_homes() {
   for entry in ${OPENNEBULA_DAEMON_FILES:-}; do mkdir -p "$1/.daemons/${entry%/*}"; done
 }
 
-# make_public_run: the files that tell a daemon whether its pod leads, and whether its clients must use TLS
+# make_public_run: the files that tell a daemon whether its pod leads, whether its clients must use TLS, and the generation of
+# FireEdge's key
 make_public_run() {
   mkdir -p /run/one/public
   rm -f /run/one/public/members
   [[ ! -e /run/one/members ]] || cp /run/one/members /run/one/public/
   echo "${OPENNEBULA_HIDDEN_ROLES:-}" >/run/one/public/hidden-roles
+  echo "${OPENNEBULA_FIREEDGE_KEY_GENERATION:-1}" >/run/one/public/fireedge-key-generation
   # Each file then has the same path in all containers.
-  ln -sf public/leader public/hidden-roles /run/one/
+  ln -sf public/leader public/hidden-roles public/fireedge-key-generation /run/one/
 }
 
 # make_broker_key HOME: a key for FireEdge, with which it can only run the command `broker`

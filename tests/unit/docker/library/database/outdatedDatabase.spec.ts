@@ -48,6 +48,13 @@ describe("The database check at startup", () => {
     );
   });
 
+  it("ends Sunstone's logins after a rollback, and keeps other documents", async () => {
+    const output = await run(`${recordIds}
+      query "UPDATE pool_control SET last_oid = 1; CREATE TABLE document_pool (type); INSERT INTO document_pool VALUES (100), (9869)"
+      role; query "SELECT GROUP_CONCAT(type) FROM document_pool"`);
+    expect(output).to.match(/\n100$/);
+  });
+
   it("doesn't reuse IDs after a rollback to before the first VM", async () => {
     const output = await run(`${recordIds}
       query "DELETE FROM pool_control WHERE tablename <> 'user_pool'; DELETE FROM history"

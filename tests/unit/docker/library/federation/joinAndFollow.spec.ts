@@ -11,7 +11,7 @@ const localPools = ["vm", "image", "network", "template", "document"];
 /** Returns SQL that creates the tables as oned would, with these users. */
 const buildSchemaSql = (...users: string[]): string => `
   PRAGMA synchronous = OFF; BEGIN; ${sharedPools.map((name) => `CREATE TABLE ${name}_pool (oid INTEGER PRIMARY KEY, name VARCHAR(128), body MEDIUMTEXT);`).join("\n")}
-  ${localPools.map((name) => `CREATE TABLE ${name}_pool (oid INTEGER PRIMARY KEY, uid INTEGER, gid INTEGER, state INTEGER);`).join("\n")}
+  ${localPools.map((name) => `CREATE TABLE ${name}_pool (oid INTEGER PRIMARY KEY, uid INTEGER, gid INTEGER, state INTEGER, name TEXT);`).join("\n")}
   CREATE TABLE acl (oid INT PRIMARY KEY, userset BIGINT);
   CREATE TABLE pool_control (tablename VARCHAR(32) PRIMARY KEY, last_oid BIGINT UNSIGNED);
   CREATE TABLE user_quotas (user_oid INTEGER PRIMARY KEY); CREATE TABLE group_quotas (group_oid INTEGER PRIMARY KEY);
@@ -239,7 +239,7 @@ describe("A zone that joins a federation", () => {
     ["users", ":", "has local users (1), which those of the master would replace"],
     [
       "images",
-      "query 'INSERT INTO image_pool VALUES (1, 2, 1, 1)'",
+      "query 'INSERT INTO image_pool VALUES (1, 2, 1, 1, NULL)'",
       "own images (1), which would pass to the master's users",
     ],
   ] as const) {

@@ -1,0 +1,150 @@
+"use strict";
+
+// The current logins. A JWT is valid only if its hash is listed here, so requests need neither a key nor a call to oned.
+const { createHash, randomBytes } = require("node:crypto");
+const { Refusal, callAsServer, loadZones, parseXml } = require("./oned");
+const { deleteLogins, readLogins, saveLogin } = require("./store");
+
+const maxLoginsPerUser = 100;
+const sweepIntervalMs = 10_000;
+
+/** `{ claims, expiry }` by name, oldest first. An ended login has the expiry 0 until its document is deleted. */
+const logins = new Map();
+let loading;
+let lastWrite = Promise.resolve();
+
+function computeName(jwt) {
+  return `sunstone-login-${createHash("sha256").update(jwt).digest("hex")}`;
+}
+
+function isCurrent({ expiry }) {
+  return expiry > Date.now() / 1000;
+}
+
+function listLoginsOf(userId) {
+  return [...logins.values()].filter((login) => isCurrent(login) && login.claims.iss === userId);
+}
+
+/** Returns FireEdge's own record of a user's tokens. OpenNebula 7.0 has it in `users`, and calls the expiry `time`. */
+function getRecord({ aud }) {
+  const records = globalThis.sessionStore ?? (globalThis.users ??= {});
+  return (records[aud] ??= { tokens: [] });
+}
+
+function findToken(claims) {
+  return getRecord(claims).tokens.find((entry) => entry?.token === claims.jti);
+}
+
+function endLogin(login) {
+  login.expiry = 0;
+  // Otherwise the user's next login would inherit this token's expiry.
+  const record = getRecord(login.claims);
+  record.tokens = record.tokens.filter(({ token }) => token !== login.claims.jti);
+}
+
+/** Runs writes in order, so that a deletion never overtakes the save. Logs a failure, and resolves to false for it. */
+function queueWrite(action, write) {
+  lastWrite = lastWrite.then(write).then(
+    () => true,
+    (error) => {
+      process.stdout.write(`failed to ${action}: ${error.message}\n`);
+      return false;
+    },
+  );
+  return lastWrite;
+}
+
+function deleteEndedLogins() {
+  const names = new Set([...logins.keys()].filter((name) => !isCurrent(logins.get(name))));
+  return queueWrite("delete ended logins", async () => {
+    if (names.size > 0) await deleteLogins(names);
+    for (const name of names) logins.delete(name);
+  });
+}
+
+/** oned lets serveradmin act as a disabled user, and as a new user with a deleted user's name. */
+async function endLoginsOfDisabledUsers() {
+  const userIds = [...logins.values()].filter(isCurrent).map(({ claims }) => claims.iss);
+  for (const userId of new Set(userIds)) {
+    try {
+      if (parseXml(await callAsServer("user.info", Number(userId))).ENABLED === "1") continue;
+    } catch (error) {
+      if (error.status !== 404) throw error;
+    }
+    for (const login of listLoginsOf(userId)) endLogin(login);
+  }
+}
+
+async function sweep() {
+  try {
+    await endLoginsOfDisabledUsers();
+  } catch (error) {
+    process.stdout.write(`failed to check for disabled users: ${error.message}\n`);
+  }
+  await deleteEndedLogins();
+  setTimeout(sweep, sweepIntervalMs).unref();
+}
+
+async function restoreLogins() {
+  for (const [name, login] of await readLogins()) logins.set(name, login);
+  await endLoginsOfDisabledUsers();
+  if ([...logins.values()].some(isCurrent)) await loadZones();
+  setTimeout(sweep, sweepIntervalMs).unref();
+}
+
+/** Loads the stored logins unless that has been done, and resolves to whether they are loaded. */
+function loadLogins() {
+  loading ??= restoreLogins().then(
+    () => true,
+    (error) => {
+      process.stdout.write(`failed to load the logins from oned: ${error.message}\n`);
+      logins.clear();
+      loading = undefined;
+      return false;
+    },
+  );
+  return loading;
+}
+
+/** Records a login that has passed all of FireEdge's checks. Returns its JWT, which lacks serveradmin's token. */
+function startLogin(claims, sign) {
+  const jwt = sign({ ...claims, jti: randomBytes(32).toString("hex") });
+  const { expires, time } = findToken(claims);
+  const [name, login] = [computeName(jwt), { claims, expiry: expires ?? time }];
+  logins.set(name, login);
+  for (const oldest of listLoginsOf(claims.iss).slice(0, -maxLoginsPerUser)) endLogin(oldest);
+  void deleteEndedLogins();
+  // A failure doesn't reject the login, because users must be able to log in to a disabled zone.
+  void queueWrite("save a login, which ends at the next restart", () => saveLogin(name, login));
+  return jwt;
+}
+
+/** Returns the login of a JWT, and makes FireEdge's own check accept it. Throws if there is no current login. */
+function resumeLogin(jwt) {
+  const login = logins.get(computeName(jwt));
+  if (login === undefined || !isCurrent(login)) throw new Error("The login has ended.");
+  const { claims, expiry } = login;
+  if (findToken(claims) === undefined) {
+    getRecord(claims).tokens.push({ token: claims.jti, expires: expiry, time: expiry });
+  }
+  return login;
+}
+
+/** Delays a login's response until the login is stored. */
+function delayResponse(response) {
+  const { end } = response;
+  response.end = (...args) => {
+    void lastWrite.then(() => end.apply(response, args));
+    return response;
+  };
+}
+
+/** Replaces FireEdge's logout, which can end another login of the same user instead. */
+async function logOut(_request, { login }, response) {
+  endLogin(login);
+  response.clearCookie("FireedgeToken");
+  if (await deleteEndedLogins()) return "Logout successful";
+  throw new Refusal(503, "You are logged out, but OpenNebula hasn't stored the logout yet.");
+}
+
+module.exports = { delayResponse, loadLogins, logOut, resumeLogin, startLogin };
