@@ -71,6 +71,8 @@ COPY --from=libraries /election_timer.so /address_cache.so /usr/local/lib/openne
 RUN chmod -R a+rX,go-w /usr/local/lib/opennebula-kubernetes /etc/ssh/ssh_config.d && \
     chmod 0755 /usr/local/bin/entrypoint /usr/local/bin/healthy /usr/local/bin/launcher && \
     for program in oned onedb onemonitord onezone; do ln -s launcher "/usr/local/bin/$program"; done && \
+    # The drivers publish their actions: see library/operations/README.md.
+    echo "require '/usr/local/lib/opennebula-kubernetes/operations/driver'" >>/usr/lib/one/ruby/OpenNebulaDriver.rb && \
     # The hosts' driver directory from OpenNebula 7.6 on. A pod can't create this link in its read-only root.
     rm -rf /var/lib/one-remotes && ln -s one/remotes /var/lib/one-remotes
 

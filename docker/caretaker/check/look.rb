@@ -8,6 +8,7 @@ require_relative 'duplicates'
 require_relative 'forgeries'
 require_relative 'hypervisors'
 require_relative 'images'
+require_relative 'interruptions'
 require_relative 'leases'
 require_relative 'machine'
 require_relative 'mounts'
@@ -30,7 +31,7 @@ module Check
 
     # Seconds between the looks.
     PAUSE = 3
-    RULES = [Running, Writers, Mounts, Disks, NextStart, Volumes, Overlays, Images, Leases, Unused, Addresses].freeze
+    RULES = [Running, Writers, Mounts, Disks, NextStart, Volumes, Overlays, Images, Leases, Unused, Addresses, Interruptions].freeze
 
     # RESTORED is the reason why the database may lack what there is; nil after a comparison with all hypervisors.
     attr_reader :findings, :seconds, :picture, :restored, :stores

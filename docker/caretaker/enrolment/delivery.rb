@@ -17,7 +17,7 @@ module Enrolment
     PROBES = %w[patches-probe ../tproxy/probe ../tproxy/sync.rb].map { |file| File.join(__dir__, file) }.freeze
     # Those that the agent loads only when it starts.
     AGENT = %w[envelope.rb sender.rb].map { |file| File.join(__dir__, '../monitoring', file) }.freeze
-    # The digest of the user's own files, if there are any.
+    # The digest of the driver patches and the user's own files.
     OWN_FILES = '/run/one/remotes-digest'.freeze
 
     # Reason why the drivers can't be copied to a host; nil if they can. OpenNebula's own tries hide the reason, so this makes one more.

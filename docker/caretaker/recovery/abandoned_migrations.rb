@@ -2,7 +2,6 @@ require 'base64'
 require_relative '../check/hypervisors'
 require_relative '../placement/machine'
 require_relative '../runtime/clock'
-require_relative '../runtime/program'
 require_relative '../undo/database'
 
 module Recovery
@@ -30,7 +29,7 @@ module Recovery
     # Lists the running VMs whose previous history record is open, which is otherwise true only during a migration.
     # @return [Array<Integer>]
     def find_running
-      query("SELECT vm.oid AS id FROM #{TABLES} AND vm.lcm_state = #{ActiveState::RUNNING}").map { |row| Integer(row.text) }
+      @cloud.select_ids("#{TABLES} AND vm.lcm_state = #{ActiveState::RUNNING}")
     end
 
     # Rolls the VM's last migration back, unless it has started. The outcome is logged.
@@ -112,10 +111,4 @@ module Recovery
       raise Problem, "the VM is still migrating after #{TIMEOUT} s. Run `onevm recover --failure #{id}`"
     end
   end
-end
-
-if $PROGRAM_NAME == __FILE__
-  $stdout.sync = true
-  migrations = Recovery::AbandonedMigrations.new(Cloud.new(Oned.new(port: 2633, timeout: 60), patience: 60))
-  Program.run { exit(Command.parallel(migrations.find_running) { |id| migrations.roll_back(id) }.all?) }
 end

@@ -1,4 +1,5 @@
 require_relative '../check/hypervisors'
+require_relative '../operations/activity'
 require_relative '../placement/machine'
 require_relative '../runtime/clock'
 require_relative 'abandoned_migrations'
@@ -22,7 +23,7 @@ module Recovery
     # `silent` gives the IDs of hosts that don't answer now. The block gives another host for a machine, by its number and the IDs of the hosts
     # on which it doesn't start, or nil.
     def initialize(cloud, silent, &elsewhere)
-      @cloud, @silent, @lost, @next = cloud, silent, LOST, {}
+      @cloud, @silent, @lost, @next, @repeated = cloud, silent, LOST, {}, {}
       @elsewhere, @tries, @leaving, @refused = elsewhere, Hash.new { |all, id| all[id] = Hash.new(0) }, {}, {}
     end
 
@@ -77,7 +78,14 @@ module Recovery
 
     # True if OpenNebula doesn't go on with the machine by itself. One that is off was moved as it was.
     def stuck?(machine)
-      machine.unknown? || machine.unrecovered? || machine.off? || leaves?(machine) || (machine.starting? && Time.now.to_i - machine.since > @lost)
+      machine.unknown? || machine.unrecovered? || machine.off? || leaves?(machine) || (machine.starting? && lost?(machine))
+    end
+
+    # The reconciler may have repeated an interrupted start, which then gets the usual time.
+    def lost?(machine)
+      return Time.now.to_i - machine.since > @lost unless @lost == INTERRUPTED && Operations::Activity.lists_vm?(machine.id)
+
+      now - (@repeated[machine.id] ||= now) > LOST
     end
 
     # If the new host has died too, its own recovery moves the machine.

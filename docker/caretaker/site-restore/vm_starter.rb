@@ -1,5 +1,6 @@
 require 'socket'
 require_relative '../check/hypervisors'
+require_relative '../operations/activity'
 require_relative '../runtime/clock'
 require_relative '../vm-backup/restorer'
 
@@ -85,7 +86,8 @@ module SiteRestore
       raise Problem, "VM #{machine.id} didn't start, and #{machine.host} can't be queried: #{runs}" if runs.is_a?(String)
 
       changed = -> { show(machine.id).text('LCM_STATE') != machine.text('LCM_STATE') }
-      return if changed.call
+      # The reconciler may have repeated the deployment already.
+      return if (deploying?(machine) && Operations::Activity.lists_vm?(machine.id)) || changed.call
 
       @cloud.call('vm.recover', machine.id, runs ? RecoverOperation::SUCCESS : RecoverOperation::RETRY)
       # oned applies a recovery with success asynchronously.

@@ -9,12 +9,16 @@ readonly REMOTES_DIGEST=/run/one/remotes-digest
 # Enrollment reads the hosts' driver directory from this file.
 readonly SCRIPTS_REMOTE_DIR_FILE=/run/one/scripts-remote-dir
 
-# add_probe FOLDER: adds what hosts run beside OpenNebula's scripts: the sealing of reports, the checkpoint guard, and the probes for patches and the proxy
+# add_probe FOLDER: adds what hosts run beside OpenNebula's scripts: the sealing of reports, the checkpoint guard, the network hook,
+# and the probes for patches and the proxy
 add_probe() {
   local folder
   install -D -m 0640 -t "$1/im/lib" "$LIBRARY"/monitoring/{envelope,sender}.rb
   install -D -m 0640 "$LIBRARY/tproxy/sync.rb" "$1/vnm/tproxy_sync.rb"
   install -D -m 0640 -t "$1/vmm/kvm" "$LIBRARY/drivers/checkpoint.sh"
+  for folder in "$1"/vnm/{802.1Q,bridge,fw,ovswitch,ovswitch_vxlan,vxlan}/{pre,post,clean}.d; do
+    [[ ! -d $folder ]] || install -m 0750 "$LIBRARY/operations/network-hook" "$folder/ensure-post"
+  done
   for folder in "$1"/im/{kvm,qemu}-probes.d/host; do
     [[ -d $folder ]] || continue
     install -D -m 0750 "$LIBRARY/enrolment/patches-probe" "$folder/system/patches.sh"
@@ -85,7 +89,7 @@ copy_own_files() {
 # OpenNebula itself updates a host's drivers only when its version changes.
 write_remotes_digest() {
   {
-    cat "$LIBRARY"/configuration/patches/*.sed "$LIBRARY/drivers/checkpoint.sh"
+    cat "$LIBRARY"/configuration/patches/*.sed "$LIBRARY/drivers/checkpoint.sh" "$LIBRARY/operations/network-hook"
     [[ ! -d $OWN_REMOTES ]] || (cd "$1" && list_own_files "$OWN_REMOTES" | xargs -r -d '\n' tar -cf - --sort=name --mtime=@0)
   } | sha256sum >"$REMOTES_DIGEST"
 }

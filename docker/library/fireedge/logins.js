@@ -82,14 +82,14 @@ async function sweep() {
     process.stdout.write(`failed to check for disabled users: ${error.message}\n`);
   }
   await deleteEndedLogins();
-  setTimeout(sweep, sweepIntervalMs).unref();
+  setTimeout(() => void sweep(), sweepIntervalMs).unref();
 }
 
 async function restoreLogins() {
   for (const [name, login] of await readLogins()) logins.set(name, login);
   await endLoginsOfDisabledUsers();
   if ([...logins.values()].some(isCurrent)) await loadZones();
-  setTimeout(sweep, sweepIntervalMs).unref();
+  setTimeout(() => void sweep(), sweepIntervalMs).unref();
 }
 
 /** Loads the stored logins unless that has been done, and resolves to whether they are loaded. */

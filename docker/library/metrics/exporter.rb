@@ -3,6 +3,7 @@ require_relative 'datastores'
 require_relative 'exposition'
 require_relative 'failover'
 require_relative 'hosts'
+require_relative 'interruptions'
 require_relative 'machines'
 require_relative 'monitoring'
 require_relative 'oned'
@@ -17,7 +18,7 @@ module Metrics
   # Collects all metrics for one scrape. Whether oned answers is a metric too. OpenNebula's own exporter asks systemd which daemons run,
   # and there is none in a container.
   class Exporter
-    OTHERS = [DataVolume, LastBackup, LastCopies, LastComparison, Certificate, MonitoringProxy, Replicas, Writable].map(&:new).freeze
+    OTHERS = [DataVolume, LastBackup, LastCopies, LastComparison, Interruptions, Certificate, MonitoringProxy, Replicas, Writable].map(&:new).freeze
 
     attr_reader :refused
 

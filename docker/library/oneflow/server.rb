@@ -1,3 +1,5 @@
+require_relative 'resumption'
+
 # Runs OneFlow so that it does only what oned allows its caller, or in the background the service's owner. A service is a document
 # that its owner can rewrite, so the IDs in it can be those of anyone's VMs.
 module Oneflow
@@ -57,6 +59,7 @@ module Oneflow
   # The server adds the rest, and starts its threads while it loads.
   class ::ServiceLCM
     prepend Events
+    prepend Resumption
   end
 end
 

@@ -1,6 +1,7 @@
 require 'net/http'
 require_relative '../runtime/clock'
 require_relative 'control'
+require_relative 'quorum_drain'
 require_relative 'replicate_call'
 require_relative 'status'
 
@@ -39,6 +40,7 @@ module Raft
 
     # The status and the body of the response to another pod's HttpMessage.
     def handle(request)
+      return [202, Operations::Activity.drain_for_follower] if request.subject == QuorumDrain::PATH
       return answer(request.body) || [503, ''] unless request.subject == Control::HINT_PATH
 
       @hinted = now

@@ -53,6 +53,7 @@ run_member() {
     wait "$child" || code=$?
     while kill -0 "$child" 2>/dev/null; do code=0 && { wait "$child" || code=$?; }; done
     kill -KILL -- "-$child" 2>/dev/null || true
+    /bin/bash "$LIBRARY/operations/abort" --all
     leave_if_replaced
     # If the pod is stopping, the preStop hook still runs, and the kubelet's signal comes after it. The kubelet may wait for a
     # container that ends in between.

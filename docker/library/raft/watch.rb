@@ -1,6 +1,7 @@
 #!/usr/bin/ruby
 # The role raft: runs beside the oned of each pod, has the Service follow the leader, and works around faults of oned, which
 # README.md lists.
+require_relative '../operations/lease'
 require_relative 'address_cache'
 require_relative 'certificate'
 require_relative 'cluster'
@@ -17,6 +18,7 @@ require_relative 'leader_label'
 require_relative 'leave'
 require_relative 'members'
 require_relative 'plaintext_port'
+require_relative 'quorum_drain'
 require_relative 'raft_proxy'
 require_relative 'relay'
 require_relative 'replaced_pod'
@@ -46,6 +48,7 @@ module Raft
   proxy = RaftProxy.new(members) { guard.verify_reset }
   election = Election.new(members, proxy, control)
   handover = Handover.new(members, cluster, control)
+  quorum_drain = QuorumDrain.new(members, cluster)
   report = StatusReport.new
   checks = [DiskHealth.new(members), Divergence.new(members, cluster), Replication.new(members, proxy)]
   leave = Leave.new(members, cluster, epoch)
@@ -58,6 +61,7 @@ module Raft
   PlaintextPort.new(members, directory, proxy).start
   # These never wait for Kubernetes or another pod, unlike the loop below.
   poller = StatusPoller.new(PERIOD, election) do |polled|
+    Operations::Lease.update(polled) { |term| followers.find_confirmation(term, members.needed) }
     guard.update(polled)
     label.stop_side_roles if polled && !polled.leads?
     report.update(polled, guard.problem || (:no_quorum if election.isolated?))
@@ -72,6 +76,7 @@ module Raft
     epoch.update(status) if directory.synchronized?
     epoch.join(status)
     leave.notice(status)
+    quorum_drain.update(status) unless leave.asked?
     if leave.asked?
       handover.perform(status)
       label.drop('this pod is stopping')

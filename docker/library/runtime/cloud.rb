@@ -87,6 +87,11 @@ class Cloud
     document("#{kind}.info", id, *values)
   end
 
+  # The IDs of the objects that an SQL `FROM` clause selects, which is much cheaper than listing their pool.
+  def select_ids(source)
+    document('system.sqlquery', "SELECT oid FROM #{source}").xpath('RESULT/ROW').map { |row| Integer(row.text) }
+  end
+
   # oned refuses to show an object that doesn't exist.
   def exists?(kind, id)
     show(kind, id) && true

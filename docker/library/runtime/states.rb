@@ -42,7 +42,7 @@ end
 
 # How the API's method vm.recover ends what OpenNebula was doing with a virtual machine.
 module RecoverOperation
-  FAILURE, SUCCESS, RETRY, DELETE = 0, 1, 2, 3
+  FAILURE, SUCCESS, RETRY, DELETE, RECREATE = 0, 1, 2, 3, 4
   # Terminates the VM in the database, and runs no driver.
   DELETE_FROM_DATABASE = 5
 end

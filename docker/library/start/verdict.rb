@@ -3,7 +3,7 @@ require_relative '../runtime/node_failure'
 require_relative 'pod'
 
 module Start
-  # The state of the front-end: "ready"; "failed" if another try can't help; "stuck" if it seldom helps; "cutover" during a migration; or "waiting". The message says
+  # The state of the front-end: "ready"; "failed" if another try can't help; "stuck" if it seldom helps; "cutover" during a migration; "draining"; or "waiting". The message says
   # why.
   class Verdict
     # The StatefulSet, its pods, and the messages with which the cluster refuses pods, as the Kubernetes API has them. BEGUN is the
@@ -12,6 +12,7 @@ module Start
       @set, @refusals, @begun = given.fetch('set'), given.fetch('refusals'), given['begun'].to_s
       @spec, @status = @set.fetch('spec'), @set.fetch('status', {})
       @stranded = given.fetch('pods').find { |pod| NodeFailure.affects?(pod) }
+      @draining = given.fetch('pods').find { |pod| draining?(pod) }
       present = given.fetch('pods').reject { |pod| pod.dig('metadata', 'deletionTimestamp') }
       declared = present.select { |pod| pod.dig('metadata', 'labels', 'controller-revision-hash') == @status['updateRevision'] }
       @pods, @outdated = declared.map { |pod| Pod.new(pod) }, present - declared
@@ -29,7 +30,7 @@ module Start
       return ['waiting', "the StatefulSet controller hasn't observed the change yet"] unless seen?
 
       first('failed') { |pod| pod.failure(@begun) } || node_failure || first('stuck', &:obstacle) || refusal || unreplaced ||
-        hold || first('cutover', &:cutover) || first('waiting', &:delay) ||
+        hold || drain || first('cutover', &:cutover) || first('waiting', &:delay) ||
         ['waiting', "#{@status['updatedReplicas'].to_i} of #{@spec['replicas']} pods are up to date"]
     end
 
@@ -54,6 +55,15 @@ module Start
       name, namespace = @outdated.first['metadata'].values_at('name', 'namespace')
       ['stuck', "Kubernetes doesn't replace the outdated pod #{name}, which versions 1.35.0 to 1.35.3 fail to do if a pod isn't ready. " \
                 "Run `kubectl -n #{namespace} delete pod #{name}`, then `up` again."]
+    end
+
+    def draining?(pod)
+      pod.dig('metadata', 'deletionTimestamp') &&
+        pod.dig('status', 'containerStatuses').to_a.any? { |container| container['name'] == 'oned' && container.dig('state', 'running') }
+    end
+
+    def drain
+      @draining && ['draining', "#{@draining.dig('metadata', 'name')} stops once the running operations have finished"]
     end
 
     def hold

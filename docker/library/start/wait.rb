@@ -22,12 +22,15 @@ module Start
     def run
       @begun, start = begun, now
       while now - start < LONGEST
+        asked = now
         state, message = verdict.map { |text| text.tr("\n", ' ') }
         return Role.say('the front-end is ready') if state == 'ready'
         raise Problem, message if state == 'failed' || lasts?(state)
 
         say_once(message)
         sleep 1
+        # A drain has a separate limit.
+        start += now - asked if state == 'draining'
       end
       raise Problem, "the front-end isn't ready after #{LONGEST} s: #{@said}. Startup continues, and another `up` resumes waiting. " \
                      'Increase startTimeoutSeconds to wait longer.'

@@ -7,7 +7,7 @@ module Status
   # Prints JSON for the CLI's support-bundle command: the state of this pod, or with the argument "cloud", OpenNebula's objects.
   # The output has secrets, which the CLI removes. The CLI sends this script to the pod, so it must run on every released image.
   class Diagnostics
-    STATE_FILES = ['/run/one/{check.json,volume-full,members,leader}',
+    STATE_FILES = ['/run/one/{check.json,interrupted.json,volume-full,members,leader}',
                    '/run/one/raft/{status.json,replicas.json,blocked,diverged,unfit,unsure,older,election-hold,rollout-hold}'].freeze
     SECRET_FILES = ["#{Dir.home}/.one/{*_auth,one_key}", '/etc/opennebula/{credentials/oneadmin-password,database/password}'].freeze
     MAX_OBJECTS = 5000

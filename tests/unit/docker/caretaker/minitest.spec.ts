@@ -39,6 +39,7 @@ const toolsByFile: Readonly<Record<string, string>> = {
   merges: "gem:webrick qemu-img",
   nfs_mounts: "gem:webrick",
   overlays: "qemu-img",
+  pod_drain: "flock",
   quotas: "gem:webrick",
   real_output: "fence_redfish",
   remains: "gem:aws-sdk-s3 gem:webrick",

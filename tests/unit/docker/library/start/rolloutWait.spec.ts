@@ -99,7 +99,13 @@ const verdicts: readonly (readonly [
   ],
   ["a pod on a failed node", [], nodeDown, { pod: abandoned }],
   ["a pod that holds the rollout", [healthyContainer], held, { pod: holding }],
-  ["a terminating pod", [failing], noPods, { pod: terminating }],
+  ["a terminating pod", [{ ...failing, state: {} }], noPods, { pod: terminating }],
+  [
+    "a draining pod",
+    [{ name: "oned", ready: true, state: { running: {} } }],
+    "draining: one-0 stops once the running operations have finished",
+    { pod: terminating },
+  ],
   [
     "a failure from before the update, which may be fixed",
     [failing],

@@ -1,0 +1,91 @@
+require 'fileutils'
+require 'set'
+require 'socket'
+
+module Operations
+  # The actions that oned's drivers have queued or are running. Each driver has a file DRIVER.PID, with lines such as "VM 7 (migrate)".
+  # The PIDs are those of the oned container.
+  class Activity
+    DIRECTORY = '/run/one/actions'.freeze
+    # Exists from the start of a drain until the oned container starts again.
+    DRAIN_MARKER = '/run/one/public/draining'.freeze
+    # A follower that drains this leader renews this file, which then pauses placement for some seconds.
+    PAUSE_MARKER = '/run/one/placement-paused'.freeze
+    PAUSE_SECONDS = 30
+    # As in activity.sh.
+    QUIET_SECONDS = 3
+    # The script that kills what exited drivers have left running.
+    ABORT = "#{__dir__}/abort".freeze
+    # The kind of object that each driver works on.
+    KINDS = { 'vmm' => 'VM', 'tm' => 'VM', 'datastore' => 'image', 'market' => 'app', 'ipam' => 'network' }.freeze
+
+    class << self
+      # Replaces the calling driver's list.
+      # @param driver [String]
+      # @param actions [Array<Array(Integer, Symbol)>] object IDs and action names
+      def publish(driver, actions)
+        draft = "#{DIRECTORY}/.#{Process.pid}"
+        File.write(draft, actions.map { |id, name| "#{KINDS.fetch(driver)} #{id} (#{name.downcase})\n" }.join)
+        File.rename(draft, "#{DIRECTORY}/#{driver}.#{Process.pid}")
+      end
+
+      # Returns true if a driver lists this VM. Unlike an instance, this works in any container.
+      # @param id [Integer]
+      def lists_vm?(id)
+        Dir["#{DIRECTORY}/*"].any? { |file| File.read(file).match?(/^VM #{id} /) }
+      rescue Errno::ENOENT
+        retry
+      end
+
+      # Returns true while this pod shouldn't start new work.
+      def draining?
+        File.exist?(DRAIN_MARKER) || (File.exist?(PAUSE_MARKER) && Time.now - File.mtime(PAUSE_MARKER) < PAUSE_SECONDS)
+      end
+
+      # Pauses placement for a follower that is about to stop.
+      # @return [String] the lines of the drivers that were active just now. Empty once all are quiet.
+      def drain_for_follower
+        FileUtils.touch(PAUSE_MARKER)
+        Dir["#{DIRECTORY}/*"].select { |file| File.size?(file) || Time.now - File.mtime(file) < QUIET_SECONDS }.map { |file| "#{File.read(file)}\n" }.join
+      rescue Errno::ENOENT
+        # A driver was replaced meanwhile. The follower asks again.
+        "\n"
+      end
+
+      # @param driver [String]
+      # @return [String] the path of the socket on which the driver takes failure reports
+      def locate_socket(driver)
+        "#{DIRECTORY}/.#{driver}.sock"
+      end
+
+      # Makes a driver answer an action of a previous oned with a failure. Images and apps have no API call for this.
+      # @param driver [String]
+      # @param action [String]
+      # @param id [Integer]
+      # @param message [String]
+      def report_failure(driver, action, id, message)
+        UNIXSocket.open(locate_socket(driver)) { |socket| socket.puts("#{action} #{id} #{message}") }
+      end
+    end
+
+    # Reads the current lists.
+    def initialize
+      files = Dir["#{DIRECTORY}/*"].select { |file| File.exist?("/proc/#{file[/\d+\z/]}") }
+      @drivers = files.map { |file| File.basename(file, '.*') }
+      @objects = files.flat_map { |file| File.read(file).scan(/^\w+ \d+/) }.to_set
+    end
+
+    # Returns true if all drivers of this kind publish their actions. Simulated drivers don't.
+    # @param kind [String]
+    def tracks?(kind)
+      KINDS.all? { |driver, other| other != kind || @drivers.include?(driver) }
+    end
+
+    # Returns true if no driver is working on the object.
+    # @param kind [String]
+    # @param id [Integer]
+    def idle?(kind, id)
+      tracks?(kind) && !@objects.include?("#{kind} #{id}")
+    end
+  end
+end

@@ -1,0 +1,107 @@
+require_relative 'activity'
+require_relative 'lease'
+
+module Operations
+  # Patches OpenNebulaDriver, the base class of oned's drivers: they publish their actions, run them only under the leader's lease, and place
+  # no VMs during a drain.
+  module Driver
+    # Actions that no object's state waits for.
+    UNTRACKED = /\A(?:INIT|POLL|MONITOR|STAT)\z|ADDRESS/
+    PERIOD = 0.2
+    # Seconds that an action waits for the lease. A new leader gets it with its first heartbeats.
+    LEASE_WAIT = 10
+
+    # Takes the place of an action's method, and lists the calls that are running.
+    Action = Struct.new(:name, :original, :running) do
+      def arity
+        original.arity
+      end
+
+      def call(id, *arguments)
+        running[Thread.current] = [id.to_i, name]
+        sleep PERIOD until Lease.read_term
+        original.call(id, *arguments)
+      ensure
+        running.delete(Thread.current)
+      end
+    end
+
+    def initialize(directory, *)
+      @driver_name = directory.to_s[/\A\w*/]
+      super
+    end
+
+    def start_driver
+      start_tracking if Activity::KINDS.key?(@driver_name)
+      super
+    end
+
+    def trigger_action(name, *)
+      # oned doesn't wait for the scheduler's answer, and asks again later.
+      return if %i[PLACE OPTIMIZE].include?(name) && Activity.draining?
+
+      super
+      @triggers&.push(name) unless UNTRACKED.match?(name)
+    end
+
+    # Checks the lease before each step, because a driver that was frozen may resume here before its watchdog does.
+    def do_action(*)
+      sleep PERIOD until @triggers.nil? || Lease.read_term
+      super
+    end
+
+    private
+
+    def start_tracking
+      # Scripts have their own process groups, so only this variable ties them to their driver.
+      ENV['OPENNEBULA_DRIVER'] = Process.pid.to_s
+      @tracked_calls = {}
+      @triggers = Queue.new
+      @actions.each { |name, action| action[:method] = Action.new(name, action[:method], @tracked_calls) unless UNTRACKED.match?(name) }
+      FileUtils.mkdir_p(Activity::DIRECTORY)
+      Activity.publish(@driver_name, [])
+      # A driver must not outlive its tracking: its operations would count as interrupted, and be repeated.
+      Thread.new { watch_actions while @triggers.pop }.abort_on_exception = true
+      Thread.new { relay_failures } if %w[datastore market].include?(@driver_name)
+    end
+
+    def list_actions
+      @action_queue.dup.filter_map { |action| [action[:id], action[:method].name] if action[:method].is_a?(Action) } + @tracked_calls.values
+    end
+
+    # Publishes the actions until there are none.
+    def watch_actions
+      term = nil
+      (0..).each do |round|
+        @triggers.clear
+        actions = list_actions
+        Activity.publish(@driver_name, actions)
+        # An action is in neither list while its thread starts.
+        break if actions.empty? && @threads_mutex.synchronize { @action_running.values.none? { |action| action[:method].is_a?(Action) } }
+
+        current = Lease.read_term
+        term ||= current
+        abort_actions if term ? current != term : round * PERIOD > LEASE_WAIT
+        sleep PERIOD
+      end
+    end
+
+    # The driver itself must end first, or it would run the rollback steps of its killed scripts. oned starts a new driver.
+    def abort_actions
+      Process.exec({ 'OPENNEBULA_DRIVER' => nil }, '/bin/bash', Activity::ABORT)
+    end
+
+    def relay_failures
+      path = Activity.locate_socket(@driver_name)
+      FileUtils.rm_f(path)
+      server = UNIXServer.new(path)
+      while (client = server.accept)
+        action, id, message = client.read.chomp.split(' ', 3)
+        client.close
+        send_message(action, 'FAILURE', id, message) if message && !list_actions.assoc(id.to_i)
+      end
+    end
+  end
+end
+
+OpenNebulaDriver.prepend(Operations::Driver)

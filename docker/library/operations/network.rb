@@ -1,0 +1,15 @@
+require_relative '../runtime/states'
+require_relative 'operation'
+
+module Operations
+  # An interrupted creation or deletion of a virtual network.
+  class Network < Operation
+    KIND = 'network'.freeze
+    RESOURCE = 'vn'.freeze
+    QUERY = "network_pool WHERE body LIKE '%<STATE>2</STATE>%' OR body LIKE '%<STATE>3</STATE>%'".freeze
+
+    def state = { '2' => 'LOCK_CREATE', '3' => 'LOCK_DELETE' }[read('STATE')]
+    def decide(*) = plan(:fail_operation)
+    def fail_operation = @cloud.call('vn.recover', id, RecoverOperation::FAILURE)
+  end
+end

@@ -1,0 +1,180 @@
+require_relative '../runtime/states'
+
+module Operations
+  # Decides from what the hosts show how to settle a VM. README.md has the reasons.
+  module VmRules
+    REMOTES = '/var/lib/one/remotes'.freeze
+    PACKAGED_REMOTES = '/usr/share/opennebula-kubernetes/remotes'.freeze
+    # The history actions of cold migrations that power the VM off instead of saving it.
+    POWEROFF_MIGRATIONS = %w[48 49].freeze
+
+    # @param views [Hash{String => Hosts::View}] what each of the VM's hosts shows
+    # @param restored_at [Integer] the last time that a restored database knows nothing about, or 0
+    # @return [Decision]
+    def decide(views, restored_at)
+      @source_view, @view = views.values_at(source, host)
+      # The operation may have finished after the backup, so that repeating it would replace newer disks.
+      @outdated = [read('STIME'), *%w[STIME PSTIME RSTIME ESTIME].map { |field| read_current(field) }].map(&:to_i).max <= restored_at
+      find_obstacle(views) || choose_steps
+    end
+
+    private
+
+    def find_obstacle(views)
+      return advise("Only KVM VMs settle automatically. #{ask_operator("the VM on #{host}")}") unless %w[kvm qemu].include?(read_current('VM_MAD'))
+
+      views.each do |name, view|
+        return advise_unreachable(name, view.error) if view.error
+
+        # A backup job waits for a reader forever.
+        work = [*view.processes, *("libvirt's job \"#{view.job}\"" if view.job && view.job != 'Backup')]
+        return advise("It settles once this work on #{name} has ended: #{work.first(5).join(', ')}. If the work hangs, stop it there.") if work.any?
+      end
+      advise("It settles once you unlock the VM with #{format_command("onevm unlock #{id}")}.") if read('LOCK/LOCKED').to_i.positive?
+    end
+
+    def choose_steps
+      case state
+      when 'LCM_INIT' then decide_dispatch
+      when /\A(PROLOG|EPILOG)/ then decide_transfer
+      when /\ABOOT/ then decide_boot
+      when /\A(SAVE|SHUTDOWN)/ then decide_stop
+      when 'MIGRATE' then source == host ? advise_datastore_migration : decide_live_migration
+      when /\ABACKUP/ then plan(:clean_backup, :fail_operation)
+      when /\ACLEANUP/ then @view.state ? advise_stray_domain : plan(:confirm)
+      when /\AHOTPLUG_SAVEAS/, 'HOTPLUG_PROLOG_POWEROFF' then plan(:fail_operation)
+      when 'HOTPLUG_EPILOG_POWEROFF' then persistent_hotplug? ? advise_detached_image : plan(:confirm)
+      when 'HOTPLUG', 'HOTPLUG_NIC' then decide_hotplug
+      else advise(describe_remedy)
+      end
+    end
+
+    # oned stopped between accepting a deployment and starting it. Only a VM that never had disks can start over.
+    def decide_dispatch
+      return plan(:recreate) if read_current('SEQ') == '0' && @view.files.empty? && !@view.state && !@outdated
+
+      advise("OpenNebula can't continue this deployment, and #{format_recovery('recreate')} starts it with new disks. " \
+             "First copy the VM's directory from the front-end's system datastore.")
+    end
+
+    def decide_transfer
+      return advise_stray_domain if @view.state || @source_view.state
+      if state == 'PROLOG' && @view.files.include?("deployment.#{read_current('SEQ')}")
+        return advise("The VM has already run, so a retry would overwrite its disks. Start it with #{format_recovery('success')}.")
+      end
+
+      find_doubt || plan(:repeat)
+    end
+
+    def decide_boot
+      return advise_stray_domain if source != host && @source_view.state
+      return plan(:connect_network, :confirm) if @view.state == 'running'
+      return advise("The domain is #{@view.state} on #{host}. It settles once you resume or stop #{domain} there with `virsh`.") if @view.state
+      return advise_outdated if @outdated
+
+      # In this state, oned's retry looks for a checkpoint.
+      state == 'BOOT_UNDEPLOY' ? plan(:repeat_after_failure) : plan(:repeat)
+    end
+
+    # oned's retry would turn a graceful shutdown into a forced one.
+    def decide_stop
+      return advise_stray_domain if source != host && @view.state
+      return plan(:fail_operation) if @source_view.state
+      return advise_outdated if @outdated
+      return plan(:clean_network, :confirm) if state.start_with?('SHUTDOWN') || POWEROFF_MIGRATIONS.include?(read_current('ACTION'))
+
+      plan(:verify_save_driver, :repeat)
+    end
+
+    def decide_live_migration
+      case [@source_view.state, @view.state]
+      in ['running', nil] then find_doubt || plan(:repeat)
+      in [String, nil] then plan(:fail_operation)
+      in [nil, 'running' | 'paused'] then finish_live_migration
+      in [nil, nil] then advise("The VM runs on neither host. If its newest complete disks are on #{host}, run #{format_recovery('success')}. " \
+                                "If they are on #{source}, run #{format_recovery('failure')}.")
+      else advise("The domain is #{@source_view.state || 'absent'} on #{source} and #{@view.state} on #{host}. It settles once you stop the " \
+                  "instance that isn't in use with `virsh destroy #{domain}`.")
+      end
+    end
+
+    # With local disks, the VM arrives paused, and the driver then copies the disks that have internal snapshots.
+    def finish_live_migration
+      if @view.state == 'paused' && @element.at_xpath('TEMPLATE/SNAPSHOT')
+        return advise("The VM is paused on #{host}, and its snapshots may be only on #{source}. Copy its qcow2 disks from there to keep them. " \
+                      "It settles once you run `virsh resume #{domain}` on #{host}.")
+      end
+
+      @outdated ? advise_outdated : plan(:connect_network, :resume_domain, :clean_network, :clean_source, :confirm)
+    end
+
+    # oned recovers a detach like an attach: a success keeps the device, and a failure removes it.
+    def decide_hotplug
+      device = read('TEMPLATE/DISK[ATTACH="YES"]/TARGET | TEMPLATE/NIC[ATTACH="YES"]/MAC')
+      return advise(describe_remedy) if @view.state.nil? || (device.empty? && state == 'HOTPLUG_NIC')
+      return plan(:record_error, :confirm) if device.empty?
+
+      detaching = [read_current('ACTION'), read_previous('ACTION')].find { |action| action != '0' }.then { |action| %w[22 24].include?(action) }
+      return plan(*(:connect_network if state == 'HOTPLUG_NIC'), *(:record_error if detaching), :confirm) if @view.devices.include?(device)
+      return plan(:fail_operation) unless detaching
+
+      persistent_hotplug? ? advise_detached_image : plan(:reject)
+    end
+
+    def persistent_hotplug? = read('TEMPLATE/DISK[ATTACH="YES"]/SAVE').casecmp?('yes')
+
+    # Only the patched drivers are safe to repeat.
+    def find_doubt
+      return advise_outdated if @outdated
+
+      drivers = [read_current('TM_MAD'), *@element.xpath('TEMPLATE/DISK/TM_MAD').map(&:text)]
+      custom = drivers.find { |driver| !File.directory?("#{PACKAGED_REMOTES}/tm/#{driver}") }
+      custom ||= drivers.first unless %w[PROLOG EPILOG].include?(state) || guarded?(drivers.first)
+      custom && advise("Repeating an action of the driver #{custom} may delete a disk. #{ask_operator("the VM's disks")}")
+    end
+
+    def guarded?(driver)
+      File.read("#{REMOTES}/tm/#{driver}/#{state == 'MIGRATE' ? 'premigrate' : 'mv'}").match?(%r{/drivers/main\.rb|/ssh/mv\b})
+    end
+
+    def describe_remedy
+      case state
+      when 'RESTORE' then "Some disks may be restored and others not. Run #{format_recovery('failure')}, and repeat the restore before you start the VM."
+      when /\ADISK_/ then ask_operator("the #{state.include?('RESIZE') ? 'size' : 'snapshots'} of the disk in #{directory} on #{host} with `qemu-img info -U`")
+      when 'HOTPLUG_SNAPSHOT' then ask_operator("`virsh snapshot-list #{domain}` on #{host}")
+      when 'HOTPLUG_RESIZE' then ask_operator("`virsh dominfo #{domain}` on #{host}")
+      else "To keep the device that has ATTACH=YES in the VM's template, run #{format_recovery('success')}. To remove it, run #{format_recovery('failure')}."
+      end
+    end
+
+    def advise_unreachable(name, reason)
+      advise("It settles once #{name} can be inspected (#{reason}). If that host is gone for good, make sure that it is powered off. " \
+             "#{ask_operator("the VM's domain and disks on the other hosts")}")
+    end
+
+    def advise_stray_domain
+      advise("The VM runs on #{@view.state && (!@source_view.state || source == host) ? host : source}, which this state doesn't allow. " \
+             "It settles once you shut it down there with `virsh shutdown #{domain}`.")
+    end
+
+    def advise_datastore_migration
+      advise("Run `virsh domblklist #{domain}` on #{host}. If all disks are in #{directory}, run #{format_recovery('success')}. If none is, run " \
+             "#{format_recovery('retry')}. Otherwise first move the others there with `virsh blockcopy --pivot`.")
+    end
+
+    def advise_detached_image
+      disk = "#{directory}/disk.#{read('TEMPLATE/DISK[ATTACH="YES"]/DISK_ID')}"
+      keep, remove = state == 'HOTPLUG' ? %w[success failure] : %w[failure success]
+      advise("The persistent image may lack the newest data. If #{disk} exists on #{host}, run #{format_recovery(keep)}, power the VM off, and " \
+             "detach the disk again. Otherwise run #{format_recovery(remove)}.")
+    end
+
+    def advise_outdated = advise("This state may come from a restored backup. #{ask_operator("the VM's domain and disks")}")
+
+    def ask_operator(subject)
+      "Inspect #{subject}. If the operation took effect, run #{format_recovery('success')}. Otherwise run #{format_recovery('failure')}."
+    end
+
+    def format_recovery(option) = format_command("onevm recover --#{option} #{id}")
+  end
+end

@@ -1,0 +1,90 @@
+require 'shellwords'
+require_relative '../check/host_repair'
+require_relative '../runtime/clock'
+require_relative '../runtime/states'
+
+module Operations
+  # The steps that settle a VM. Each can be repeated, and the one that changes the VM's state comes last, so that a kill loses nothing.
+  module VmSteps
+    include Clock
+
+    SCRIPTS_REMOTE_DIR = '/run/one/scripts-remote-dir'.freeze
+
+    def confirm = recover(RecoverOperation::SUCCESS)
+    def reject = recover(RecoverOperation::FAILURE)
+    def repeat = recover(RecoverOperation::RETRY)
+    def recreate = recover(RecoverOperation::RECREATE)
+    def connect_network = run_network_drivers(host, 'post', domain)
+    def clean_network = run_network_drivers(source, 'clean')
+    def clean_source = run_transfer_driver('postmigrate', source, host, directory, input: encode(@element))
+    def resume_domain = (run_virsh('resume') if @view.state == 'paused')
+    def record_error = @cloud.update('vm', id, 'ERROR' => "#{Time.now.ctime}: #{state}: #{Operation::MESSAGE}")
+
+    def fail_operation
+      record_error
+      reject
+    end
+
+    def repeat_after_failure
+      fail_operation
+      within(30, every: 0.1) { reload.state.nil? } or raise Problem, "oned didn't end the state #{state}"
+      @cloud.update('vm', id, 'ERROR' => '')
+      repeat
+    end
+
+    # Without the patch, a repeated save replaces the checkpoint with an empty file.
+    def verify_save_driver
+      return if Command.ssh(source, ['grep', '-q', 'prepare_checkpoint', "#{read_scripts_directory}/vmm/kvm/save"].shelljoin).success?
+
+      raise Problem, "#{source} doesn't have the current drivers. Run #{format_command("onehost sync --force #{source}")}"
+    end
+
+    # A backup may have frozen or paused the guest, and redirected its writes to overlays.
+    def clean_backup
+      run_virsh('domjobabort') if @view.job
+      freeze_mode = read('BACKUPS/BACKUP_CONFIG/FS_FREEZE')
+      resume_domain if freeze_mode == 'SUSPEND'
+      try_cleanup { run_virsh('domfsthaw') } if freeze_mode == 'AGENT' && @view.state
+      if @view.files.any?(%r{\Atmp/})
+        problem = Check::HostRepair.ask(host, merge: [["#{read_current('DS_ID')}/#{id}"]])
+        raise Problem, "failed to merge the backup's overlays, so don't power the VM off: #{problem}" if problem
+      end
+      disks = @element.xpath('TEMPLATE/DISK/DISK_ID').map(&:text).join(':')
+      # `postbackup_live` would try to merge the overlays again, and then leave the backup's files.
+      try_cleanup { run_transfer_driver('postbackup', "#{host}:#{directory}", disks, domain, '-', input: @element.to_xml) }
+    end
+
+    private
+
+    def recover(operation) = @cloud.call('vm.recover', id, operation)
+    def encode(element) = [element.to_xml(save_with: Nokogiri::XML::Node::SaveOptions::AS_XML)].pack('m0')
+    def read_scripts_directory = File.read(SCRIPTS_REMOTE_DIR).chomp
+    def run_virsh(command) = run_on(host, ['virsh', '--connect', 'qemu:///system', command, domain])
+
+    # These steps fail if the backup hadn't come that far.
+    def try_cleanup
+      yield
+    rescue Problem => e
+      puts "#{self}: skipped a cleanup step of the backup: #{e.message}"
+    end
+
+    def run_on(name, words, input: '')
+      result = Command.ssh(name, words.shelljoin, input: input)
+      raise Problem, "#{words.first} failed on #{name}: #{result.reason}" unless result.success?
+    end
+
+    def run_transfer_driver(action, *arguments, input:)
+      script = "#{VmRules::REMOTES}/tm/#{read_current('TM_MAD')}/#{action}"
+      result = Command.run(script, *arguments, id, read_current('DS_ID'), input: input, silence: Command::SILENCE)
+      raise Problem, "#{script} failed: #{result.reason}" unless result.success?
+    end
+
+    def run_network_drivers(name, action, *arguments)
+      # The drivers read the first history record that they find.
+      description = @element.dup
+      description.xpath('HISTORY_RECORDS/HISTORY[position() < last()]').remove
+      drivers = @element.xpath('TEMPLATE/*[self::NIC or self::NIC_ALIAS or self::PCI]/VN_MAD').map(&:text).uniq.grep(/\A\w[\w.-]*\z/)
+      drivers.each { |driver| run_on(name, ["#{read_scripts_directory}/vnm/#{driver}/#{action}", *arguments, name], input: encode(description)) }
+    end
+  end
+end

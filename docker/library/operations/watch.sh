@@ -1,0 +1,65 @@
+# shellcheck shell=bash
+# The background jobs of the oned container that look after running and interrupted operations.
+
+load database/live operations/activity runtime/replicas runtime/waiting
+
+readonly LEASE=/run/one/raft/lease REPORT=/run/one/interrupted.json
+# Seconds between two runs of the reconciler. A crashed driver or a database outage also interrupts operations.
+readonly RECONCILE_PERIOD=120 RECONCILE_RETRY=30
+
+# watch_operations: call it before oned starts
+watch_operations() {
+  rm -rf "$ACTIONS" "$DRAIN_MARKER" "$REPORT"
+  keep_reconciling &
+  [[ -z ${OPENNEBULA_DB_DRAIN_LOCK:-} ]] || hold_database &
+}
+
+# read_term: sets `term`, which is empty unless this pod leads
+read_term() {
+  term=
+  if ! has_members; then
+    term=0
+  elif is_leader; then
+    read -r term _ 2>/dev/null <"$LEASE" || true
+  fi
+}
+
+# keep_reconciling: runs the reconciler while this pod leads, and starts over with each term
+keep_reconciling() {
+  local term previous='' job=''
+  until port_open 127.0.0.1 "$ONED_PORT"; do pause 0.2; done
+  # The job gets its own process group, so that its SSH commands end with it.
+  set -m
+  while pause 0.1; do
+    read_term
+    [[ $term != "$previous" ]] || continue
+    [[ -z $job ]] || kill -KILL -- "-$job" 2>/dev/null || true
+    rm -f "$REPORT"
+    previous=$term job=
+    [[ -n $term ]] || continue
+    has_members || reconcile_periodically
+    reconcile_periodically &
+    job=$!
+    disown
+  done
+}
+
+reconcile_periodically() {
+  local reconcile=(/usr/bin/ruby "$LIBRARY/operations/reconciler.rb" "$EPOCHSECONDS")
+  until "${reconcile[@]}" --takeover; do pause "$RECONCILE_RETRY"; done
+  while pause "$RECONCILE_PERIOD"; do
+    "${reconcile[@]}" || say "failed to look for interrupted operations, for the reason above"
+  done
+}
+
+# hold_database: while operations run, holds the lock that the preStop hook of the bundled database waits for. Taking it only for a drain
+# would be too late, because a node drain evicts both pods at once.
+hold_database() {
+  while pause 0.3; do
+    has_actions || continue
+    {
+      echo "DO GET_LOCK('$OPENNEBULA_DB_DRAIN_LOCK', 30);"
+      while is_busy; do pause 1; done
+    } | live_client mysql --connect-timeout=10 || say "failed to lock the database server, which may therefore stop during an operation"
+  done
+}

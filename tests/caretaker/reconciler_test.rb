@@ -1,0 +1,189 @@
+require_relative 'support'
+require 'minitest/mock'
+Image.load('operations/reconciler', 'check/interruptions', 'metrics/interruptions', 'metrics/exposition')
+
+class ReconcilerTest < Minitest::Test
+  Vm = Operations::Vm
+  ACTIONS = Operations::Activity::DIRECTORY
+
+  # Serves objects by API name and ID, and records the calls that change something.
+  class FakeCloud < Cloud
+    attr_reader :objects, :changes
+
+    def initialize
+      super(nil)
+      @changes = []
+      @objects = { ['cluster', 0] => '<CLUSTER/>', ['datastore', 0] => "<DATASTORE><BASE_PATH>#{Dir.mktmpdir}</BASE_PATH></DATASTORE>" }
+    end
+
+    def call(method, *values)
+      return @objects.fetch([method.delete_suffix('.info'), values.first]) if method.end_with?('.info')
+
+      @changes << [method, *values]
+    end
+
+    def select_ids(source) = @objects.keys.filter_map { |kind, id| id if source.start_with?("#{kind}_pool WHERE") }
+  end
+
+  def setup
+    FileUtils.rm_rf(Dir[Image.path('/run/one/*')])
+    FileUtils.mkdir_p([ACTIONS, Image.path('/run/one/raft'), Image.path('/run/one/public'), "#{Vm::REMOTES}/tm/local", "#{Vm::PACKAGED_REMOTES}/tm/local"])
+    %w[mv premigrate].each { |action| File.write("#{Vm::REMOTES}/tm/local/#{action}", 'exec /drivers/main.rb') }
+    %w[vmm tm datastore].each { |driver| Operations::Activity.publish(driver, []) }
+    @cloud = FakeCloud.new
+    @views = build_views
+    @time = Process.clock_gettime(Process::CLOCK_MONOTONIC)
+  end
+
+  def add_vm(state, action: 0, driver: 'local', xml: '')
+    records = %w[source target].each_with_index.map do |host, sequence|
+      "<HISTORY><SEQ>#{sequence}</SEQ><HOSTNAME>#{host}</HOSTNAME><DS_ID>0</DS_ID><STIME>100</STIME><VM_MAD>kvm</VM_MAD>" \
+        "<TM_MAD>#{driver}</TM_MAD><ACTION>#{action}</ACTION></HISTORY>"
+    end
+    fields = "<ID>7</ID><STATE>3</STATE><LCM_STATE>#{Vm::STATES.key(state) || 3}</LCM_STATE>"
+    @cloud.objects[['vm', 7]] = "<VM>#{fields}#{xml}<HISTORY_RECORDS>#{records.join}</HISTORY_RECORDS></VM>"
+    Vm.new(@cloud, @cloud.show('vm', 7))
+  end
+
+  def build_views(source = nil, target = nil, **more)
+    { 'source' => source, 'target' => target }.transform_values do |state|
+      Operations::Hosts::View.new(state: state, processes: [], files: [], devices: [], **more)
+    end
+  end
+
+  def decide(state, views = @views, restored_at: 0, **options) = add_vm(state, **options).decide(views, restored_at)
+
+  def run_passes(count, takeover: true)
+    @reconciler ||= Operations::Reconciler.new(@cloud, 1000, takeover: takeover)
+    Operations::Hosts.stub(:inspect_all, ->(_, operations) { operations.to_h { |operation| [operation, @views] } }) do
+      capture_io { count.times { @reconciler.stub(:now, @time += 5) { @done = @reconciler.run_pass } } }
+    end
+  end
+
+  def test_settles_each_state_from_what_the_hosts_show
+    {
+      ['PROLOG'] => %i[repeat], ['PROLOG_MIGRATE_POWEROFF'] => %i[repeat], ['EPILOG'] => %i[repeat], ['BOOT'] => %i[repeat],
+      ['BOOT_UNDEPLOY'] => %i[repeat_after_failure], ['BOOT_MIGRATE', nil, 'running'] => %i[connect_network confirm],
+      ['SHUTDOWN_POWEROFF', nil, 'running'] => %i[fail_operation], ['SHUTDOWN_UNDEPLOY'] => %i[clean_network confirm],
+      %w[SAVE_MIGRATE running] => %i[fail_operation], ['SAVE_STOP'] => %i[verify_save_driver repeat], %w[MIGRATE running] => %i[repeat],
+      ['MIGRATE', nil, 'paused'] => %i[connect_network resume_domain clean_network clean_source confirm],
+      ['BACKUP', nil, 'running'] => %i[clean_backup fail_operation], ['MIGRATE'] => [], %w[MIGRATE running running] => [], ['RESTORE'] => []
+    }.each { |(state, *domains), steps| assert_equal steps, decide(state, build_views(*domains)).steps, [state, *domains].inspect }
+    assert_equal %i[clean_network confirm], decide('SAVE_MIGRATE', action: 48).steps
+  end
+
+  def test_never_starts_a_second_instance_forces_a_shutdown_or_skips_the_firewall
+    domains = [nil, 'running', 'paused']
+    Vm::STATES.values.product(domains, domains) do |state, source, target|
+      decision = decide(state, build_views(source, target))
+      label = [state, source, target].inspect
+      assert_equal decision.steps.empty?, decision.advice.to_s.include?('`'), label
+      refute decision.steps.any?(/repeat|recreate/), label if target || state.start_with?('SHUTDOWN') || (source && state.include?('_MIGRATE'))
+      assert_equal :connect_network, decision.steps.first, label if state.match?(/\A(BOOT|MIGRATE)/) && decision.steps.include?(:confirm)
+    end
+  end
+
+  def test_changes_nothing_while_old_work_may_run_or_the_vm_is_locked
+    Vm::STATES.each_value do |state|
+      [{ error: 'no route' }, { processes: ['tar (PID 9)'] }, { job: 'Save' }].each do |obstacle|
+        assert_includes decide(state, build_views(**obstacle)).advice, obstacle.values.join
+      end
+      assert_includes decide(state, xml: '<LOCK><LOCKED>1</LOCKED></LOCK>').advice, 'onevm unlock 7'
+    end
+  end
+
+  def test_repeats_nothing_that_could_replace_newer_disks
+    Vm::STATES.each_value { |state| refute decide(state, restored_at: 200).steps.any?(/repeat|recreate/), state }
+    assert_equal %i[repeat], decide('PROLOG', restored_at: 50).steps
+    assert_empty decide('PROLOG', build_views(files: ['deployment.1'])).steps
+    assert_empty decide('EPILOG', driver: 'linstor').steps
+    File.write("#{Vm::REMOTES}/tm/local/mv", 'a file from `remotes`')
+    assert_empty decide('PROLOG_MIGRATE').steps
+  end
+
+  def test_keeps_a_hotplugged_disk_exactly_if_the_domain_has_it
+    disk = ->(save) { "<TEMPLATE><DISK><ATTACH>YES</ATTACH><TARGET>vdb</TARGET><SAVE>#{save}</SAVE></DISK></TEMPLATE>" }
+    { [21, %w[vdb]] => %i[confirm], [21, []] => %i[fail_operation], [22, %w[vdb]] => %i[record_error confirm], [22, []] => %i[reject],
+      [22, [], 'YES'] => [] }.each do |(action, devices, save), steps|
+      assert_equal steps, decide('HOTPLUG', build_views(nil, 'running', devices: devices), action: action, xml: disk.call(save)).steps
+    end
+  end
+
+  def test_reports_at_once_and_acts_once_after_two_equal_looks
+    add_vm('PROLOG')
+    run_passes(1)
+    assert_empty @cloud.changes
+    assert_equal ['interrupted-vm-7'], Check::Interruptions.new(Struct.new(:machines).new({}), nil).findings.map(&:id)
+    assert_match(/kind="vm"\S* 1$/, Metrics::Exposition.new(front_end: 'one').tap { |metrics| Metrics::Interruptions.new.measure(metrics) }.to_s)
+    run_passes(4)
+    assert_equal [['vm.recover', 7, 2]], @cloud.changes
+    add_vm('RUNNING')
+    run_passes(1)
+    assert_equal [true, []], [@done, Operations::Report.read]
+  end
+
+  def test_tells_the_owner_before_it_fails_an_operation
+    add_vm('SHUTDOWN_POWEROFF')
+    @views = build_views(nil, 'running')
+    run_passes(2)
+    assert_match(/\Avm.update 7 .*<ERROR>.*interrupted.* vm.recover 7 0\z/m, @cloud.changes.join(' '))
+  end
+
+  def test_ignores_a_vm_that_a_driver_has_or_could_have
+    add_vm('PROLOG')
+    Operations::Activity.publish('tm', [[7, :TRANSFER]])
+    run_passes(25)
+    FileUtils.rm(Dir["#{ACTIONS}/tm.*"])
+    run_passes(25)
+    assert_equal [true, []], [@done, @cloud.changes]
+  end
+
+  def test_gives_the_running_oned_time_to_pass_an_operation_on
+    add_vm('PROLOG')
+    run_passes(15, takeover: false)
+    assert_equal [[], []], [Operations::Report.read, @cloud.changes]
+    run_passes(10)
+    assert_equal 1, @cloud.changes.size
+  end
+
+  def test_waits_for_the_former_leaders_lease_and_stops_with_its_own
+    FileUtils.touch(Operations::Lease::MEMBERS)
+    Operations::Lease.update(Struct.new(:term, :leads?).new(4, true)) { @time }
+    add_vm('PROLOG')
+    run_passes(5)
+    assert_empty @cloud.changes
+    run_passes(4)
+    Operations::Lease.update(Struct.new(:term, :leads?).new(5, false)) { @time }
+    run_passes(20)
+    assert_equal 1, @cloud.changes.size
+  end
+
+  def test_starts_nothing_after_a_restore_or_during_a_drain
+    add_vm('PROLOG')
+    @cloud.objects[['cluster', 0]] = '<CLUSTER><TEMPLATE><RESTORED_BACKUP>50</RESTORED_BACKUP></TEMPLATE></CLUSTER>'
+    run_passes(3)
+    @cloud.objects[['cluster', 0]] = '<CLUSTER/>'
+    FileUtils.touch(Operations::Activity::DRAIN_MARKER)
+    run_passes(3)
+    assert_equal [1, []], [Operations::Report.read.size, @cloud.changes]
+  end
+
+  def test_deletes_only_the_partial_file_of_the_interrupted_image
+    @cloud.objects[['image', 3]] = '<IMAGE><ID>3</ID><STATE>4</STATE><REGTIME>100</REGTIME><DATASTORE_ID>0</DATASTORE_ID><CLONING_ID>-1</CLONING_ID></IMAGE>'
+    files = [3, 4].map { |id| "#{@cloud.show('datastore', 0).text}/#{Digest::MD5.hexdigest("102:#{id}\n")}" }
+    FileUtils.touch(files)
+    Operations::Activity.stub(:report_failure, ->(*words) { @cloud.changes << words.first(3) }) { run_passes(2) }
+    assert_equal [[['datastore', 'CP', 3]], [false, true]], [@cloud.changes, files.map { |file| File.exist?(file) }]
+  end
+
+  def test_reports_services_whatever_their_owners_have_written
+    add_vm('RESTORE')
+    bodies = [{ state: 1, start_time: 2000, roles: [{ nodes: [{ deploy_id: 7 }] }] }, { state: 1, start_time: 2000, roles: [4, { nodes: 'a' }], log: {} },
+              { state: 8, start_time: 10 }, { state: 2 }, [1]]
+    [*bodies.map(&:to_json), '{'].each_with_index do |body, id|
+      @cloud.objects[['document', id]] = "<DOCUMENT><ID>#{id}</ID><TEMPLATE><BODY>#{body}</BODY></TEMPLATE></DOCUMENT>"
+    end
+    run_passes(2)
+    assert_equal([['vm', 7], ['service', 0], ['service', 2]], Operations::Report.read.map { |entry| entry.values_at(:kind, :id) })
+  end
+end
