@@ -70,6 +70,13 @@ export interface OpenNebulaArgs {
    */
   startTimeoutSeconds?: number;
   /**
+   * How long a stopping pod waits for running operations, such as deployments, migrations and backups, from 0 to 86400
+   * seconds. It keeps serving meanwhile, and new VMs wait in PENDING. Operations that take longer are interrupted, and
+   * settled by the next leader. This time doesn't count toward `startTimeoutSeconds`. Default: 300.
+   * @group Availability and data
+   */
+  drainTimeoutSeconds?: number;
+  /**
    * IANA time zone, such as "Europe/Berlin". Determines the day on which OpenNebula runs weekly and monthly actions,
    * the start of a showback month, and when this component's schedules run. Default: UTC for OpenNebula, and the time
    * zone of kube-controller-manager for schedules. @group OpenNebula services

@@ -34,7 +34,7 @@ import { createScope, labelNamespace, type Scope, withDependencies, withHooks } 
 import { createLdapCaVolume, listLoginChanges } from "./login";
 import { createMetrics } from "./metrics";
 import { createNetwork } from "./network";
-import { buildTimeZonePart, createStartJob, createStatefulSet } from "./pod";
+import { buildDrainPart, buildTimeZonePart, createStartJob, createStatefulSet } from "./pod";
 import { createPreflight, preflightComponent } from "./preflight";
 import { createFiles } from "./remotes";
 import { createReplicas } from "./replicas";
@@ -167,6 +167,7 @@ export function createFeatures(
     createLdapCaVolume(scope, settings.login),
     createVmBackupVolume(scope, settings),
     buildTimeZonePart(settings),
+    buildDrainPart(settings),
     buildStartedMarkerPart(settings),
     migratorsLogin.podPart,
     buildExtrasPart(settings.pod, runtime),
@@ -196,7 +197,7 @@ export function createWorkload(preflight: PreflightContext, features: Features) 
     settings,
     features.podParts,
   );
-  const start = createStartJob(afterChecks, runtime, pods, settings.startTimeoutSeconds);
+  const start = createStartJob(afterChecks, runtime, pods, settings);
   const ready: ReadyContext = { ...context, afterStart: withDependencies(afterPreflight, start) };
   return { ready, workload: { ...features, ...pods, start } };
 }

@@ -1,13 +1,14 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { buildClaimVolume, buildMount, buildSecretVolume } from "../kubernetes";
+import { shell } from "../util";
 import {
   applyContainerLimits,
   buildBasePodSpec,
   buildContainerSpec,
   type Runtime,
 } from "../workload";
-import { serverTlsDirectory } from "./bundledSecrets";
+import { databaseUser, serverTlsDirectory } from "./bundledSecrets";
 import { type BundledDatabaseSettings, databaseDefaults } from "./settings";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -49,8 +50,13 @@ const serverArgs = [
   "--init-file=/etc/opennebula/database/start.sql",
 ];
 
+const passwordFile = "/etc/opennebula/database/password";
+
+/** The named lock that the front-end holds while operations run. */
+export const drainLock = "opennebula-operations";
+
 const environment = [
-  { name: "MARIADB_ROOT_PASSWORD_FILE", value: "/etc/opennebula/database/password" },
+  { name: "MARIADB_ROOT_PASSWORD_FILE", value: passwordFile },
   { name: "MARIADB_ROOT_HOST", value: "localhost" },
   // Upgrades the data files after an image update.
   { name: "MARIADB_AUTO_UPGRADE", value: "1" },
@@ -67,6 +73,7 @@ export function buildDatabasePodSpec(
   runtime: Runtime,
   bundled: BundledDatabaseSettings,
   { claim, secret, certificate }: DatabasePodVolumes,
+  drainSeconds: number,
 ): PodSpec {
   // Don't restrict the node's CPU architecture, because the MariaDB image is multi-architecture.
   const base = buildBasePodSpec({ ...runtime, architecture: undefined });
@@ -76,8 +83,10 @@ export function buildDatabasePodSpec(
     securityContext: { ...base.securityContext, ...ids },
     automountServiceAccountToken: false,
     // Gives InnoDB time to flush its buffers.
-    terminationGracePeriodSeconds: 120,
-    containers: applyContainerLimits(runtime, [buildServerContainer(runtime, bundled)]),
+    terminationGracePeriodSeconds: drainSeconds + 120,
+    containers: applyContainerLimits(runtime, [
+      { ...buildServerContainer(runtime, bundled), lifecycle: buildDrainWait(drainSeconds) },
+    ]),
     volumes: [
       buildClaimVolume("data", claim),
       { name: "run", emptyDir: {} },
@@ -86,6 +95,13 @@ export function buildDatabasePodSpec(
       buildCertificateVolume("tls", certificate, ["my.cnf", "tls.crt", "tls.key"]),
     ],
   };
+}
+
+/** Keeps the server running until oned has stored the results of its running operations. */
+function buildDrainWait(seconds: number): k8s.types.input.core.v1.Lifecycle {
+  const client = shell`MYSQL_PWD=$(cat ${passwordFile}) mariadb --user=${databaseUser}`;
+  const script = `${client} --execute="DO GET_LOCK('${drainLock}', ${seconds})"`;
+  return { preStop: { exec: { command: ["/bin/sh", "-c", script] } } };
 }
 
 function buildServerContainer(
@@ -102,7 +118,13 @@ function buildServerContainer(
     // Crash recovery can be slow and must not be interrupted.
     startupProbe: { ...initialized, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 1800 },
     readinessProbe: { ...initialized, periodSeconds: 10, timeoutSeconds: 5 },
-    livenessProbe: { ...connected, periodSeconds: 20, timeoutSeconds: 10, failureThreshold: 6 },
+    livenessProbe: {
+      ...connected,
+      periodSeconds: 20,
+      timeoutSeconds: 10,
+      failureThreshold: 6,
+      terminationGracePeriodSeconds: 120,
+    },
     resources,
     volumeMounts: [
       { name: "data", mountPath: "/var/lib/mysql" },

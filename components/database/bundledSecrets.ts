@@ -9,7 +9,8 @@ import {
 import { createSecret, type Scope } from "../kubernetes";
 import { databaseDefaults } from "./settings";
 
-const databaseUser = "oneadmin";
+/** The account of the front-end. */
+export const databaseUser = "oneadmin";
 
 /** Names of the Secrets with the front-end's database credentials and the server's initialization data. */
 export interface DatabaseSecretNames {

@@ -11,15 +11,10 @@ import {
 } from "../kubernetes";
 import { createClaim } from "../storage";
 import type { Runtime } from "../workload";
-import {
-  buildCertificateVolume,
-  buildDatabasePodSpec,
-  type DatabasePodVolumes,
-} from "./bundledPod";
+import { buildCertificateVolume, buildDatabasePodSpec } from "./bundledPod";
 import { createDatabaseCredentials, createServerCertificate } from "./bundledSecrets";
 import { buildDatabaseAccess, caMount, type DeployedDatabase } from "./connection";
 import {
-  type BundledDatabaseSettings,
   type BundledServer,
   type DatabaseConnection,
   databaseDefaults,
@@ -35,6 +30,7 @@ interface ServerSettings {
   readonly database?: DatabaseSettings;
   readonly storage: { readonly retain: boolean };
   readonly expose: { readonly hostNetwork: boolean };
+  readonly drainTimeoutSeconds: number;
   readonly keyRotation: KeyRotationSettings;
 }
 
@@ -104,7 +100,10 @@ function createServer(
     settings.keyRotation,
   );
   const volumes = { claim, secret: secretNames.server, certificate };
-  const spec = buildServerSpec(scope, runtime, bundled, volumes);
+  const spec = buildServerSpec(
+    scope,
+    buildDatabasePodSpec(runtime, bundled, volumes, settings.drainTimeoutSeconds),
+  );
   // Ignore `podManagementPolicy`, because changing this immutable field would replace an existing server.
   const options = { ...opts, ignoreChanges: ["spec.podManagementPolicy"] };
   const server = new k8s.apps.v1.StatefulSet(resource, { metadata, spec }, options);
@@ -149,9 +148,7 @@ function buildDatabaseNetworkPolicySpec(
 
 function buildServerSpec(
   scope: Scope,
-  runtime: Runtime,
-  bundled: BundledDatabaseSettings,
-  parts: DatabasePodVolumes,
+  podSpec: k8s.types.input.core.v1.PodSpec,
 ): k8s.types.input.apps.v1.StatefulSetSpec {
   // Omit the version label, so that an OpenNebula upgrade does not restart the server.
   const { "app.kubernetes.io/version": _, ...labels } = getCommonLabels(scope, databaseComponent);
@@ -163,7 +160,7 @@ function buildServerSpec(
     selector: { matchLabels: getServerLabels(scope) },
     template: {
       metadata: { labels, ...getUserAnnotations(scope) },
-      spec: buildDatabasePodSpec(runtime, bundled, parts),
+      spec: podSpec,
     },
   };
 }

@@ -4,3 +4,4 @@ export { buildDatabaseInitSql } from "./bundledSecrets";
 export { createDatabaseCheck } from "./connection";
 export { reportMigration } from "./migration";
 export { createDatabase } from "./bundledServer";
+export { drainLock } from "./bundledPod";

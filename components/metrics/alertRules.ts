@@ -129,6 +129,15 @@ const checkAlerts: readonly Alert[] = [
   },
   {
     severity: "warning",
+    name: "OperationInterrupted",
+    expr: "opennebula_interrupted_operations{MINE} > 0",
+    for: "10m",
+    summary: "{{ $value }} interrupted operations of the kind {{ $labels.kind }} haven't settled.",
+    description:
+      "Their work on a host still runs, a host is down, or no automatic step is safe. `npx opennebula-kubernetes check` gives the remedy for each.",
+  },
+  {
+    severity: "warning",
     name: "CheckLate",
     expr: `time() - opennebula_check_timestamp_seconds{MINE} > ${2 * 24 * 3600}`,
     for: "1h",

@@ -8,6 +8,14 @@ type VolumeMount = k8s.types.input.core.v1.VolumeMount;
 const homes = "home/.daemons";
 const publicRun = "one/public";
 
+/** Mount of the runtime files that any container of the pod may read. */
+export const publicRunMount = {
+  name: runMount.name,
+  mountPath: "/run/one",
+  subPath: publicRun,
+  readOnly: true,
+};
+
 /** Builds the mounts that a confined daemon has in place of those of oned. */
 export function buildConfinedMounts({
   name,
@@ -16,7 +24,7 @@ export function buildConfinedMounts({
   const readOnlyMounts = [
     ...(home ? [{ name: dataVolume, mountPath: "/var/lib/one", subPath: `${homes}/${name}` }] : []),
     ...etc.map((path) => ({ name: "etc", mountPath: `/etc/one/${path}`, subPath: path })),
-    { name: runMount.name, mountPath: "/run/one", subPath: publicRun },
+    publicRunMount,
   ];
   return [
     ...readOnlyMounts.map((mount) => ({ ...mount, readOnly: true })),

@@ -1,6 +1,8 @@
 // The front-end pod, its StatefulSet, and the Job that waits for it. Features add containers through `PodPart`.
 export { buildDaemonContainer, podNameVariable } from "./podSpec";
 export { type PodPart, type RolloutGuard, buildTimeZonePart, getPodAnnotations } from "./parts";
+export { publicRunMount } from "./confinement";
+export { buildDrainPart, getRolloutDrainSeconds, parseDrainSeconds } from "./drain";
 export { createStartJob, startComponent } from "./startJob";
 export { createStatefulSet, type FrontEnd } from "./statefulset";
 export { resolvePodArgs } from "./settings";

@@ -24,6 +24,7 @@ import {
   type Runtime,
 } from "../workload";
 import { buildConfinedMounts, buildDaemonFilesVariable, buildPrepareCommand } from "./confinement";
+import { drainWaitLifecycle } from "./drain";
 import { type ContainerPart, mergeContainerParts, mergeDisjoint, type PodPart } from "./parts";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -64,7 +65,6 @@ export function buildFrontEndPodSpec(
   return {
     ...base,
     automountServiceAccountToken: false,
-    terminationGracePeriodSeconds: 120,
     ...mergeDisjoint<Partial<PodSpec>>({}, ...parts.map(({ spec = {} }) => spec)),
     ...buildNetworkSpec(settings, base),
     hostAliases: network.hostname.apply(buildHostAliases),
@@ -74,10 +74,16 @@ export function buildFrontEndPodSpec(
       ...daemons.filter(isSidecar),
       ...parts.flatMap((part) => part.sidecars ?? []),
     ]),
-    containers: applyContainerLimits(runtime, [
-      ...daemons.filter((container) => !isSidecar(container)),
-      ...parts.flatMap(({ containers = [] }) => containers),
-    ]),
+    containers: applyContainerLimits(
+      runtime,
+      [
+        ...daemons.filter((container) => !isSidecar(container)),
+        ...parts.flatMap(({ containers = [] }) => containers),
+      ].map((container) => ({
+        ...container,
+        lifecycle: container.lifecycle ?? drainWaitLifecycle,
+      })),
+    ),
     volumes: [
       ...volumes.volumes,
       ...configuration.volumes,

@@ -10,6 +10,8 @@ import {
 import { getStartedMarkerAccess } from "../storage";
 import { mergeHooks } from "../validation";
 import { createJob, type Runtime } from "../workload";
+import { type DrainSettings, getRolloutDrainSeconds } from "./drain";
+import { createDrainProgress } from "./drainProgress";
 import type { FrontEnd } from "./statefulset";
 
 /** Component label of the Job that waits for the pods. It keeps the Job's pod out of the Services' selectors. */
@@ -23,17 +25,20 @@ export function createStartJob(
   scope: Scope,
   runtime: Runtime,
   { rollout, rolloutGuard }: FrontEnd,
-  startTimeoutSeconds: number,
+  settings: DrainSettings & { readonly startTimeoutSeconds: number },
 ): k8s.batch.v1.Job {
   const { name, namespace } = scope;
   const resource = `${name}-start`;
   const metadata = buildAutonamedMetadata(scope, startComponent);
   const marker = getStartedMarkerAccess(name);
-  const hooks = mergeHooks(scope.opts.hooks, rolloutGuard?.startHooks);
+  const { startTimeoutSeconds } = settings;
+  const deadline = startTimeoutSeconds + getRolloutDrainSeconds(settings) + pullSeconds;
+  const progress = createDrainProgress(scope, deadline);
+  const hooks = mergeHooks(scope.opts.hooks, rolloutGuard?.startHooks, progress.hooks);
   const job = createJob({ ...scope, opts: { ...scope.opts, hooks } }, resource, runtime, {
     role: "start",
     component: startComponent,
-    deadline: startTimeoutSeconds + pullSeconds,
+    deadline,
     isLongRunning: true,
     // Pod and event names aren't known in advance, so `list` can't be restricted by name.
     account: createServiceAccount(scope, resource, metadata, [
@@ -53,6 +58,7 @@ export function createStartJob(
     volumes: [buildMemoryVolume(tmpMount.name)],
     volumeMounts: [tmpMount],
   });
+  job.metadata.uid.apply(progress.stop);
   job.metadata.uid.apply(() => rolloutGuard?.afterStart?.());
   return job;
 }

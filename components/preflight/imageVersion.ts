@@ -8,6 +8,7 @@ const minApiVersions: Readonly<Record<string, number>> = {
   "backup.copy": 2,
   configFiles: 7,
   "database.caCertificate": 5,
+  drainTimeoutSeconds: 8,
   "hypervisors.sshPort": 2,
   "keyRotation.fireedgeKeyGeneration": 6,
   packageLogin: 4,

@@ -49,8 +49,6 @@ export function createReplicas(
   return {
     spec: {
       serviceAccountName: account,
-      // Give a terminating replica enough time to send its remaining Raft log records to the others.
-      terminationGracePeriodSeconds: 240,
       ...getSpreadRules(
         { name: scope.name, replicas: settings.replicas },
         runtime.scheduling.affinity,
@@ -75,7 +73,6 @@ export function createReplicas(
     daemons: { env },
     oned: {
       ...buildReplicaProbes(getDaemon("oned").probes),
-      lifecycle,
       volumeMounts: [publicHostKeyMount],
     },
   };
@@ -131,13 +128,6 @@ const publicHostKeyMount = {
   mountPath: `${hostKeyMount.mountPath}/ssh_host_key.pub`,
   subPath: "ssh_host_key.pub",
   readOnly: true,
-};
-
-/** A preStop hook that delays termination until the other replicas have all Raft log records. */
-const lifecycle: k8s.types.input.core.v1.Lifecycle = {
-  preStop: {
-    exec: { command: ["/bin/bash", "/usr/local/lib/opennebula-kubernetes/raft/leave"] },
-  },
 };
 
 /** Builds oned's probes for several replicas, which also check the Raft state. */

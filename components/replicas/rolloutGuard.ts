@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { connectToNamespace, type Scope } from "../kubernetes";
-import type { RolloutGuard } from "../pod";
+import { getRolloutDrainSeconds, type RolloutGuard } from "../pod";
 import { getErrorMessage, GuardError } from "../util";
 import {
   beforeCreate,
@@ -21,6 +21,7 @@ import { LiveStatefulSet } from "./statefulSet";
 export interface RolloutSettings {
   readonly replicas: number;
   readonly startTimeoutSeconds: number;
+  readonly drainTimeoutSeconds: number;
 }
 
 /**
@@ -35,12 +36,13 @@ export function createRolloutGuard(scope: Scope, settings: RolloutSettings): Rol
     if (warning !== undefined) await pulumi.log.warn(warning);
   });
   if (settings.replicas === 1) return { statefulSetHooks };
+  const seconds = settings.startTimeoutSeconds + getRolloutDrainSeconds(settings);
   const failed = new AbortController();
   const startHooks = mergeHooks(
     beforeCreate(`${scope.name}-supervises-rollout`, async () => {
       const statefulSet = pulumi.runtime.isDryRun() ? undefined : await connect(scope);
       // Repair unavailable replicas in the background. Only the Job that waits for the pods can fail the update.
-      if (statefulSet) void supervise(statefulSet, settings.startTimeoutSeconds, failed.signal);
+      if (statefulSet) void supervise(statefulSet, seconds, failed.signal);
     }),
     onFailure(`${scope.name}-stops-supervising`, () => {
       failed.abort();

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { getDaemon, getListeningPorts, type PortSettings } from "../daemons";
 import { buildMount, buildSecretVolume, type Scope, tmpMount } from "../kubernetes";
 import { type Addresses, listLoopbackDaemons } from "../network";
-import { buildDaemonContainer, type PodPart } from "../pod";
+import { buildDaemonContainer, type PodPart, publicRunMount } from "../pod";
 import type { Runtime } from "../workload";
 import { createCertificate } from "./certificate";
 import type { TlsNetworkSettings } from "./certificateNames";
@@ -23,7 +23,10 @@ export function createTls(
   const loopbackOnly = listLoopbackDaemons(settings);
   // No `subPath`, because the kubelet wouldn't update such a mount when the certificate is renewed.
   const mount = buildMount("certificate", "tls");
-  const part = { env: [buildPortMapVariable(settings)], volumeMounts: [tmpMount, mount] };
+  const part = {
+    env: [buildPortMapVariable(settings)],
+    volumeMounts: [tmpMount, mount, publicRunMount],
+  };
   return {
     ...certificate,
     volumes: [buildSecretVolume("certificate", secretName)],

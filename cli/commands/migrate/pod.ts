@@ -5,7 +5,7 @@ import type { KubeApi, ObjectRef } from "../../lib/kubernetes/client";
 import { isTerminating } from "../../lib/kubernetes/objects";
 import { diagnosePod, getStartBlocker } from "../../lib/kubernetes/pods";
 import type { Log } from "../../lib/kubernetes/streams";
-import type { JsonObject } from "../../lib/util/json";
+import { getString, type JsonObject } from "../../lib/util/json";
 import type { Program } from "./program";
 
 /** Returns the image's command `migration` in a container. */
@@ -35,7 +35,9 @@ export async function waitForPod<T>(
     if (result !== undefined) return result;
     const problem = isPresent ? diagnosePod(pod) : undefined;
     const blocker = isPresent ? getStartBlocker(problem) : "it is missing, or still terminating";
-    if (blocker === undefined) since = Date.now();
+    // A terminating pod may wait for running operations until the end of its grace period.
+    const mayDrain = Date.parse(getString(pod, "metadata", "deletionTimestamp") ?? "") > Date.now();
+    if (blocker === undefined || mayDrain) since = Date.now();
     const seconds = (Date.now() - since) / 1000;
     if (problem?.state === "failed" || seconds > blockedSeconds) {
       const message = `Pod ${ref.name} in namespace ${ref.namespace ?? ""} doesn't start: ${blocker ?? problem?.text ?? ""}`;

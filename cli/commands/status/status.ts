@@ -24,6 +24,7 @@ import {
 } from "./backups";
 import { type ConsistencyStatus, readConsistencyStatus } from "./consistency";
 import { type ObjectDrift, detectDrift } from "./drift";
+import { type Interruption, readInterruptions } from "./interruptions";
 import {
   findTerminatingPvcs,
   getServiceStatus,
@@ -60,6 +61,8 @@ export interface FrontEndStatus extends TerminatingPvcs {
   readonly copies?: readonly BackupCopyStatus[];
   /** Result of the last consistency check, if one has run. */
   readonly agreement?: ConsistencyStatus;
+  /** Interrupted operations that haven't settled, if there are any. */
+  readonly interrupted?: readonly Interruption[];
 }
 
 export interface StackStatus {
@@ -99,13 +102,15 @@ async function readFrontEndStatus(
   const copies = parseBackupCopyStatuses(name, resources, findResult("copy"));
   const replicas = live === undefined ? [] : await readStatefulSetReplicas(api, live);
   const leader = await findReadyPod(api, live ?? declared, replicas);
-  const [[pod, ...further], availability, hypervisors, vmBackup, agreement] = await Promise.all([
-    readPods(api, declared, replicas),
-    live && readAvailability(api, live, replicas, leader, resources.includes(`${name}-database`)),
-    readHypervisorStatus(api, leader, findResult("hypervisors")),
-    resources.includes(`${name}-vm-backup`) ? readVmBackupStatus(api, leader) : undefined,
-    leader && readConsistencyStatus(api, leader),
-  ]);
+  const [[pod, ...further], availability, hypervisors, vmBackup, agreement, interrupted] =
+    await Promise.all([
+      readPods(api, declared, replicas),
+      live && readAvailability(api, live, replicas, leader, resources.includes(`${name}-database`)),
+      readHypervisorStatus(api, leader, findResult("hypervisors")),
+      resources.includes(`${name}-vm-backup`) ? readVmBackupStatus(api, leader) : undefined,
+      leader && readConsistencyStatus(api, leader),
+      leader ? readInterruptions(api, leader) : [],
+    ]);
   return {
     name,
     namespace,
@@ -122,6 +127,7 @@ async function readFrontEndStatus(
     ...(vmBackup && { vmBackup }),
     ...(copies.length > 0 && { copies }),
     ...(agreement && { agreement }),
+    ...(interrupted.length > 0 && { interrupted }),
   };
 }
 

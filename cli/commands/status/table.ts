@@ -8,6 +8,7 @@ import { formatMebibytes, formatTimeAgo } from "../../lib/util/format";
 import { formatBackupCopyStatus, formatVmBackupStatus } from "./backups";
 import { formatConsistencyStatus } from "./consistency";
 import { missingObjectMessage } from "./drift";
+import { formatInterruptions } from "./interruptions";
 import { formatCertificateExpiry, formatTerminatingPvc, type PodStatus } from "./objects";
 import { formatAvailability } from "./quorum";
 import type { FrontEndStatus, StackStatus } from "./status";
@@ -69,6 +70,7 @@ function buildFrontEndRows(frontEnd: FrontEndStatus, now: number): Row[] {
       outdated && `(from the last enrollment; OpenNebula didn't respond: ${outdated})`,
     ],
     ["Consistency", ...(agreement ? formatConsistencyStatus(agreement, now) : [])],
+    ["Interrupted", ...formatInterruptions(frontEnd.interrupted)],
     ["Recovered", ...hosts.map((host) => host.recovered && `${host.name}: ${host.recovered}`)],
     ["At risk", ...hosts.map(describeRisk)],
     ["Last enrollment", formatEnrollment(frontEnd.enrolment, now)],

@@ -30,7 +30,10 @@ export async function monitorDowntime(
     const readPods = () => listReplicaPods(api, name, namespace);
     const pods = await readPods();
     if (!isServing(pods)) return [];
-    const downtime = measureDowntime(readPods, controller.signal);
+    const downtime = measureDowntime(async () => {
+      const current = await readPods();
+      return isServing(current) || (await isDraining(api, current));
+    }, controller.signal);
     return async (): Promise<Downtime> => {
       const seconds = await downtime;
       const restarted = getFirstPodUid(await readPods()) !== getFirstPodUid(pods);
@@ -44,13 +47,13 @@ export async function monitorDowntime(
   };
 }
 
-async function measureDowntime(readPods: () => Promise<JsonObject[]>, signal: AbortSignal) {
+async function measureDowntime(isUp: () => Promise<boolean>, signal: AbortSignal) {
   let [lastReady, longest] = [performance.now(), 0];
   while (!signal.aborted) {
     try {
-      const pods = await readPods();
+      const isReachable = await isUp();
       const now = performance.now();
-      if (isServing(pods)) lastReady = now;
+      if (isReachable) lastReady = now;
       longest = Math.max(longest, now - lastReady);
     } catch {
       // A transient API server error doesn't mean that the front-end is down.
@@ -65,6 +68,15 @@ function isServing(pods: readonly JsonObject[]): boolean {
   // A terminating single replica only looks ready. With several, a terminating leader serves until the handover.
   const serving = pods.length === 1 ? pods.filter((pod) => !isTerminating(pod)) : pods;
   return serving.some((pod) => isReady(pod) && isLeaderPod(pod));
+}
+
+/** Returns true if a terminating single replica still serves, because its drain holds the lock. */
+async function isDraining(api: KubeApi, [pod, ...others]: readonly JsonObject[]): Promise<boolean> {
+  if (pod === undefined || others.length > 0 || !isTerminating(pod)) return false;
+  const ref = { apiVersion: "v1", kind: "Pod", ...getObjectKey(pod) };
+  const script = "{ flock --shared --nonblock 0 || echo locked; } </run/one/public/draining";
+  // The command fails without a drain, and once the container has stopped.
+  return (await api.exec(ref, "oned", ["sh", "-c", script]).catch(() => "")).trim() === "locked";
 }
 
 export async function listReplicaPods(api: Pick<KubeApi, "list">, name: string, namespace: string) {

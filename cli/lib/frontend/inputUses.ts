@@ -24,6 +24,7 @@ const inputUses: Record<keyof OpenNebulaArgs, InputUse> = {
   replicas: { drill: false, twin: false, migrate: false, plan: "value" },
   raft: { drill: false, twin: false, migrate: false, plan: "fields" },
   startTimeoutSeconds: { drill: true, twin: false, migrate: false, plan: "value" },
+  drainTimeoutSeconds: { drill: false, twin: false, migrate: false, plan: "value" },
   timeZone: { drill: true, twin: true, migrate: false, plan: "value" },
   clusterDomain: { drill: true, twin: false, migrate: false, plan: "value" },
   hostname: { drill: true, twin: false, migrate: false, plan: "value" },

@@ -67,6 +67,8 @@ export interface PlanItem extends Explanation {
 
 /** The reason for a front-end restart, and its expected downtime. */
 export interface RestartForecast {
+  /** What happens to the operations that are running. */
+  readonly drain: string;
   readonly code: PlanItemCode;
   /** What restarts, and why. */
   readonly summary: string;
@@ -117,7 +119,13 @@ export function createRestartItem(
   const { code, services, time, work, notes } = restart;
   const extra = work.length === 0 ? "" : `, plus the time for ${formatList(work)}`;
   const outage = `${formatList(services)} are down for about ${time}${extra}`;
-  const text = formatSentences(restart.summary, outage, "VMs keep running", ...notes);
+  const text = formatSentences(
+    restart.summary,
+    outage,
+    "VMs keep running",
+    restart.drain,
+    ...notes,
+  );
   const item = createItem(code, text, steps, destructive);
   return { ...item, category: destructive ? "upgrade" : "restart", restart };
 }

@@ -64,6 +64,12 @@ const cases: readonly (readonly [string, raised: number, quiet: number, ...serie
   ["HostUnprotected", 37, 30, buildSeries("host_stranded_vms", "0x5 2x100", host)],
   ["DiskInDanger", 6, 5, buildSeries("check_dangers", "0x5 1x20")],
   ["HostsDisagree", 6, 5, buildSeries("check_faults", "0x5 2x20")],
+  [
+    "OperationInterrupted",
+    17,
+    10,
+    buildSeries("interrupted_operations", "0x5 1x30", { kind: "vm" }),
+  ],
   ["CheckLate", 2950, 2900, buildSeries("check_timestamp_seconds", "60x3000")],
   ["HostOutOfService", 1460, 1440, buildSeries("host_state", "2x5 4x700 8x800", host)],
   [

@@ -1,8 +1,9 @@
 import { restoreContainerName } from "../../../../components/backup";
+import { parseDrainSeconds } from "../../../../components/pod";
 import { compareVersions } from "../../../../components/util";
 import { getReplicas } from "../../kubernetes/objects";
 import { formatList } from "../../util/format";
-import { getValue } from "../../util/json";
+import { getObjects, getStrings, getValue } from "../../util/json";
 import type { PlanStep } from "../compare/step";
 import { getFieldChanges, type FrontEndChange, findStep, getInputStrings } from "../frontEnd";
 import { createRestartItem, type RestartForecast, type PlanRule, createItem } from "../item";
@@ -20,7 +21,7 @@ import { findPlaceholderSteps, findPreflightSteps } from "./resources";
 // Typical time from deleting a pod until its replacement is ready. The preflight pod has already pulled the image.
 const defaultRestartSeconds = 20;
 
-type ReplicaForecast = Omit<RestartForecast, "code" | "services">;
+type ReplicaForecast = Omit<RestartForecast, "code" | "services" | "drain">;
 
 /** Reports a restart of the front-end pods, and its reason. */
 export const restartRule: PlanRule = (change) => {
@@ -34,8 +35,11 @@ export const restartRule: PlanRule = (change) => {
   const isUpgrade = reason !== undefined && version !== "";
   const services = listAffectedServices(change);
   const replicas = forecastReplicaRestart(change, statefulSet, reason);
+  const drain = describeDrain(statefulSet);
   if (replicas !== undefined) {
-    return [createRestartItem({ ...replicas, code: "ReplicaRestart", services }, steps, isUpgrade)];
+    return [
+      createRestartItem({ ...replicas, code: "ReplicaRestart", services, drain }, steps, isUpgrade),
+    ];
   }
   if (reason === undefined) {
     const text = "The StatefulSet is updated without a pod restart.";
@@ -48,12 +52,25 @@ export const restartRule: PlanRule = (change) => {
     summary: `the front-end restarts${version} because ${reason.text}`,
     inputs: reason.inputs,
     services,
+    drain,
     seconds,
     time: `${seconds} s`,
     ...describeDatabaseUpgrade(change),
   };
   return [createRestartItem(restart, steps, isUpgrade)];
 };
+
+/** Describes what happens to running operations. The deployed pods decide that, because they are the ones that stop. */
+function describeDrain({ before }: PlanStep): string {
+  const containers = getObjects(before?.inputs, "spec", "template", "spec", "containers");
+  const hooks = containers.flatMap((container) =>
+    getStrings(container, "lifecycle", "preStop", "exec", "command"),
+  );
+  const seconds = parseDrainSeconds(hooks.join(" "));
+  return seconds === 0
+    ? "running operations are interrupted, and settled afterward"
+    : `running operations first get up to ${seconds} s to finish`;
+}
 
 /** Lists the client-facing services that are enabled both before and after the update. */
 function listAffectedServices(change: FrontEndChange): string[] {

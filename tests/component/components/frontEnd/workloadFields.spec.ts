@@ -15,7 +15,7 @@ const deadline: Row = [
   "a stuck run would block later runs",
 ];
 const leaderLabel = "spec.template.metadata.labels.opennebula-kubernetes/leader";
-const noReplicaSettings = /^(?!.*(OPENNEBULA_REPLICAS|topologySpread|one-raft|preStop|"raft"))/;
+const noReplicaSettings = /^(?!.*(OPENNEBULA_REPLICAS|topologySpread|one-raft|raft\/leave|"raft"))/;
 const raftEnv = /"3","OPENNEBULA_HEADLESS":"one-headless",.*TIMEOUT":"3000",.*STAGGER":"600"/;
 const databaseEnv =
   /"OPENNEBULA_DB_BACKEND":"mysql",.*HOST":"db\.example\.net",.*PORT":"3307",.*NAME":"one"/;
@@ -42,7 +42,9 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Row[]>>>> =
         undefined,
         "only changes to the pod itself restart it",
       ],
-      ["pod.terminationGracePeriodSeconds", 120, "oned needs time to flush its state"],
+      ["pod.terminationGracePeriodSeconds", 420, "oned drains, and then flushes its state"],
+      ["containers.oned.lifecycle", /operations\/drain 300"/, "running operations finish first"],
+      ["containers.fireedge.lifecycle", /await-drain/, "Sunstone serves during the drain"],
       ["pod.enableServiceLinks", false, "OpenNebula's tools read variables that start with ONE_"],
       ["pod.automountServiceAccountToken", false, "nothing in the pod needs a token"],
       [
@@ -63,11 +65,11 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Row[]>>>> =
     ],
     "Job one-start": [
       ["spec.backoffLimit", 0, "a retry would fail the same way"],
-      ["spec.activeDeadlineSeconds", 690, "the deadline includes the image pull"],
+      ["spec.activeDeadlineSeconds", 990, "the deadline includes the drain and the image pull"],
       ["spec.podFailurePolicy", ignoresDisruption, "a node drain isn't a failure"],
       ["pod.restartPolicy", "Never", "the failed pod's log is kept"],
       ["metadata.annotations", /replaceUnready":"true"/, "the next `up` retries"],
-      ["metadata.annotations", /timeoutSeconds":"720"/, "Pulumi waits longer than the Job"],
+      ["metadata.annotations", /timeoutSeconds":"1020"/, "Pulumi waits longer than the Job"],
     ],
     "CronJob one-showback": [
       ["spec.concurrencyPolicy", "Forbid", "concurrent runs would write the same months"],
@@ -153,10 +155,14 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Row[]>>>> =
         "fireedge",
         "FireEdge runs on every replica",
       ],
-      ["containers.oned.lifecycle", /raft\/leave/, "a stopping replica hands over its Raft log"],
+      [
+        "containers.oned.lifecycle",
+        /drain 300; .*raft\/leave/,
+        "a stopping replica hands over its Raft log",
+      ],
       ["spec.replicas", 3, "a quorum survives the loss of one replica"],
       [leaderLabel, undefined, "each pod sets the leader label at run time"],
-      ["pod.terminationGracePeriodSeconds", 240, "a stopping replica hands over its Raft log"],
+      ["pod.terminationGracePeriodSeconds", 540, "a stopping replica hands over its Raft log"],
       [
         "pod.topologySpreadConstraints",
         /"kubernetes.io\/hostname"/,
@@ -170,7 +176,9 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Row[]>>>> =
         "an unbound PVC would pin all replicas to one node",
       ],
     ],
-    "Job one-start": [["spec.activeDeadlineSeconds", 1290, "replicas start one at a time"]],
+    "Job one-start": [
+      ["spec.activeDeadlineSeconds", 2190, "replicas drain and start one at a time"],
+    ],
     "PodDisruptionBudget one": [
       ["spec.maxUnavailable", 1, "a quorum must remain"],
       ["spec.selector.matchLabels", /front-end/, "only Raft members count"],

@@ -91,7 +91,9 @@ describe("a front-end with TLS", () => {
           "containers.tls.volumeMounts": [
             { name: "tmp", mountPath: "/tmp" },
             { name: "certificate", mountPath: "/etc/opennebula/tls", readOnly: true },
+            { name: "run", mountPath: "/run/one", subPath: "one/public", readOnly: true },
           ],
+          "containers.tls.lifecycle": /await-drain/,
           [hidden]: "oned fireedge oneflow onegate",
           // VMs connect to OneGate over TLS unless they use the transparent proxy.
           "containers.prepare.env.OPENNEBULA_ONEGATE_ENDPOINT": "https://192.0.2.1:5030",
