@@ -15,6 +15,7 @@ const benchmarks = [
   "restore",
   "monitoring",
   "leader",
+  "drain",
   "failover",
   "sizes",
   "api",

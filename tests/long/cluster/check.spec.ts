@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import { isObject, type JsonObject, getObjects, getString } from "../../../cli/lib/util/json";
+import { parallelActions } from "../../support/cluster/replicaSettings";
 import { eventually } from "../../support/image/docker";
 import { kubectl, forceDeletePod, runJob } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
@@ -15,13 +16,6 @@ PHYDEV=eth0
 AUTOMATIC_VLAN_ID=YES
 GUEST_MTU=1450
 AR=[TYPE=ETHER,SIZE=4]`;
-// Without /dev/kvm, hosts use the `qemu` driver, which by default backs up only one VM per host at a time.
-const parallelActions = {
-  file: "/etc/one/oned.conf",
-  path: 'VM_MAD/"qemu"/ARGUMENTS',
-  value: "-t 15 -r 0 kvm -p",
-};
-
 describe("`check` on real KVM hosts", function () {
   this.timeout(1_800_000);
   const remains = new Cleanup();

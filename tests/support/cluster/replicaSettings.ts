@@ -32,6 +32,13 @@ export const exposedServicesWithoutUi = { ...exposedServices, fireedge: off };
 /** All nodes share a few CPUs. At their default priority, oned's drivers would miss the 10 s that they have to start. */
 export const quickStart = [{ file: "/etc/one/defaultrc", path: "PRIORITY", value: "0" }];
 
+/** Without /dev/kvm, hosts use the `qemu` driver, which by default runs only one action per host at a time. */
+export const parallelActions = {
+  file: "/etc/one/oned.conf",
+  path: 'VM_MAD/"qemu"/ARGUMENTS',
+  value: "-t 15 -r 0 kvm -p",
+};
+
 /** Returns settings that run these probes less often. At their default periods, a few hosts use most of a CPU. */
 export function slowProbes(seconds: number, ...probes: readonly string[]) {
   return probes.map((probe) => ({

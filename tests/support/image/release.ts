@@ -11,6 +11,9 @@ export const oldestRelease = "76ec1bd1";
 /** The last release that authenticates no monitoring, and encrypts neither replication nor database connections. */
 export const releaseWithoutTls = "efa39d4c";
 
+/** The last release whose pods stop without waiting for running operations. */
+export const releaseWithoutDrain = "31d5adb1";
+
 /** Extracts paths of a commit, or its whole tree, into a temporary directory. Throws if the clone lacks the commit. */
 export async function extractCommit(commit: string, ...paths: readonly string[]): Promise<string> {
   const directory = createTempDir();

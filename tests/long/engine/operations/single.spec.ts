@@ -1,0 +1,53 @@
+import { expect } from "chai";
+import { pushDatabaseImage } from "../../../support/image/auxiliaryImages";
+import { skipAfterFailure } from "../../../support/mocha/skip";
+import { expectLateSettlement } from "./moments";
+import {
+  expectDrain,
+  expectSettlement,
+  killLeader,
+  killTwice,
+  listFaultDelays,
+  useBusyCloud,
+} from "./scenarios";
+
+describe("Running operations with one replica and the bundled database", function () {
+  this.timeout(1_800_000);
+  skipAfterFailure(this);
+  const getCloud = useBusyCloud("operations-single", async () => ({
+    database: { bundled: { reference: await pushDatabaseImage(), size: "1Gi" } },
+  }));
+
+  it("finish during an update of tproxy, which names them", async () => {
+    const cloud = getCloud();
+    const output = await expectDrain(cloud, () => cloud.addProxyEntry());
+    expect(output).to.match(/Draining one-0: waiting up to 300 s for VM \d+/);
+  });
+
+  it("finish while the front-end and the database are evicted", async () => {
+    const cloud = getCloud();
+    await expectDrain(cloud, () =>
+      Promise.all(["one-database-0", "one-0"].map((pod) => cloud.evict(pod))),
+    );
+  });
+
+  const [early = 0, late = 0] = listFaultDelays(1, 2);
+
+  it(`settle after a kill at ${early} s, and another while they settle`, () =>
+    expectSettlement(getCloud(), early, () => killTwice(getCloud())));
+
+  it(`settle after a kill at ${late} s`, () =>
+    expectSettlement(getCloud(), late, () => killLeader(getCloud())));
+
+  it("settle when libvirt has already done their work, or get a remedy", () =>
+    expectLateSettlement(getCloud()));
+
+  it("are named when the drain expires, and settle", async () => {
+    const cloud = getCloud();
+    await cloud.stack.up({ drainTimeoutSeconds: 5 }, "--skip-preview");
+    const update = async () => {
+      expect(await cloud.addProxyEntry()).to.match(/warning: Draining one-0: interrupting VM \d+/);
+    };
+    await expectSettlement(cloud, 0, update, 1);
+  });
+});
