@@ -133,6 +133,11 @@ class ReconcilerTest < Minitest::Test
     add_vm('PROLOG')
     Operations::Activity.publish('tm', [[7, :TRANSFER]])
     run_passes(25)
+    add_vm('HOTPLUG_SAVEAS')
+    Operations::Activity.publish('tm', [])
+    Operations::Activity.publish('datastore', [[3, :MKFS]])
+    run_passes(25)
+    add_vm('PROLOG')
     FileUtils.rm(Dir["#{ACTIONS}/tm.*"])
     run_passes(25)
     assert_equal [true, []], [@done, @cloud.changes]

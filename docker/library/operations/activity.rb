@@ -72,8 +72,13 @@ module Operations
     def initialize
       files = Dir["#{DIRECTORY}/*"].select { |file| File.exist?("/proc/#{file[/\d+\z/]}") }
       @drivers = files.map { |file| File.basename(file, '.*') }
-      @objects = files.flat_map { |file| File.read(file).scan(/^\w+ \d+/) }.to_set
+      @lines = files.map { |file| File.read(file) }.join
+      @objects = @lines.scan(/^\w+ \d+/).to_set
     end
+
+    # Returns true if a driver has this action, for any object.
+    # @param name [String]
+    def lists_action?(name) = @lines.include?("(#{name})")
 
     # Returns true if all drivers of this kind publish their actions. Simulated drivers don't.
     # @param kind [String]

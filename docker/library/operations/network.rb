@@ -6,7 +6,8 @@ module Operations
   class Network < Operation
     KIND = 'network'.freeze
     RESOURCE = 'vn'.freeze
-    QUERY = "network_pool WHERE body LIKE '%<STATE>2</STATE>%' OR body LIKE '%<STATE>3</STATE>%'".freeze
+    # oned repeats the query in its answer, where the end of a CDATA section would break the XML.
+    QUERY = "network_pool WHERE body LIKE '%<STATE><![CDATA[2]%' OR body LIKE '%<STATE><![CDATA[3]%'".freeze
 
     def state = { '2' => 'LOCK_CREATE', '3' => 'LOCK_DELETE' }[read('STATE')]
     def decide(*) = plan(:fail_operation)

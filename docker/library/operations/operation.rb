@@ -27,6 +27,10 @@ module Operations
     # @return [Array] a value that changes when the operation advances or ends
     def key = [to_s, state]
 
+    # Returns true if no driver is working on this operation.
+    # @param activity [Activity]
+    def idle?(activity) = activity.idle?(self.class::KIND, id)
+
     # @return [Array<String>] the hosts on which the interrupted work may still run
     def hosts = []
 

@@ -67,7 +67,7 @@ module Operations
         load_all(type, @cloud.select_ids(type::QUERY).select { |id| activity.idle?(type::KIND, id) })
       end
       activity = Activity.new
-      found.select! { |operation| activity.idle?(operation.class::KIND, operation.id) }
+      found.select! { |operation| operation.idle?(activity) }
       return found unless activity.tracks?(Vm::KIND)
 
       vms = found.grep(Vm).map(&:id)
@@ -127,7 +127,7 @@ module Operations
 
     # A retry during a drain would hold the drain.
     def may_change?(operation)
-      operation.reload.key == operation.key && Activity.new.idle?(operation.class::KIND, operation.id) &&
+      operation.reload.key == operation.key && operation.idle?(Activity.new) &&
         !Activity.draining? && (term = Lease.read_term) && term == (@term ||= term)
     end
 

@@ -30,6 +30,9 @@ module Operations
     def key = [*super, read_current('SEQ')]
     def hosts = [source, host].uniq
 
+    # Saving a disk begins with the creation of its image, which the VM doesn't name yet.
+    def idle?(activity) = super && !(state.start_with?('HOTPLUG_SAVEAS') && activity.lists_action?('mkfs'))
+
     # @return [Hash] what probe.rb needs to recognize the VM
     def build_probe_request
       { id: id, uuid: read('DEPLOY_ID')[/\A[\h-]{36}\z/], directories: [*(locate(read_previous('DS_ID')) if migrating?), directory] }

@@ -11,21 +11,14 @@ const holdingVirsh = `#!/bin/bash
 touch /tmp/held.$$
 while [[ -e /usr/bin/virsh.real ]]; do sleep 0.5; done`;
 
-/** Kills the leader when libvirt has done the work of six operations, and a snapshot has yet to begin. */
+/** Kills the leader when libvirt has done the work of six operations, and two others have yet to begin. */
 export async function expectLateSettlement(cloud: BusyCloud): Promise<void> {
   const runOnHosts = async (script: string) =>
     (await Promise.all(cloud.hosts.map((host) => host.runAsRoot(script)))).join("\n");
   const workload = new Workload(cloud);
   await workload.prepare();
-  const {
-    deploy,
-    cold,
-    live,
-    off,
-    undeploy: suspended,
-    terminate: attached,
-    backup: snapshot,
-  } = workload.vms;
+  const { deploy, cold, live, off, ...others } = workload.vms;
+  const { undeploy: suspended, terminate: attached, backup: snapshot } = others;
   await cloud.call("vm.action", "suspend", suspended);
   await workload.waitForVm(suspended, "5/0");
   await runOnHosts(
@@ -43,8 +36,9 @@ export async function expectLateSettlement(cloud: BusyCloud): Promise<void> {
     return [deploy, off, suspended].every((vm) => rules.includes(`-N one-${vm}-0-i`));
   };
   await eventually("the hosts have installed the security groups", hasFirewalls, 60, 1000);
-  await cloud.run("pkill -STOP -f '[o]ne_vmm_exec'");
+  await cloud.run("pkill -STOP -f '[o]ne_(vmm_exec|ipam)'");
   await cloud.call("vm.snapshotcreate", snapshot, "never taken");
+  const network = Number(await cloud.call("vn.allocate", "NAME=unfinished VN_MAD=fw", -1));
   await killLeader(cloud);
 
   await eventually(
@@ -60,6 +54,7 @@ export async function expectLateSettlement(cloud: BusyCloud): Promise<void> {
   await workload.waitForVm(deploy, "running on 0");
   expect(readField(await cloud.call("vm.info", attached), "TEMPLATE")).to.include("vda");
 
+  expect(readField(await cloud.call("vn.info", network), "STATE"), "ERROR").to.equal("5");
   await expectRemedy(cloud, snapshot);
   await cloud.waitForPods();
   await workload.expectIntact();
