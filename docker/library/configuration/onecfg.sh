@@ -3,7 +3,8 @@
 
 # patch LINES ROOT [OPTION...]: makes all changes in the file LINES or none. The output is in $TMPDIR/onecfg.log.
 patch() {
-  ONECFG_BACKUP_DIR=$TMPDIR/backups onecfg patch --all --unprivileged --prefix "$2" "${@:3}" "$1" >"$TMPDIR/onecfg.log" 2>&1
+  RUBYOPT="${RUBYOPT:-} -r$LIBRARY/configuration/lists.rb" ONECFG_BACKUP_DIR=$TMPDIR/backups \
+    onecfg patch --all --unprivileged --prefix "$2" "${@:3}" "$1" >"$TMPDIR/onecfg.log" 2>&1
 }
 
 # find_first VARIABLE COUNT COMMAND...: sets the variable to the lowest number from 0 to COUNT for which the command succeeds, as it

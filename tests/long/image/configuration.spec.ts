@@ -1,5 +1,7 @@
 import { expect } from "chai";
 import { usePod } from "../../image/support/suiteHooks";
+import { getConfiguredRepository } from "../../support/image/packageRepository";
+import { skipBecause } from "../../support/mocha/skip";
 
 const checksumAllFiles = "cd /pod/etc && find . /pod/remotes -type f | sort | xargs sha256sum";
 
@@ -54,6 +56,28 @@ describe("entrypoint command prepare (edge cases)", () => {
     await pod.write("settings/settings", settings.join("\n"));
     await pod.complete("prepare");
     expect((await listRestricted()).sort()).to.deep.equal(names);
+  });
+
+  it("adds to the lists that onecfg takes for single values, and keeps their other values", async function () {
+    if (getConfiguredRepository() === undefined)
+      skipBecause(this, "the stub onecfg has no such fault");
+    const readLines = async () => (await pod.read("etc/oned.conf")).match(/^\w.*/gm) ?? [];
+    await pod.complete("prepare");
+    const before = await readLines();
+    const added = [
+      ["USER_ENCRYPTED_ATTR", "BILLING_KEY"],
+      ["QUOTA_VM_ATTRIBUTE", "GPU_SMALL"],
+      ["QUOTA_VM_ATTRIBUTE", "GPU_LARGE"],
+    ];
+    const settings = [...added, ["USER_ENCRYPTED_ATTR", "SSH_PASSPHRASE"]].map(
+      ([key, value]) => String.raw`/etc/one/oned.conf ins ${key} "\"${value}\""`,
+    );
+    await pod.write("settings/settings", settings.join("\n"));
+    await pod.complete("prepare");
+    expect(await readLines()).to.have.members([
+      ...before,
+      ...added.map(([key, value]) => `${key} = "${value}"`),
+    ]);
   });
 
   it("reports the line of a setting for a file that this OpenNebula version lacks", async () => {
