@@ -46,6 +46,23 @@ describe("The health probes", () => {
     expect(request).to.match(/\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n$/);
   });
 
+  it("find a gate only once its daemon listens", async () => {
+    const openGate = async (port: number, seconds: number) => {
+      const script = `. $LIBRARY/load runtime/daemon
+        keep_gate() { echo open; }
+        read -rt ${seconds} state < <(open_gate ${port}) || kill $!
+        printf %s "\${state:-closed}"`;
+      return (await scripts.script(script)).stdout;
+    };
+    expect(await openGate(1, 0.5)).to.equal("closed");
+    await captureRequest(
+      () => undefined,
+      async (port) => {
+        expect(await openGate(port, 20)).to.equal("open");
+      },
+    );
+  });
+
   it("accept a server that ignores Expect: 100-continue, and fail without an HTTP response", async () => {
     const withBody = /\r\n\r\n1$/;
     const respondAfterBody = (text: string): string | undefined =>
