@@ -27,8 +27,10 @@ exports.createClient = () => ({ options: {}, methodCall: (method, [, ...values],
 const prelude = `
 const logins = require(${JSON.stringify(join(projectRoot, "docker/library/fireedge/logins.js"))});
 globalThis.state = require("./state.json");
-let sweep;
-globalThis.setTimeout = (callback) => ((sweep = callback), { unref() {} });
+let startSweep, endSweep;
+// A sweep ends by scheduling the next one.
+globalThis.setTimeout = (callback) => ((startSweep = callback), endSweep?.(), { unref() {} });
+const sweep = () => new Promise((resolve) => ((endSweep = resolve), startSweep()));
 function logIn(label, id = 2, seconds = 3600) {
   const claims = { iss: String(id), aud: "serveradmin:user" + id, jti: "token-" + id + seconds };
   (records[claims.aud] ??= { tokens: [] }).tokens.push({ token: claims.jti, [expiryField]: Date.now() / 1000 + seconds });
