@@ -17,7 +17,7 @@ shuts them down, copies what has changed, locks them, and verifies the copies. A
     exclude: repeatable("VM", "leave this VM at this site, by name or ID"),
     accept: repeatable(
       "NAME",
-      "let this data stay behind, by its name in the plan, or image:all or snapshots:all",
+      "let only this data stay behind, by its name in the plan, or image:all or snapshots:all",
     ),
     hard: flag("power off guests that don't shut down, which can lose their cached writes"),
     cancel: flag("give each VM back its state, lock, backup job and scheduled actions"),

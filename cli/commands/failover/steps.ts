@@ -44,7 +44,9 @@ export async function runFailover(
     vmCopy: await readCopySource(api, frontEnd),
     frontEndCopy: await readCopySource(api, frontEnd, "backup-copy"),
   };
-  const { exclude, accept, hard } = options;
+  const { exclude, hard } = options;
+  // Data that stays behind isn't deleted, so by default the plan only lists it.
+  const accept = options.accept?.length ? options.accept : ["image:all", "snapshots:all"];
   const hasImageBackups = (await findCronJob(api, frontEnd, "backup-datastores")) !== undefined;
   const input = { exclude, accept, hard, hasImageBackups, vmCopy: copies.vmCopy };
   const answer = await runStep("plan", input, context);

@@ -20,6 +20,7 @@ describe("failover", () => {
   let events: string[];
   /** The results of each step. The last one repeats. */
   let results: Record<string, object[]>;
+  let lastInput = "";
   let failingJob: string | undefined;
 
   function add(
@@ -68,7 +69,8 @@ describe("failover", () => {
 
   async function run(options: FailoverOptions) {
     const api = await cluster.api();
-    api.run = (_pod, _container, [, , step = ""], { stdout }) => {
+    api.run = (_pod, _container, [, , step = ""], { stdin, stdout }) => {
+      lastInput = String(stdin?.read());
       const queue = results[step] ?? [];
       stdout.write(`${JSON.stringify(queue.length > 1 ? queue.shift() : queue[0])}\n`);
       events.push(step);
@@ -135,6 +137,13 @@ describe("failover", () => {
     results["plan"] = [{ vms: [vm], leftBehind: [{ name: "image:1", blocking: true }] }];
     expect((await run({ yes: true })).code).to.equal(1);
     expect(new Set(events)).to.deep.equal(new Set(["plan"]));
+  });
+
+  it("lets all data stay behind, unless --accept names some", async () => {
+    await run({ "dry-run": true });
+    expect(JSON.parse(lastInput)).to.deep.include({ accept: ["image:all", "snapshots:all"] });
+    await run({ "dry-run": true, accept: ["image:1"] });
+    expect(JSON.parse(lastInput)).to.deep.include({ accept: ["image:1"] });
   });
 
   it("stops and backs up again when a VM has started meanwhile, but not for ever", async () => {
