@@ -163,6 +163,9 @@ describe("`check` on real KVM hosts", function () {
     // An operator recovers one VM by hand. The next backup would delete its active overlay.
     await vms.run(`onevm recover --failure ${one}`);
     await vms.waitForState(one, "runn");
+    await first.exec("bash", "-c", "mv /usr/bin/qemu-img.real /usr/bin/qemu-img; pkill -x sleep");
+    // The reconciler settles the other VM, now that its copy has ended.
+    await vms.waitForState(two, "runn");
     expect(await listFindingIds("--lock")).to.include(`unmerged-overlay-${one}`);
     expect(await isLocked(one)).to.equal(true);
     await repair(`unmerged-overlay-${one}`);
@@ -197,9 +200,10 @@ describe("`check` on real KVM hosts", function () {
       await eventually(`VM ${id} writes to an overlay`, hasOverlay, 300);
     }
     const { uid } = (await frontEnd.getPod()).metadata;
+    // Otherwise the preStop hook would wait for the backups.
+    await frontEnd.run("pkill -KILL -f '[o]ne_vmm_exec'");
     await forceDeletePod(frontEnd.getContainerRef("oned"));
     await kubectl(["delete", ...job]);
-    await first.exec("bash", "-c", "mv /usr/bin/qemu-img.real /usr/bin/qemu-img; pkill -x sleep");
     await frontEnd.waitForPod("there is a new pod", ({ metadata }) => metadata.uid !== uid);
     await frontEnd.waitUntilReady();
   }
