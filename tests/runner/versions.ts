@@ -1,6 +1,6 @@
 import { getConfiguredRepository } from "../support/image/packageRepository";
 import { getTestRegistry } from "../support/mocha/prerequisites";
-import { findExecutable } from "../support/util/findExecutable";
+import { findExecutableOnPath } from "../support/util/findExecutable";
 import { runCommand } from "../support/util/runCommand";
 import type { Shard } from "./shards";
 
@@ -13,9 +13,13 @@ export interface Versions {
 
 // A run that has lost its cluster or lacks a tool must still be recorded as failed.
 async function readVersion(command: string, ...args: string[]): Promise<string> {
-  const { stdout, stderr } = await runCommand(findExecutable(command) ?? command, args, {
-    seconds: 30,
-  });
+  const { stdout, stderr } = await runCommand(
+    findExecutableOnPath(command, process.env) ?? command,
+    args,
+    {
+      seconds: 30,
+    },
+  );
   const version = /\bv(\d+\.\d+\.\d+)/.exec(stdout)?.[1];
   if (version === undefined) process.stderr.write(`${command} reported no version. ${stderr}\n`);
   return version ?? "unknown";
