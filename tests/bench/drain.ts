@@ -45,13 +45,7 @@ async function compare(runs: number, replicas: number): Promise<string[]> {
       return formatFigure(unit, [name, now], [baselineName, before]);
     };
     if (replicas > 1) {
-      return [
-        await compareBoth(
-          "deletion of the leader to the end of its handover",
-          "s",
-          measureHandover,
-        ),
-      ];
+      return [await compareBoth("handover and stop of the leader", "s", measureHandover)];
     }
     return [
       await compareBoth(
