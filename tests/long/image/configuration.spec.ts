@@ -59,8 +59,9 @@ describe("entrypoint command prepare (edge cases)", () => {
   });
 
   it("adds to the lists that onecfg takes for single values, and keeps their other values", async function () {
-    if (getConfiguredRepository() === undefined)
+    if (getConfiguredRepository() === undefined) {
       skipBecause(this, "the stub onecfg has no such fault");
+    }
     const readLines = async () => (await pod.read("etc/oned.conf")).match(/^\w.*/gm) ?? [];
     await pod.complete("prepare");
     const before = await readLines();
