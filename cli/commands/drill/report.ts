@@ -2,7 +2,7 @@ import { escapeMarkdown } from "../../lib/plan/markdown";
 import { formatResult, isIncomplete } from "../../lib/siteRestore/format";
 import type { RestoredVm, SiteRestoreResult } from "../../lib/siteRestore/protocol";
 import { escapeControlCharacters, toSingleLine } from "../../lib/terminal/output";
-import { formatCount, formatDuration } from "../../lib/util/format";
+import { formatCount, formatSeconds } from "../../lib/util/format";
 
 /** What a drill has measured. RPO and RTO both count from the start of the drill, as if the site had been lost then. */
 export interface DrillMeasurements {
@@ -22,10 +22,6 @@ function listRecovered({ vms }: SiteRestoreResult): RestoredVm[] {
 export function hasPassed({ result }: DrillMeasurements): boolean {
   const isResponsive = result.vms.every(({ status }) => status !== "unresponsive");
   return result.ok && isResponsive && listRecovered(result).length > 0;
-}
-
-function formatSeconds(seconds: number | null): string {
-  return seconds === null ? "-" : formatDuration(Math.max(seconds, 0) * 1000);
 }
 
 function formatVerdict(measurements: DrillMeasurements): string {

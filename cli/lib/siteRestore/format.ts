@@ -1,6 +1,6 @@
 import { shell } from "../../../components/util";
 import { toSingleLine, truncate } from "../terminal/output";
-import { formatCount, formatDuration } from "../util/format";
+import { formatBytes, formatCount, formatSeconds } from "../util/format";
 import type {
   PlannedVm,
   ProgressEvent,
@@ -18,14 +18,6 @@ export function formatTable(rows: readonly Row[]): string[] {
   );
   const pad = (cell: string, column: number) => cell.padEnd(widths[column] ?? 0);
   return cells.map((row) => row.map(pad).join("  ").trimEnd());
-}
-
-function formatBytes(bytes: number): string {
-  return bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
-}
-
-function formatSeconds(seconds: number | null): string {
-  return seconds === null ? "-" : formatDuration(Math.max(seconds, 0) * 1000);
 }
 
 export function formatReasons(

@@ -25,6 +25,10 @@ export function formatMebibytes(bytes: number): string {
   return `${(bytes / 2 ** 20).toFixed(1)} MiB`;
 }
 
+export function formatBytes(bytes: number): string {
+  return bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
+}
+
 export function capitalize(text: string): Capitalize<string> {
   return (text.charAt(0).toUpperCase() + text.slice(1)) as Capitalize<string>;
 }
@@ -56,6 +60,10 @@ export function formatDuration(milliseconds: number): string {
   if (minutes === 0) return `${seconds} s`;
   if (minutes < 60) return joinUnits(minutes, "min", seconds % 60, "s");
   return joinUnits(Math.floor(minutes / 60), "h", minutes % 60, "min");
+}
+
+export function formatSeconds(seconds: number | null): string {
+  return seconds === null ? "-" : formatDuration(Math.max(seconds, 0) * 1000);
 }
 
 function joinUnits(major: number, unit: string, minor: number, minorUnit: string): string {
