@@ -25,14 +25,25 @@ module Migration
         query(statement).flatten.first
       end
 
-      # Returns the XML of each object in a table.
+      # Returns the XML of each object in a table. oned stores UTF-8 even in a latin1 column, so the server must not convert it.
       def list_bodies(table, condition = '1 = 1')
-        column = mysql? ? 'CONVERT(body USING utf8mb4)' : 'body'
-        query("SELECT HEX(#{column}) FROM #{table} WHERE #{condition} ORDER BY oid;").map { |row| row.pack('H*').force_encoding('UTF-8').scrub }
+        query("SELECT HEX(body) FROM #{table} WHERE #{condition} ORDER BY oid;").map { |row| row.pack('H*').force_encoding('UTF-8').scrub }
       end
 
       def list_ids(table, condition)
         query("SELECT oid FROM #{table} WHERE #{condition} ORDER BY oid;").flatten.map(&:to_i)
+      end
+
+      # Returns the character sets of OpenNebula's tables on a MySQL server.
+      def list_character_sets
+        query("SELECT DISTINCT character_set_name FROM information_schema.columns WHERE table_schema = DATABASE() AND column_name = 'body';").flatten
+      end
+
+      # Gives a MySQL database the character set of its tables, without which oned doesn't start.
+      def match_character_set
+        collation = read_value("SELECT table_collation FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'system_attributes';")
+        character_set = collation.to_s[/\A([a-z\d]+)_\w+\z/, 1]
+        query("ALTER DATABASE CHARACTER SET #{character_set} COLLATE #{collation};") if character_set
       end
 
       def count_bytes
@@ -67,6 +78,8 @@ module Migration
         return query(".backup '#{directory}/database.sqlite'\n") unless mysql?
 
         options = ['--single-transaction', '--quick', '--no-tablespaces', '--hex-blob', "--result-file=#{directory}/database.sql"]
+        # By default, MySQL's client needs the RELOAD privilege on a server with GTIDs, and a table that MariaDB lacks.
+        options += %w[set-gtid-purged column-statistics].select { |each| Server.query('mysqldump', '--help').include?(each) }.map { |each| "--#{each}=OFF" }
         with_login { |login| Server.run('mysqldump', login, *options, name) }
       end
 
@@ -90,6 +103,7 @@ module Migration
       # Other users can read a process's arguments.
       def with_login
         values = { 'host' => 'SERVER', 'port' => 'PORT', 'user' => 'USER', 'password' => 'PASSWD' }.transform_values { |key| Server.read_setting("DB/#{key}") }
+        %w[user password].each { |key| values[key] ||= 'oneadmin' }
         lines = values.reject { |_, value| [nil, '', '0'].include?(value) }.map { |key, value| "#{key}=\"#{value.gsub(/["\\]/) { |sign| "\\#{sign}" }}\"\n" }
         Tempfile.create('login') do |file|
           File.write(file.path, "[client]\ndefault-character-set=utf8mb4\nmax-allowed-packet=1G\n#{lines.join}")

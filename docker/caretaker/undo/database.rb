@@ -92,6 +92,11 @@ module Undo
 
     private
 
+    # Text must be read as oned reads it: see library/database/charset.sh.
+    def ask(query)
+      super("SET character_set_connection = @@character_set_database; #{query}")
+    end
+
     def client
       ['mysql', "--defaults-file=#{@path}", '--connect-timeout=10', '--default-character-set=utf8mb4', '-N', '-B', '-r', @name]
     end
@@ -110,7 +115,7 @@ module Undo
 
     # A number would be written in another way.
     def written(column)
-      "hex(convert(ifnull(concat(#{column}), '') USING utf8mb4))"
+      "hex(ifnull(cast(#{column} AS CHAR), ''))"
     end
   end
 
@@ -134,7 +139,7 @@ module Undo
     # Replaces a text only while it is the one that was read. A server doesn't compare texts that it sorts in different ways, so their digits are
     # compared.
     def exchange(table, condition, column, former, new)
-      text = @sqlite ? column : "CONVERT(#{column} USING utf8mb4)"
+      text = @sqlite ? column : "CAST(#{column} AS CHAR)"
       write(table, "UPDATE #{table} SET #{column} = #{literal(new)} WHERE #{condition} AND HEX(#{text}) = '#{former.unpack1('H*').upcase}'")
     end
 
@@ -149,7 +154,7 @@ module Undo
       return "''" if value.empty?
 
       text = "X'#{value.unpack1('H*')}'"
-      @sqlite ? "CAST(#{text} AS TEXT)" : "CONVERT(#{text} USING utf8mb4)"
+      @sqlite ? "CAST(#{text} AS TEXT)" : "CAST(#{text} AS CHAR)"
     end
   end
 end

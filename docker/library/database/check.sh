@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Tries what oned does with a database on a server, and says what to change if something fails.
 
-load database/connection runtime/replicas
+load database/charset database/connection database/tables runtime/replicas
 
 # grantable: the database, or all whose names begin with the declared one, which other pods and upgrades need
 grantable() {
@@ -53,16 +53,15 @@ try_database() {
   try_login
   answer=$(attempt <<<"CREATE DATABASE IF NOT EXISTS \`$DB_NAME\` CHARACTER SET utf8mb4;
     SELECT 'whole', default_character_set_name FROM information_schema.schemata WHERE schema_name = '$DB_NAME';
-    SELECT 'table', c.character_set_name FROM information_schema.tables t
-      JOIN information_schema.collation_character_set_applicability c ON c.collation_name = t.table_collation
-      WHERE t.table_schema = '$DB_NAME' AND t.table_name = 'system_attributes';
+    SELECT 'table', SUBSTRING_INDEX(table_collation, '_', 1) FROM information_schema.tables
+      WHERE table_schema = '$DB_NAME' AND table_name = 'system_attributes';
     SHOW GLOBAL VARIABLES WHERE variable_name IN ('max_connections', 'transaction_isolation', 'tx_isolation')")
   attempt "$DB_NAME" <<<"DROP TABLE IF EXISTS opennebula_kubernetes_check;
     CREATE TABLE opennebula_kubernetes_check (a INTEGER PRIMARY KEY, b MEDIUMTEXT);
     CREATE INDEX text ON opennebula_kubernetes_check (b(8)); ALTER TABLE opennebula_kubernetes_check ADD COLUMN c INTEGER;
     INSERT INTO opennebula_kubernetes_check VALUES (1, '', 1); UPDATE opennebula_kubernetes_check SET c = 2;
     DELETE FROM opennebula_kubernetes_check; DROP TABLE opennebula_kubernetes_check;"
-  check_character_set "$(value_of whole "$answer")" "$(value_of table "$answer")"
+  repair_character_set "$(value_of whole "$answer")" "$(value_of table "$answer")"
   check_options "$(value_of max_connections "$answer")" "$(value_of 'transaction_isolation|tx_isolation' "$answer")"
 }
 
@@ -93,13 +92,18 @@ value_of() {
   [[ ! $'\n'$2 =~ $pattern ]] || echo "${BASH_REMATCH[2]}"
 }
 
-# check_character_set DATABASE TABLE: oned doesn't start if the two differ, and loses letters in a smaller one than utf8mb4
-check_character_set() {
-  if [[ -z $2 && $1 != utf8mb4 ]]; then
-    stop "database: $(place) uses character set $1, which can't store all characters. Run ALTER DATABASE $DB_NAME CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci."
-  elif [[ -n $2 && $2 != "$1" ]]; then
-    stop "database: $(place) uses character set $1, but its tables use $2, which prevents oned from starting. Run ALTER DATABASE $DB_NAME CHARACTER SET $2."
+# repair_character_set DATABASE TABLE: takes their character sets. An interrupted or discarded load leaves the database with the wrong one.
+repair_character_set() {
+  local foreign change="ALTER DATABASE \`$DB_NAME\` CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci"
+  [[ $1 != "${2:-utf8mb4}" ]] || return 0
+  if [[ -n $2 ]]; then
+    match_character_set attempt "$DB_NAME"
+    return
   fi
+  foreign=$(attempt "$DB_NAME" <<<"SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = DATABASE() AND NOT ($(is_own))")
+  ((foreign == 0)) || stop "database: $(place) uses character set $1, which can't store all characters. Run $change."
+  say "changing the character set of the unused database $(place) from $1 to utf8mb4"
+  attempt <<<"$change"
 }
 
 # check_options CONNECTIONS ISOLATION

@@ -2,7 +2,7 @@
 # Loads dumps, beside the live tables, which a whole dump then replaces in one statement. MySQL and MariaDB write collations that the
 # other one refuses, and statements that only an administrator may run.
 
-load database/connection database/live database/tables
+load database/charset database/connection database/live database/tables
 
 # Lines that define something. Rows begin with "(" or INSERT, and are one line each.
 readonly DEFINITION='^(\)|  `|CREATE |ALTER |/[*]!)'
@@ -23,7 +23,9 @@ known_instead() {
   local set=${1%%_*}
   [[ $set == utf8* || $set == latin* ]] || set=utf8mb4
   case $1 in
-  *_bin | *_cs) echo "${set}_bin" ;;
+  *_bin | *_cs | *_as_ci) echo "${set}_bin" ;;
+  # general_ci treats all emoji as equal, so names that were unique would collide.
+  utf8*_ai_ci) echo "${set}_unicode_520_ci" ;;
   *) echo "${set}_general_ci" ;;
   esac
 }
@@ -38,6 +40,10 @@ fitted_dump() {
     say "the server doesn't support the dump's collation $each: using $other instead"
     edits+=(-e "\\~$DEFINITION~s/(COLLATE[ =]+)$each\\b/\\1$other/g")
   done
+  # Older servers omit their default collation, and newer servers have another default.
+  edits+=(-e '/^\) ENGINE=/{/ COLLATE=/!s/ CHARSET=(utf8(mb[34])?)\b/& COLLATE=\1_general_ci/}')
+  # In MySQL, the live table already has a constraint of this name.
+  edits+=(-e 's/^  CONSTRAINT [^ ]+_chk_[0-9]+. CHECK /  CHECK /')
   LC_ALL=C sed -E "${edits[@]}" -e '/^SET @@SESSION[.]SQL_LOG_BIN/d' \
     -e '/^SET @@GLOBAL[.]GTID_PURGED/{:more' -e '/;$/!{N;b more' -e '};d}' "$1"
 }
@@ -94,7 +100,9 @@ load_dump() {
   if [[ -n ${2:-} ]]; then
     loaded=$(loaded_tables) && moves=$("$2" "$LOADED_AS" "$loaded") && in_database <<<"$moves" || return
   fi
-  exchange_tables
+  exchange_tables || return
+  # Callers take a failure to mean that the live tables are unchanged.
+  match_character_set in_database || say "failed to set the database's character set, for the reason above: retrying before oned starts"
 }
 
 # loaded_tables: names that they will have

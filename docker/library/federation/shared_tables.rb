@@ -12,7 +12,9 @@ module Federation
 
     def initialize(master, kind, joins: false)
       @master, @joins = master, joins
-      @text = { 'sqlite' => "CAST(X'%s' AS TEXT)", 'mysql' => "CONVERT(X'%s' USING utf8mb4)" }.fetch(kind)
+      @text = { 'sqlite' => "CAST(X'%s' AS TEXT)", 'mysql' => "CAST(X'%s' AS CHAR)" }.fetch(kind)
+      # Text must be stored as oned stores it: see database/charset.sh.
+      @session = kind == 'mysql' ? ['SET character_set_connection = @@character_set_database;'] : []
     end
 
     # Tables and log belong together if nothing was written meanwhile. oned writes a table a moment before the log, or after it.
@@ -33,6 +35,7 @@ module Federation
 
     def transaction(contents, counters, last)
       [
+        *@session,
         'BEGIN;',
         contents.flat_map { |name, rows| ["DELETE FROM #{name};", *rows.map { |row| "INSERT#{into(name, row)}" }] },
         counters.map { |row| "REPLACE#{into('pool_control', row)}" },

@@ -45,15 +45,16 @@ forget_credentials() {
 
 # keep_rows FOLDER: one object a line, in hexadecimal digits
 keep_rows() {
-  local table text=body only
-  ! uses_mysql || text="CONVERT(body USING utf8mb4)"
+  local table text=body session='' only
+  # These are the bytes that oned reads: see database/charset.sh.
+  ! uses_mysql || text="CAST(body AS CHAR)" session="SET character_set_connection = @@character_set_database;"
   mkdir -p "$1"
   for table in "${COMPARED[@]}"; do
     has_table "$table" || continue
     only=
     # Machines that have ended stay in the table.
     [[ $table != vm_pool ]] || only="WHERE state <> 6"
-    sql "SELECT HEX($text) FROM $table $only" >"$1/$table"
+    sql "$session SELECT HEX($text) FROM $table $only" >"$1/$table"
   done
 }
 

@@ -61,14 +61,9 @@ describe("database credentials check", () => {
       /ERROR 1142.*: run GRANT ALL/,
     ],
     [
-      "a character set that can't store all characters",
-      "ALTER DATABASE opennebula CHARACTER SET latin1",
+      "a shared database whose character set can't store all characters",
+      "ALTER DATABASE opennebula CHARACTER SET latin1; CREATE TABLE opennebula.orders (a TEXT)",
       /uses character set latin1, which can't store all characters\. Run ALTER DATABASE/,
-    ],
-    [
-      "tables with a different character set",
-      "CREATE TABLE opennebula.system_attributes (a TEXT) CHARACTER SET latin1",
-      /uses character set utf8mb4, but its tables use latin1/,
     ],
   ] as const) {
     it(`reports ${problem} within seconds`, async () => {
@@ -78,7 +73,7 @@ describe("database credentials check", () => {
         .and.to.match(/^1 /);
       await asRoot(
         `${resetUser}; GRANT ALL ON opennebula.* TO oneadmin; ALTER DATABASE opennebula CHARACTER SET utf8mb4;
-        DROP TABLE IF EXISTS opennebula.system_attributes`,
+        DROP TABLE IF EXISTS opennebula.orders`,
       );
     });
   }

@@ -37,10 +37,10 @@ describe("Database dump conversion", () => {
   }
 
   it("adapts a MySQL dump to MariaDB without changing user data", async () => {
-    const sql = await convertDump(readFixture("mysql-dump.sql"), "utf8mb4_general_ci utf8mb4_bin");
+    const sql = await convertDump(readFixture("mysql-dump.sql"), "utf8mb4_bin");
     expect(sql).to.contain("`name` varchar(128) COLLATE utf8mb4_bin DEFAULT");
-    expect(sql).to.contain("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci,");
-    expect(sql).to.contain("DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci;");
+    expect(sql).to.contain("CHARACTER SET utf8mb4 COLLATE utf8mb4_unicode_520_ci,");
+    expect(sql).to.contain("DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_unicode_520_ci;");
     expect(sql).to.contain("'it says COLLATE=utf8mb4_0900_ai_ci'");
     expect(sql).to.contain(
       "\n(1,'Oneadmin','SET @@SESSION.SQL_LOG_BIN\\n) COLLATE utf8mb4_0900_ai_ci;');",
@@ -52,9 +52,16 @@ describe("Database dump conversion", () => {
 
   it("adapts a MariaDB dump to MySQL", async () => {
     const sql = await convertDump(mariaDbDump, "utf8mb4_0900_ai_ci");
-    expect(sql).to.contain("CHARACTER SET utf8mb3 COLLATE utf8mb3_general_ci DEFAULT");
-    expect(sql).to.contain("COLLATE=utf8mb4_general_ci;");
+    expect(sql).to.contain("CHARACTER SET utf8mb3 COLLATE utf8mb3_unicode_520_ci DEFAULT");
+    expect(sql).to.contain("COLLATE=utf8mb4_unicode_520_ci;");
     expect(sql).to.contain("'a COLLATE utf8mb4_uca1400_ai_ci'");
+  });
+
+  it("adds the collation that an older server omits, and drops generated constraint names", async () => {
+    const dump = "  CONSTRAINT `vm_pool_chk_1` CHECK (1)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8;\n";
+    expect(await convertDump(dump, "")).to.equal(
+      "  CHECK (1)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8 COLLATE=utf8_general_ci;\n",
+    );
   });
 
   it("leaves the dump unchanged if the server supports its collations", async () => {

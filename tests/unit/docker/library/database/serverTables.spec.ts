@@ -61,6 +61,34 @@ describe("OpenNebula's tables on a database server", function () {
     });
   }
 
+  for (const collation of ["latin1_swedish_ci", "utf8mb3_unicode_ci", "utf8mb4_bin"]) {
+    it(`keep ${collation} and their text in a new database`, async () => {
+      const output = await run(`
+        query_as_oned() { query opennebula --default-character-set=$(query opennebula -e "SELECT @@character_set_database") -e "$1"; }
+        query -e "DROP DATABASE opennebula; CREATE DATABASE opennebula COLLATE ${collation}"
+        query_as_oned "CREATE TABLE system_attributes (a INT); CREATE TABLE user_pool (oid INT, body TEXT); INSERT INTO user_pool VALUES (0, 'Ángel 東京')"
+        mysqldump --defaults-file=/tmp/client.cnf --default-character-set=utf8mb4 opennebula >$dump
+        query -e "DROP DATABASE opennebula; CREATE DATABASE opennebula CHARACTER SET utf8mb4"
+        . $LIBRARY/load database/dump twin/copy
+        load_dump $dump 2>/dev/null
+        query_as_oned "SELECT @@collation_database, body FROM user_pool"
+        keep_rows /tmp/rows
+        ruby -r$LIBRARY/undo/database -e 'puts [$stdin.read.chomp].pack("H*"), Undo::ServerDatabase.new(ARGV[0], "opennebula").rows("user_pool")[0]["body"]' /tmp/client.cnf </tmp/rows/user_pool`);
+      expect(output).to.equal(`${collation}\tÁngel 東京\nÁngel 東京\nÁngel 東京`);
+    });
+  }
+
+  it("determine the database's character set after an interrupted or discarded load", async () => {
+    const output = await run(`
+      . $LIBRARY/load database/check
+      for change in "CREATE TABLE system_attributes (a INT) CHARACTER SET latin1" "DROP TABLE system_attributes"; do
+        query opennebula -e "$change"
+        try_database 2>/dev/null
+        query opennebula -e "SELECT @@character_set_database"
+      done`);
+    expect(output).to.equal("latin1\nutf8mb4");
+  });
+
   // The database may have been created manually or on another server.
   it("can be updated if their collation differs from the server's default", async () => {
     const output = await run(`
