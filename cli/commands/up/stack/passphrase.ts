@@ -181,5 +181,8 @@ export function listEncryptedPaths(config: JsonObject): string[] {
       walk(item, /^[\w-]+$/.test(key) ? `${path}.${key}` : `${path}[${JSON.stringify(key)}]`),
     );
   };
-  return Object.entries(config).flatMap(([key, value]) => walk(value, key));
+  // Unless it is quoted, --path would turn a key such as "cloud:backup.password" into a nested object.
+  const quote = (key: string): string =>
+    key.replace(/[^:]*[.[][^:]*$/, (name) => `[${JSON.stringify(name)}]`);
+  return Object.entries(config).flatMap(([key, value]) => walk(value, quote(key)));
 }

@@ -161,3 +161,13 @@ it("listEncryptedPaths returns nothing for a configuration without secrets", () 
   expect(listEncryptedPaths({ "sample:a": { secure: "v1:a", other: 1 }, "sample:b": [1] })).to.be
     .empty;
 });
+
+it("listEncryptedPaths quotes a key that looks like a path", () => {
+  const secret = { secure: "v1:a" };
+  const config = { "my.cloud:a": { b: secret }, "my.cloud:a.b": secret, "c[0]": { d: secret } };
+  expect(listEncryptedPaths(config)).to.deep.equal([
+    "my.cloud:a.b",
+    'my.cloud:["a.b"]',
+    '["c[0]"].d',
+  ]);
+});
