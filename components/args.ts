@@ -90,7 +90,7 @@ export interface OpenNebulaArgs {
    * "localhost" are rejected. If unset, `expose.type` "LoadBalancer" uses the load balancer's address, and "ClusterIP"
    * with `hypervisors` uses the Service's cluster IP, which only Kubernetes nodes can reach. Otherwise the in-cluster
    * DNS name of the pod is used (of the Service, with multiple `replicas`), which external hypervisors can't resolve.
-   * Sets `HOSTNAME` in /etc/one/oned.conf. @group Networking
+   * Sets `HOSTNAME` in /etc/one/oned.conf.
    */
   hostname?: pulumi.Input<string>;
   /**
@@ -99,7 +99,6 @@ export interface OpenNebulaArgs {
    * addresses that `hostname` rejects are also rejected here. If unset, `expose.type` "LoadBalancer" uses the load
    * balancer's address, and the Service's cluster IP is used if `hostname` also defaults to it. Otherwise "auto" is
    * used, or the Service's DNS name with multiple `replicas`. Sets `NETWORK/MONITOR_ADDRESS` in /etc/one/monitord.conf.
-   * @group Networking
    */
   monitorAddress?: pulumi.Input<string>;
   /**
@@ -114,7 +113,7 @@ export interface OpenNebulaArgs {
    * @group VMs and hosts
    */
   onegateEndpoint?: pulumi.Input<string>;
-  /** Transparent proxy on the hypervisors, through which VMs reach OneGate. Default: disabled. @group VMs and hosts */
+  /** Transparent proxy on the hypervisors, through which VMs reach OneGate. Default: disabled. */
   tproxy?: TransparentProxy;
   /**
    * Enables and configures the OpenNebula services in the pod. Default: all services except OneForm and OneKS.

@@ -23,6 +23,7 @@ backup/front-end.md:
   Configure scheduled backups to S3: &asks it needs a value from the user
   Run an on-demand backup: *cluster
   Unlock a locked repository: &bucket it needs the user's own bucket or backend
+  Restore a backup: *bucket
 backup/immutable-copies.md:
   Restore from the immutable copy: *hosts
 hosts/add-hosts.md:
@@ -58,7 +59,6 @@ operations/consistency-check.md:
   Run a health check and smoke test: *cluster
 backup/lost-cluster.md:
   Recover from a lost cluster: *asks
-  Recover from a deleted namespace, 2: *bucket
 backup/virtual-machines.md:
   Configure VM backups and retention: *hosts
   Exclude or select VMs: *hosts

@@ -36,7 +36,8 @@ export function renderConfigurationReference(): string {
   const results = listSections(outputs, sources);
   const isEnum = ({ type }: Section): boolean => type.enum !== undefined;
   return renderGeneratedPage("Configuration reference", [
-    ...introduction,
+    "All inputs, default values and outputs of `new OpenNebula(name, args, options)`. See also the [notation](#notation).",
+    "",
     "## Main inputs",
     "",
     "Most deployments need only these.",
@@ -44,6 +45,7 @@ export function renderConfigurationReference(): string {
     ...renderInputTable(pickInputs(inputs, mainInputs), sources),
     "",
     ...renderTopics(inputs, sources),
+    ...notation,
     "## Nested inputs",
     "",
     ...groups
@@ -62,12 +64,11 @@ export function renderConfigurationReference(): string {
   ]);
 }
 
-const introduction = [
-  "All inputs (arguments and options), default values and outputs of `new OpenNebula(name, args, options)`.",
+const notation = [
+  "## Notation",
   "",
   '- `Input<…>` accepts a plain value or another resource\'s output. So do types marked "or Output", except in the released Go, C# and Java SDKs. Other values must be known when the program runs.',
   "- `settings`, `remotes`, `login.ldap`, `backup.include` and the lists of `keyRotation` determine which resources exist, so the lists can't be Outputs. Neither can maps, `tproxy.entries` or the LDAP `hosts`. Their `Input<…>` elements can.",
-  "- The [sample stacks](../getting-started/deploy.md#choose-a-sample-stack) set the same inputs, and `name`, with the prefix `opennebula-kubernetes:`.",
   "- Kubernetes types are written as in a manifest.",
   '- "Pod restart" marks inputs that never, or only sometimes, restart the front-end pods. `preview` shows whether a given change does.',
   "",

@@ -18,8 +18,8 @@ export function renderTableOfContents(): string {
     "This manual explains how to run the OpenNebula front-end on Kubernetes with the `opennebula-kubernetes` Pulumi component. During an outage, start with the [incident runbook](operations/runbook.md).",
     "",
     "- `up`, `preview` and `destroy` mean either plain `pulumi` or the optional CLI, `npx opennebula-kubernetes`. Text that applies only to the CLI says so. Other commands, such as `status` and `check`, belong to the CLI.",
-    "- YAML examples are stack configuration for a clone of this repository. In your own program, pass the same values as inputs.",
-    "- Examples assume that the front-end and its namespace are named `one`.",
+    "- TypeScript fragments are [inputs of the component](getting-started/deploy.md#add-inputs-and-secrets). In a clone, [translate them to stack files](getting-started/stack-files.md).",
+    "- Examples assume that the front-end and its namespace are named `one`, and the stack `dev`.",
     "",
     ...Object.entries(readSections()).flatMap(([section, pages]) => [
       `## ${section}`,

@@ -2,8 +2,11 @@ import type { OpenNebulaArgs } from "../../index";
 
 type Input = keyof OpenNebulaArgs;
 
-/** The inputs that most deployments need, in the order in which users decide them. */
+/** The inputs that most deployments need, beginning with the addresses at which hosts reach the front-end. */
 export const mainInputs: readonly Input[] = [
+  "hostname",
+  "monitorAddress",
+  "tproxy",
   "version",
   "image",
   "hypervisors",

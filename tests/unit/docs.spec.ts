@@ -1,22 +1,19 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
-import { runInNewContext } from "node:vm";
 import { expect } from "chai";
 import { load } from "js-yaml";
 import { commandRegistry } from "../../cli/commands/registry";
 import { resolveSettings } from "../../components/resolve";
 import { packageName } from "../../components/util";
-import type { OpenNebulaArgs } from "../../index";
 import { listAllAlertRules } from "../../scripts/docs/alertReference";
 import { readExportedDocComments } from "../../scripts/docs/docComments";
 import { generatedFiles } from "../../scripts/docs/generate";
 import { readMetrics } from "../../scripts/docs/metricReference";
 import { type Properties, readSchema, getShortName } from "../../scripts/docs/schema";
 import { readSections } from "../../scripts/docs/tableOfContents";
-import { mainInputs } from "../../scripts/docs/topics";
 import { projectRoot } from "../support/projectFiles";
 import { listManualCommands, listTestedManualLocations } from "../support/util/manualCommands";
-import { sampleKeys } from "../support/util/sampleKeys";
+import { listPages, readExamples } from "../support/util/manualExamples";
 
 function readText(path: string): string {
   return readFileSync(join(projectRoot, path), "utf8");
@@ -49,15 +46,6 @@ describe("the compatibility table", () => {
     }
   });
 });
-
-/** Returns the Markdown files in a directory and its subdirectories, except the site's package. */
-function listPages(directory: string): string[] {
-  return readdirSync(join(projectRoot, directory), { withFileTypes: true }).flatMap((entry) => {
-    const path = `${directory}/${entry.name}`;
-    if (entry.isDirectory()) return path === "docs/site" ? [] : listPages(path);
-    return path.endsWith(".md") ? [path] : [];
-  });
-}
 
 const guides = listPages("docs");
 
@@ -147,11 +135,9 @@ describe("the handwritten pages", () => {
   });
 
   it("show the program of examples/transforms", () => {
-    const [snippet] = listMatches(
-      readText("docs/configuration/customization.md"),
-      /```ts\n([\s\S]*?)```/g,
+    expect(readExamples("docs/configuration/customization.md")).to.include(
+      readText("examples/transforms/index.ts"),
     );
-    expect(snippet).to.equal(readText("examples/transforms/index.ts"));
   });
 
   it("name CLI commands that exist", () => {
@@ -215,16 +201,6 @@ describe("the emergency pages", () => {
 describe("the README", () => {
   const readme = readText("README.md");
 
-  it("shows a component whose inputs are valid", () => {
-    const uncommented = readme.replaceAll(/^ {2}\/\/ /gm, "");
-    const [literal = ""] = listMatches(uncommented, /new OpenNebula\("one", (\{[^]*?^\})\);/gm);
-    const args = JSON.parse(
-      String(runInNewContext(`JSON.stringify(${literal})`)),
-    ) as OpenNebulaArgs;
-    expect(args).to.include.keys("image", "hostname", "monitorAddress", "tproxy");
-    resolveSettings("one", args);
-  });
-
   it("starts with the two commands that CI runs in a fresh clone", () => {
     const [block = ""] = listMatches(readme, /```sh\n([^]*?)```/g);
     const commands = block.trim().split("\n");
@@ -232,16 +208,6 @@ describe("the README", () => {
     expect(commands)
       .to.have.length(2)
       .and.deep.equal(listMatches(script, /^(npm .+)$/gm));
-  });
-});
-
-describe("the deployment guide", () => {
-  it("lists the same main inputs as the reference", () => {
-    const page = readText("docs/getting-started/deploy.md");
-    const [sentence = ""] = listMatches(page, /only ten inputs: (.*?)\. /g);
-    expect(listMatches(sentence, /`(\w+)`/g))
-      .to.deep.equal(mainInputs)
-      .and.have.length(10);
   });
 });
 
@@ -302,26 +268,13 @@ describe("the pages for Pulumi's Registry", () => {
 
 /** Validates a stack configuration file as the component does, and returns its inputs. */
 function resolveStack(yaml: string): object {
-  // A directory is in the user's project, so any existing one stands in for it.
-  const local = yaml.replaceAll(
-    /directory: [\w/]+/g,
-    `directory: ${JSON.stringify(join(projectRoot, "docker", "verify"))}`,
-  );
-  const { config } = load(local) as { config: Record<string, unknown> };
+  const { config } = load(yaml) as { config: Record<string, unknown> };
   const { name: _name, ...args } = Object.fromEntries(
     Object.entries(config).map(([key, value]) => [key.replace(`${packageName}:`, ""), value]),
   );
   const image = { reference: "registry.example.net/opennebula:7.4.0" };
-  resolveSettings("one", { version: "7.4.0", image, ...addLoginKey(args) });
+  resolveSettings("one", { version: "7.4.0", image, ...args });
   return args;
-}
-
-/** Adds the private key that the page sets with `pulumi config set`. */
-function addLoginKey(args: Pick<OpenNebulaArgs, "enrolment">): typeof args {
-  const { enrolment } = args;
-  if (enrolment?.login === undefined) return args;
-  const login = { ...enrolment.login, privateKey: sampleKeys.openssh.privateKey };
-  return { ...args, enrolment: { ...enrolment, login } };
 }
 
 /** Concatenates the files below a directory, and joins string literals that continue on the next line. */

@@ -11,7 +11,7 @@ import {
   readJsonPath,
   runJob,
 } from "../../support/kubernetes/kubectl";
-import { readManualCommands } from "../../support/util/manualCommands";
+import { readManualCommands, translateForClone } from "../../support/util/manualCommands";
 import { runCommand, type CommandResult } from "../../support/util/runCommand";
 
 // These are the names in the manual, so that its commands run verbatim.
@@ -77,7 +77,7 @@ describe("disaster recovery with the commands from the manual", function () {
 
   /** Runs commands from the manual on this stack, with `--yes` for prompts. Expects success and returns the output. */
   async function runAsUser(commands: string, input?: string): Promise<string> {
-    const withStack = commands.replaceAll("NAME", stack);
+    const withStack = translateForClone(commands).replaceAll("NAME", stack);
     const line = withStack.replaceAll(/(opennebula-kubernetes up .*)/g, "$1 --yes");
     const { code, stdout, stderr } = await run(line, input);
     expect(code, `${stdout}\n${stderr}`).to.equal(0);

@@ -1,6 +1,7 @@
-import { readFileSync } from "node:fs";
+import { appendFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect } from "chai";
+import { findFreeLoadBalancerIp } from "../../support/cluster/loadBalancer";
 import { buildEngineEnv, useInstalledEngine } from "../../support/engine/engineProject";
 import { expectQuietOutput } from "../../support/engine/output";
 import { eventually } from "../../support/image/docker";
@@ -8,9 +9,12 @@ import { startRepository } from "../../support/image/packageRepository";
 import { removeNamespace } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
 import { getTestRegistry } from "../../support/mocha/prerequisites";
+import { requireInitialized } from "../../support/mocha/requireInitialized";
 import { useTools } from "../../support/mocha/tools";
 import { projectRoot } from "../../support/projectFiles";
 import { findExecutableOnPath } from "../../support/util/findExecutable";
+import { readManualCommands } from "../../support/util/manualCommands";
+import { readReadmeProgram } from "../../support/util/manualExamples";
 import { runCommand } from "../../support/util/runCommand";
 import { sampleKeys } from "../../support/util/sampleKeys";
 import { createTempDir, TempDir } from "../../support/util/tempDir";
@@ -19,25 +23,21 @@ import { addUnpreparedServer, requireRealHosts } from "../cluster/faults/realClo
 
 const repositoryUrl = "https://github.com/opennebula-kubernetes/opennebula-kubernetes.git";
 
-/** Returns the shell blocks of the README's section "Install and deploy". */
-function readBlocks(): string[] {
-  const readme = readFileSync(join(projectRoot, "README.md"), "utf8");
-  const [section = ""] = /^## Install and deploy$[^]*?^## /m.exec(readme) ?? [];
-  return [...section.matchAll(/^```sh\n([^]*?)^```$/gm)].map(([, block = ""]) => block);
-}
-
 /** Replaces text that must occur, so that a reworded README can't drop a value unnoticed. */
 function replaceValue(text: string, example: string, value: string): string {
   expect(text).to.contain(example);
-  return text.replace(example, value);
+  return text.replaceAll(example, value);
 }
 
 // The tests share one deployment and run in order. The clone has the last commit, not the working tree.
 describe("the README's path to a running VM", () => {
   const remains = new Cleanup();
   const workstation = new TempDir(createTempDir());
-  const [create = "", deploy = "", use = ""] = readBlocks();
+  const create = readManualCommands("getting-started/deploy.md", "Create a project");
+  const deploy = readManualCommands("getting-started/deploy.md", "Deploy");
+  const use = readManualCommands("getting-started/deploy.md", "Log in to Sunstone and start a VM");
   let server: KvmHost;
+  let address: string;
 
   useTools("git", "ssh");
   before(async function () {
@@ -73,19 +73,23 @@ describe("the README's path to a running VM", () => {
   }
 
   it("creates the project", async () => {
-    expect(readBlocks()).to.have.length(3);
+    await type(create, ".");
     const { url, keyUrl, version } = await startRepository();
-    const packages = { packageRepository: url, packageKey: keyUrl };
-    const build = JSON.stringify({ registry: getTestRegistry(), network: "host", ...packages });
-    const hosts = `[${JSON.stringify(server.toHypervisorArgs())}], enrolment: ${JSON.stringify(packages)}`;
-    let block = replaceValue(create, '"7.4.0"', JSON.stringify(version));
-    block = replaceValue(block, '{ registry: "registry.example.net/cloud" }', build);
-    block = replaceValue(block, '[{ name: "kvm1.example.net" }]', hosts);
-    await type(block, ".");
+    const packages = JSON.stringify({ packageRepository: url, packageKey: keyUrl });
+    const program = readReadmeProgram(`
+      version: "${version}",
+      image: { build: { registry: config.require("registry"), network: "host", ...${packages} } },
+      hypervisors: [${JSON.stringify(server.toHypervisorArgs())}],
+      enrolment: ${packages},`);
+    address = requireInitialized(await findFreeLoadBalancerIp());
+    workstation.write("cloud/index.ts", replaceValue(program, "192.0.2.50", address));
+    appendFileSync(join(server.host.root, "etc/hosts"), `\n${address} one.example.net\n`);
   });
 
   it("deploys the front-end and enrolls the host", async () => {
-    const output = await type(deploy);
+    const output = await type(
+      replaceValue(deploy, "registry.example.net/cloud", requireInitialized(getTestRegistry())),
+    );
     const [first = "", second = ""] = output.match(/^Previewing update[^]*?^Duration: /gm) ?? [];
     expect(first).to.contain(`${server.host.name}: Waiting to be enrolled.`);
     expect(second).to.contain("one-hypervisors").and.not.contain("Waiting to be enrolled");
@@ -96,7 +100,7 @@ describe("the README's path to a running VM", () => {
     const output = await type(use);
     const [, origin = "", password = ""] =
       /(http:\/\/\S+)\/fireedge\/sunstone[^]*Password +(\S+)/.exec(output) ?? [];
-    const login = await fetch(`${origin}/fireedge/api/auth`, {
+    const login = await fetch(`${origin.replace("one.example.net", address)}/fireedge/api/auth`, {
       method: "POST",
       headers: { "Content-Type": "application/json" },
       body: JSON.stringify({ user: "oneadmin", token: password }),

@@ -18,6 +18,14 @@ export function readManualCommands(page: string, location: string): string {
   return found.text;
 }
 
+/** Translates the manual's commands for a clone's stack `hypervisors`, as docs/getting-started/stack-files.md describes. */
+export function translateForClone(commands: string): string {
+  return commands
+    .replaceAll(/\bconfig set(?!.* --path)/g, "config set --path")
+    .replaceAll(/(?<=--stack |stack init |rehearsal\/)dev\b/g, "hypervisors")
+    .replaceAll(/(?<=^(?:\w+=\S+ )*)pulumi /gm, "npx pulumi ");
+}
+
 /** Returns all commands of a page: its shell blocks, and table rows that map a symptom to a command. */
 export function listManualCommands(page: string): ManualCommands[] {
   const found: ManualCommands[] = [];

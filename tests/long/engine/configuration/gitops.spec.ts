@@ -5,7 +5,7 @@ import { coreServices } from "../../../support/cluster/replicaSettings";
 import { EngineProject, getTestImageConfig } from "../../../support/engine/engineProject";
 import { pushDatabaseImage } from "../../../support/image/auxiliaryImages";
 import { execInPod, kubectl, removeNamespace, runJob } from "../../../support/kubernetes/kubectl";
-import { readManualCommands } from "../../../support/util/manualCommands";
+import { readManualCommands, translateForClone } from "../../../support/util/manualCommands";
 import { runForOutput } from "../../../support/util/runCommand";
 
 describe("The GitOps guide", function () {
@@ -32,7 +32,7 @@ describe("The GitOps guide", function () {
       readManualCommands("guides/gitops.md", "Create the Secrets, 3"),
       readManualCommands("guides/gitops.md", "Create the Secrets, 4"),
       readManualCommands("guides/gitops.md", "Apply manifests, 2"),
-    ];
+    ].map(translateForClone);
     // The copy of the repository has no link for its own command.
     const npx = 'npx() { node bin/cli/main.js "${@:2}"; }';
     await runForOutput("bash", ["-euc", [npx, ...commands].join("\n")], { cwd: project.directory });

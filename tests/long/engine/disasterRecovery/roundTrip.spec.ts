@@ -6,7 +6,7 @@ import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { skipBecause } from "../../../support/mocha/skip";
 import { findExecutableOnPath } from "../../../support/util/findExecutable";
-import { readManualCommands } from "../../../support/util/manualCommands";
+import { readManualCommands, translateForClone } from "../../../support/util/manualCommands";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
 import { backUpSite } from "./createSites";
 import { kill, type Site, waitForOutput } from "./site";
@@ -88,7 +88,7 @@ describe("disaster recovery's round trip, with the manual's commands", function 
       "<TYPE><![CDATA[INCREMENT]]></TYPE>",
     );
     state.originals = await listVms(first);
-    await runbook.run(manual.sharePassword);
+    await runbook.run(translateForClone(manual.sharePassword));
   });
 
   it("passes a drill that names the VM that has opted out", async () => {
@@ -159,7 +159,7 @@ describe("disaster recovery's round trip, with the manual's commands", function 
   it("fails back without losing a write, after a killed attempt", async () => {
     const { first, second, runbook, store } = state;
     first.project.configText += `  opennebula-kubernetes:restore: ${JSON.stringify(sites.buildRestoreArgs(store, "second"))}\n`;
-    await runbook.run(manual.returnPassword);
+    await runbook.run(translateForClone(manual.returnPassword));
     await writeMarkers(second, 5);
     const command = second.start("failover", "--yes", "--accept=image:all");
     await waitForOutput(command, /shutting down/);

@@ -20,7 +20,7 @@ import { startDomainController } from "../../../support/servers/domainController
 import { IdentityProvider } from "../../../support/servers/identityProvider";
 import { LdapServer } from "../../../support/servers/ldapServer";
 import { logIn, submitPassword } from "../../../support/servers/sunstone";
-import { readManualCommands } from "../../../support/util/manualCommands";
+import { readManualCommands, translateForClone } from "../../../support/util/manualCommands";
 import { runForOutput } from "../../../support/util/runCommand";
 import { createTempDir, TempDir } from "../../../support/util/tempDir";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
@@ -124,7 +124,9 @@ describe("Logins", function () {
     const secrets = readManualCommands("security/authentication.md", "LDAP and Active Directory")
       .replace("cn=reader", "cn=admin")
       .replace("--secret", `--secret <<<${directory.password}`);
-    await shell.run(`cat >ca.crt <<<'${readFileSync(directory.caFile, "utf8")}'\n${secrets}`);
+    await shell.run(
+      `cat >ca.crt <<<'${readFileSync(directory.caFile, "utf8")}'\n${translateForClone(secrets)}`,
+    );
     await project.stack.up();
     await one(`onegroup create nested && onegroup create biology
       echo GROUP_DN=\\"CN=biology,CN=Users,${domain}\\" | onegroup update biology --append`);

@@ -18,7 +18,7 @@ import { kubectl, readJsonPath, runJob } from "../../../support/kubernetes/kubec
 import { useTools } from "../../../support/mocha/tools";
 import { projectRoot } from "../../../support/projectFiles";
 import { MySqlServer } from "../../../support/servers/mySqlServer";
-import { readManualCommands } from "../../../support/util/manualCommands";
+import { readManualCommands, translateForClone } from "../../../support/util/manualCommands";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
 
 const namespace = "mysql";
@@ -68,7 +68,7 @@ describe("Three replicas on an external MySQL server with TLS", function () {
     );
     await shell.run(`${secret.replace("…", "secret_of-tests").replaceAll(/\bone\b/g, namespace)}
       cat >ca.pem <<<'${server.ca.certificate}'
-      ${readManualCommands("configuration/storage.md", "Connect to the database with TLS")}`);
+      ${translateForClone(readManualCommands("configuration/storage.md", "Connect to the database with TLS"))}`);
     await project.stack.up();
     access = { address: await readLoadBalancerIp(namespace), password };
   }

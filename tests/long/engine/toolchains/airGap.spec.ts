@@ -14,7 +14,7 @@ import { Cleanup } from "../../../support/mocha/cleanup";
 import { getTestRegistry } from "../../../support/mocha/prerequisites";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { useTools } from "../../../support/mocha/tools";
-import { readManualCommands } from "../../../support/util/manualCommands";
+import { readManualCommands, translateForClone } from "../../../support/util/manualCommands";
 import { runForOutput } from "../../../support/util/runCommand";
 import { createTempDir, TempDir } from "../../../support/util/tempDir";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
@@ -139,10 +139,7 @@ describe("A bundle on the newest Node.js and Pulumi SDK", function () {
       project,
       enter,
     );
-    // The block's second command would prompt for a new password.
-    const [print = ""] = readManualCommands("operations/pulumi-state.md", "Use local state").split(
-      "\n",
-    );
+    const print = readManualCommands("operations/pulumi-state.md", "Use local state").trim();
     const password = (await type(`${print} 2>/dev/null`, project, enter)).trim();
     const access = { address: await readLoadBalancerIp(name), password };
     expect(await callAsOneadmin(access, "user.info", 0)).to.contain("oneadmin");
@@ -186,7 +183,12 @@ describe("A bundle on the newest Node.js and Pulumi SDK", function () {
         "Share state in a remote backend, 2",
       );
       const check = "npx pulumi preview --stack hypervisors --expect-no-changes";
-      await type(`${move}rm -r state.json .pulumi\n${check}`, project, [], variables);
+      await type(
+        `${translateForClone(move)}rm -r state.json .pulumi\n${check}`,
+        project,
+        [],
+        variables,
+      );
       expect(await readPodUid()).to.equal(uid);
     });
 
@@ -200,7 +202,12 @@ describe("A bundle on the newest Node.js and Pulumi SDK", function () {
       const status =
         "npx opennebula-kubernetes backup && npx pulumi stack export && test ! -e .pulumi";
       expect(
-        await type(`${passphrase} ${change}\n${commands}${status}`, project, [], variables),
+        await type(
+          `${passphrase} ${change}\n${translateForClone(commands)}${status}`,
+          project,
+          [],
+          variables,
+        ),
       ).to.contain(`CronJob::${name}-backup`);
     });
   });
