@@ -4,6 +4,7 @@ import { getDaemonSettings, listEnabledDaemons } from "./daemons";
 import { getRecoveryWarnings } from "./hypervisors";
 import { isLoginFor, splitNameAndTag, warnAboutUntestedVersion } from "./image";
 import { listIneffectiveInputs } from "./ineffectiveInputs";
+import { isEverDue } from "./kubernetes";
 import { getDuplicateIssuerWarnings } from "./login";
 import {
   checkFrontEndReachable,
@@ -36,6 +37,7 @@ export function collectWarnings(settings: Settings): string[] {
     checkIngressControllerAccess(settings),
     checkPublicUrlPort(settings),
     getUnknownRemotesWarnings(settings.remotes),
+    listScheduleWarnings(settings),
     checkRestoreVolume(settings),
     getExposedBackupsWarning(settings),
     listDaemonWarnings(settings),
@@ -57,6 +59,27 @@ function listSettingWarnings(settings: Settings): string[] {
     ...warnAboutUnknownSettings(version, configurationChanges, settings, addedFiles),
     ...warnAboutExpansions(configurationChanges),
   ];
+}
+
+// Only warns, because such a date is also a common way to run a CronJob on demand only.
+function listScheduleWarnings({ backup, vmBackup, showback }: Settings): string[] {
+  const schedules = {
+    "backup.schedule": backup?.schedule,
+    "backup.datastoresSchedule": backup?.datastoresSchedule,
+    "backup.verify.schedule": backup?.verify.schedule,
+    "backup.copy.schedule": backup?.copy?.schedule,
+    "vmBackup.schedule": vmBackup?.schedule,
+    "vmBackup.trial.schedule": vmBackup?.trial.schedule,
+    "vmBackup.copy.schedule": vmBackup?.copy?.schedule,
+    "showback.schedule": showback.schedule,
+  };
+  const violation =
+    "never runs, because its months have no such day. Use a date that exists. The fields are minute, hour, day, month and weekday.";
+  return Object.entries(schedules).flatMap(([property, schedule]) =>
+    schedule === undefined || isEverDue(schedule)
+      ? []
+      : formatViolation(property, schedule, violation),
+  );
 }
 
 function checkMonitoringAuthentication({

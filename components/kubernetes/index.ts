@@ -16,6 +16,6 @@ export {
 } from "./namespace";
 export * from "./issuer";
 export * from "./metadata";
-export { scheduleRule, getMaxIntervalSeconds, spreadSchedule } from "./schedule";
+export { scheduleRule, getMaxIntervalSeconds, isEverDue, spreadSchedule } from "./schedule";
 export * from "./scope";
 export * from "./volumes";

@@ -30,11 +30,7 @@ const maxLength = 500;
 
 /** Accepts the schedule formats of a Kubernetes CronJob. */
 export const scheduleRule: Rule<string> = (value) => {
-  if (value.length <= maxLength && isSchedule(value)) {
-    return isEverDue(value)
-      ? undefined
-      : "would never run, because its months have no such day. Use a date that exists. The fields are minute, hour, day, month and weekday.";
-  }
+  if (value.length <= maxLength && isSchedule(value)) return undefined;
   if (macros.test(`@${value}`)) return `must start with "@". Use "@${value}".`;
   const suggestion = suggestSchedules(value.slice(0, maxLength)).find(isSchedule);
   return suggestion !== undefined
@@ -118,7 +114,7 @@ function isSchedule(value: string): boolean {
 const monthLengths = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 /** Returns false for a date such as April 31, which Kubernetes accepts but never runs. */
-function isEverDue(schedule: string): boolean {
+export function isEverDue(schedule: string): boolean {
   const [, , days = "*", inMonths = "*", onWeekdays = "*"] =
     normalizeSchedule(schedule)?.split(" ") ?? [];
   // If both days and weekdays are restricted, either one triggers a run.

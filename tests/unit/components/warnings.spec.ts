@@ -69,6 +69,18 @@ const withSamlIssuers = (...issuers: string[]): Args => {
 };
 
 const cases: Record<string, Case> = {
+  "a schedule that never runs": {
+    text: /chedule: .* never runs/,
+    given: [
+      { backup: { schedule: "0 0 31 2 *" } },
+      { backup: { verify: { schedule: "0 2 31 apr ?" } } },
+      { backup: { schedule: "0 2 30-31 2 */1" }, metrics: {} },
+      { showback: { schedule: "0 2 31 4,6,9,11 *" } },
+    ],
+    silent: ["0 0 31 4,5 *", "0 0 30,31 4 *", "0 0 31 4 mon", "0 0 31 * *"].map((schedule) => ({
+      backup: { schedule },
+    })),
+  },
   "monitoring without authentication": {
     text: /^authenticateMonitoring: false lets anyone who reaches port 4124 /,
     given: [{ authenticateMonitoring: false }],

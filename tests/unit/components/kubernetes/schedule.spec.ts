@@ -29,15 +29,8 @@ const schedules: Readonly<Record<string, number | undefined>> = {
 };
 
 describeRule("a schedule", scheduleRule, {
-  allowed: [
-    ...Object.keys(schedules).filter((schedule) => schedules[schedule] !== undefined),
-    ...["0 0 31 4,5 *", "0 0 30,31 4 *", "0 0 31 4 mon", "0 0 31 * *"],
-  ],
+  allowed: Object.keys(schedules),
   refused: [
-    "0 0 31 2 *",
-    "0 2 31 apr ?",
-    "0 2 30-31 2 */1",
-    "0 2 31 4,6,9,11 *",
     "",
     "* * * *",
     "* * * * * *",
