@@ -1,4 +1,5 @@
 // Changes to OpenNebula's configuration files, and the Secrets and ConfigMap that deliver them.
+export { checkConnectionPool } from "./connectionPools";
 export { getValueRule, getSyntax } from "./encoding";
 export { onecfgKeyRule } from "./keyPath";
 export { createPatch } from "./patch";

@@ -24,7 +24,9 @@ const reservedKeys: readonly ReservedKey[] = [
   // Reserve the keys that the component's inputs set, so that `settings` can't contradict those inputs.
   reserveForInput(oned, "HOSTNAME", "hostname"),
   reserveForInput(oned, "ONEGATE_ENDPOINT", "onegateEndpoint"),
-  reserveForInput(oned, "DB", "database"),
+  ...["BACKEND", "SERVER", "PORT", "USER", "PASSWD", "DB_NAME"].map((key) =>
+    reserveForInput(oned, `DB/${key}`, "database"),
+  ),
   reserveForInput(monitord, "NETWORK/MONITOR_ADDRESS", "monitorAddress"),
   reserveForInput(monitord, "NETWORK/PORT", "monitorPort"),
   reserveForInput(monitord, "NETWORK/PUBKEY", "encryptMonitoring"),
@@ -32,9 +34,10 @@ const reservedKeys: readonly ReservedKey[] = [
   reserveForInput("/var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf", ":tproxy", "tproxy"),
   reserve(oned, ["PORT", "GRPC_PORT", "LISTEN_ADDRESS", "GRPC_LISTEN_ADDRESS"], reasons.served),
   reserve(oned, ["LOG/SYSTEM"], reasons.toOutput),
+  reserve(oned, ["DB/ENCODING"], "the pod's tools rely on oned using the tables' character set"),
   reserve(oned, ["DATASTORE_LOCATION"], "the data volume is mounted there"),
   reserve(oned, ["FEDERATION/SERVER_ID"], "`replicas` determines it"),
-  reserve(oned, ["HM_MAD"], reasons.inThePod),
+  reserve(oned, ["HM_MAD/EXECUTABLE", "HM_MAD/ARGUMENTS"], reasons.inThePod),
   reserve(
     oned,
     ["NAME", "EXECUTABLE", "ARGUMENTS"].flatMap((key) => [

@@ -101,7 +101,32 @@ export function resolveSettingList(
     const secretKey = count === 0 ? key : `${key}.${count + 1}`;
     return { ...setting, action, secret, input, value, secretKey };
   });
-  return propagateSecrecy(resolved);
+  return propagateSecrecy(resolved.map(upcaseKey));
+}
+
+/** Returns true if a setting names a key that oned.conf repeats for each element of a list. */
+export function isOnedList({ file, path }: Setting): boolean {
+  return (
+    getSyntax(file) === "oned" && /^\w+_ATTR(IBUTE)?$/i.test(parseOnecfgKey(path).levels.join("/"))
+  );
+}
+
+// oned ignores the case of keys, but onecfg would append a lowercase key, which the packaged one then overrides.
+function upcaseKey(setting: ResolvedSetting): ResolvedSetting {
+  const { levels } = parseOnecfgKey(setting.path);
+  const isKey = (level: string, index: number) =>
+    /^\w+$/.test(level) && (index === 0 || index === levels.length - 1);
+  const path = levels
+    .map((level, index) => (isKey(level, index) ? level.toUpperCase() : level))
+    .join("/");
+  if (getSyntax(setting.file) !== "oned" || path === levels.join("/")) return setting;
+  if (setting.action === SettingAction.Remove) return { ...setting, path };
+  // Appending to a list has worked with either action.
+  return {
+    ...setting,
+    path,
+    action: isOnedList(setting) ? SettingAction.Insert : SettingAction.Set,
+  };
 }
 
 /** Returns the Secret's key for a setting's value, such as "oneflow-server.conf.log.level". */

@@ -4,14 +4,14 @@
 load configuration/onecfg configuration/settings configuration/remotes configuration/patches federation/settings \
   login/drivers simulation/drivers
 
-readonly COPY=$TMPDIR/copy OWN_CONFIG_FILES=/etc/opennebula/config-files
+readonly COPY=$TMPDIR/copy ORIGINAL=$TMPDIR/original OWN_CONFIG_FILES=/etc/opennebula/config-files
 # All lines for onecfg, and the user's part of them.
 readonly LINES_FILE=$TMPDIR/lines USER_LINES=$TMPDIR/user-lines
 
 # write_configuration HOME [COUNT]: applies all of the user's settings, or the first COUNT
 write_configuration() {
   local own
-  rm -rf "$COPY"
+  rm -rf "$COPY" "$ORIGINAL"
   mkdir -p "$COPY/etc/one" "$COPY/var/lib/one/remotes/etc"
   cp -a "$PRISTINE/etc/." "$COPY/etc/one/"
   cp -a "$PRISTINE/remotes/etc/." "$COPY/var/lib/one/remotes/etc/"
@@ -29,7 +29,9 @@ write_configuration() {
   own=$(wc -l <"$LINES_FILE")
   { users_settings "$SETTINGS/settings" && list_secret_settings; } | write_secret "$USER_LINES"
   head -n "${2:--0}" "$USER_LINES" >>"$LINES_FILE"
+  [[ ! -s $USER_LINES ]] || cp -a "$COPY" "$ORIGINAL"
   patch "$LINES_FILE" "$COPY" || report_refusal "$own"
+  [[ ! -s $USER_LINES ]] || verify_files "$own"
   ! is_simulated || simulate_hypervisors "$COPY"
   write_monitor_keys "$COPY/etc/one/monitor"
   fill "$COPY/etc/one" /etc/one
@@ -44,6 +46,21 @@ write_configuration() {
   copy_own_files remotes "$OWN_REMOTES" /var/lib/one/remotes ! -path "$OWN_REMOTES/etc/*"
   write_remotes_digest /var/lib/one/remotes
   ! is_simulated || simulate_storage /var/lib/one/remotes
+}
+
+# verify_files OWN: reads the changed files back, and sets `difference` if they aren't as the settings say. The first OWN lines are the
+# image's. Only the preflight fails for that, because a front-end that has run with these files must be able to restart.
+verify_files() {
+  local result
+  difference=
+  if ! result=$(ruby --disable=gems "$LIBRARY/configuration/verification.rb" "$LINES_FILE" "$1" "$ORIGINAL" "$COPY" 2>"$TMPDIR/verification.log"); then
+    # Ruby's message may quote a secret value.
+    result=$(sed -nE '1s/^([^ ]+:[0-9]+):.*/ at \1/p' "$TMPDIR/verification.log")
+    difference="settings: failed to read the changed files back$result. Report this as a bug."
+  elif [[ -n $result ]]; then
+    difference="$(describe_setting "${result%% *}"): ${result#* }. Correct the entry, or make the change in a file of \`configFiles\` or \`remotes\`."
+  fi
+  [[ -z $difference ]] || say "warning: $difference"
 }
 
 # describe_setting NUMBER: names one of the user's lines and its key, without the value

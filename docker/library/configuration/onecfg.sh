@@ -3,7 +3,7 @@
 
 # patch LINES ROOT [OPTION...]: makes all changes in the file LINES or none. The output is in $TMPDIR/onecfg.log.
 patch() {
-  RUBYOPT="${RUBYOPT:-} -r$LIBRARY/configuration/lists.rb" ONECFG_BACKUP_DIR=$TMPDIR/backups \
+  RUBYOPT="${RUBYOPT:-} -r$LIBRARY/configuration/corrections.rb" ONECFG_BACKUP_DIR=$TMPDIR/backups \
     onecfg patch --all --unprivileged --prefix "$2" "${@:3}" "$1" >"$TMPDIR/onecfg.log" 2>&1
 }
 

@@ -132,7 +132,7 @@ database_settings() {
 # the secret key of their bucket. onecfg refuses a value that is there already.
 encrypted_attributes() {
   local name=RESTIC_S3_SECRET_ACCESS_KEY
-  grep -qs "ENCRYPTED_ATTR.*$name" "$PRISTINE/etc/oned.conf" /etc/opennebula/{settings,secret-settings}/settings ||
+  grep -qs "ENCRYPTED_ATTR.*$name" "$PRISTINE/etc/oned.conf" || is_added DATASTORE_ENCRYPTED_ATTR "$name" ||
     echo "$ONED_CONF ins DATASTORE_ENCRYPTED_ATTR \"\\\"$name\\\"\""
 }
 
@@ -150,7 +150,7 @@ restricted_attributes() {
 
 # is_added KEY VALUE: true if the user's settings add this value to a list. onecfg refuses it a second time.
 is_added() {
-  grep -qsE " ins +$1 .*\b$2\b" /etc/opennebula/{settings,secret-settings}/settings
+  grep -qsE " ins +$1 +[\\\"]+$2[\\\"]+ *\$" /etc/opennebula/{settings,secret-settings}/settings
 }
 
 # users_settings FILE: its lines, with a newline after the last one
