@@ -50,6 +50,9 @@ rescue SystemExit => e
 end
 $stdout = STDOUT
 driver, name, rest = answer.string.split(' ', 3)
-# oned looks for the name as people type it.
-puts "#{driver} #{URI.decode_www_form_component(name.gsub('+', '%2B')).downcase} #{rest}" if name
+if name
+  # oned looks for the name as people type it. They must encode the characters that it rejects, such as a space.
+  decoded = URI.decode_www_form_component(name.gsub('+', '%2B')).downcase
+  puts "#{driver} #{decoded.match?(/[\s|\\"{}<>#]/) ? name : decoded} #{rest}"
+end
 exit code || 0

@@ -73,6 +73,12 @@ describe("External authentication", () => {
       );
     });
 
+    it("keeps a name encoded if oned would reject one of its characters", async () => {
+      for (const name of ["j%c3%b6rg%20doe", "domain%5cjo"]) {
+        expect(await runDriver(`puts "ldap ${name} cn=jo 1"`)).to.equal(`0 ldap ${name} cn=jo 1`);
+      }
+    });
+
     it("passes on the driver's rejection", async () => {
       expect(await runDriver("exit(-1)")).to.equal("255 ");
     });
