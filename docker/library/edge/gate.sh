@@ -2,41 +2,63 @@
 # The gate: HAProxy in front of a daemon that listens on 127.0.0.1, so that clients without a login can't hold the daemon's
 # connections or threads. The pod's own clients bypass it. README.md explains the lanes.
 
-load edge/haproxy runtime/waiting
+load edge/capacity edge/haproxy runtime/network runtime/waiting
 
 # The roles whose clients must use TLS, as the role prepare has written them.
 readonly HIDDEN_ROLES=/run/one/hidden-roles
 # Requests in progress at a daemon: with an unknown credential, and with a body that HAProxy can't buffer as well.
 readonly UNKNOWN_REQUESTS=48 LARGE_REQUESTS=4
+# The queues of those lanes. The rest of GATE_CONNECTIONS stays free for known credentials.
+readonly UNKNOWN_QUEUE=4096 LARGE_QUEUE=1024
 
-# list_gate_addresses PROTOCOL: a wildcard address would collide with the daemon's. OpenNebula serves IPv6 where the cluster's own
-# API does, and gRPC always.
-list_gate_addresses() {
-  local address addresses
-  echo "$GATE_ADDRESS"
-  ! grep -qsw "$ROLE" "$HIDDEN_ROLES" || return 0
-  addresses=$(hostname -I)
-  for address in $addresses; do
-    [[ $address == *:* && $1 != grpc && ${KUBERNETES_SERVICE_HOST:-} != *:* ]] || echo "$address"
-  done | sort -u
+# list_ipv4_addresses: `hostname -I` would omit those of the loopback interface, where load balancers put a virtual IP
+list_ipv4_addresses() {
+  awk '$1 == "|--" { address = $2 } $1 == "/32" && $3 == "LOCAL" { print address }' /proc/net/fib_trie
 }
 
-# print_relay PORT REQUESTS: oned exits if a connection is reset just after it was accepted, and HAProxy resets the connection of an
-# aborted request. A Unix socket has no resets, so behind one it closes gracefully. The limit includes calls whose clients have left.
+# list_gate_addresses PROTOCOL: IPv4's wildcard address would collide with the daemon's. OpenNebula serves IPv6 where the cluster's
+# own API does, and gRPC always.
+list_gate_addresses() {
+  echo "$GATE_ADDRESS"
+  ! grep -qsw "$ROLE" "$HIDDEN_ROLES" || return 0
+  # With hostNetwork, the name of a Debian or Ubuntu node resolves to 127.0.1.1.
+  { echo 127.0.1.1 && list_ipv4_addresses; } | grep -vxF -e 127.0.0.1 -e "$GATE_ADDRESS" | sort -u
+  if [[ $1 == grpc || ${KUBERNETES_SERVICE_HOST:-} == *:* ]] && has_ipv6; then echo ::; fi
+}
+
+# print_loopback PORT: "localhost" may resolve to ::1, and the pod's own clients must not wait in a lane
+print_loopback() {
+  printf 'listen %s-loopback\n' "$1"
+  printf '  %s\n' 'mode tcp' 'tcp-request content set-log-level silent' "bind ::1:$1" "server pod 127.0.0.1:$1"
+}
+
+# print_relay PORT LANE REQUESTS: oned exits if a connection is reset just after it was accepted, and HAProxy resets the connection of
+# an aborted request. A Unix socket has no resets, so behind one it closes gracefully. The limit includes calls whose clients have left.
 print_relay() {
   cat <<RELAY
-listen $1-relay
+listen $1-$2-relay
   mode tcp
-  bind $TMPDIR/relay.sock
+  bind $TMPDIR/$2.sock
   tcp-request content set-log-level silent
   tcp-request inspect-delay 10s
   tcp-request content reject unless { req.len gt 0 }
-  server pod 127.0.0.1:$1 maxconn $2
+  server pod 127.0.0.1:$1 maxconn $3
 RELAY
 }
 
-# print_credential_rules CREDENTIAL SUCCESS [BODY_BYTES]: a credential is known once the daemon has accepted it from the same
-# address. The table has only a hash.
+# print_lane PORT PROTOCOL LANE REQUESTS [QUEUE]
+print_lane() {
+  echo "backend $1-$3"
+  [[ -z ${5:-} ]] || echo "  http-request deny deny_status 503 if { queue ge $5 }"
+  case $2 in
+  xml-rpc) echo "  server pod $TMPDIR/$3.sock maxconn $4" && print_relay "$1" "$3" "$4" ;;
+  grpc) echo "  server pod 127.0.0.1:$1 maxconn $4 proto h2" ;;
+  *) echo "  server pod 127.0.0.1:$1 maxconn $4" ;;
+  esac
+}
+
+# print_credential_rules CREDENTIAL SUCCESS: a credential is known once the daemon has accepted it from the same address. Until
+# then, its first request goes ahead of the others. The tables have only hashes.
 print_credential_rules() {
   cat <<RULES
   stick-table type binary len 32 size 20k expire 24h store gpt0
@@ -45,8 +67,13 @@ print_credential_rules() {
   http-request set-var(txn.credential) var(txn.secret),concat(@,txn.address),sha2 if { var(txn.secret),length gt 0 }
   http-request set-var(txn.known) var(txn.credential),table_gpt0
   acl known var(txn.known) -m int eq 1
+  http-request set-var(txn.login) var(txn.secret),sha2,hex if !known { var(txn.secret),length gt 0 }
+  http-request set-var(txn.repeated) bool(1) if { var(txn.login),table_conn_cur(logins) gt 0 }
+  acl repeated var(txn.repeated) -m bool
+  http-request track-sc1 var(txn.login) table logins unless repeated
+  http-request lua.await_first_login logins if repeated
+  http-request set-var(txn.known) var(txn.credential),table_gpt0 if repeated
   acl success $2
-  ${3:+http-response wait-for-body time 10s at-least $3 unless known}
   http-response track-sc0 var(txn.credential) if !known success
   http-response sc-set-gpt0(0) 1 if !known success
 RULES
@@ -65,11 +92,11 @@ RULES
 
 # print_gate PORT PROTOCOL KNOWN_REQUESTS
 print_gate() {
-  local address addresses lane port=$1 protocol=$2 server=127.0.0.1:$1 wire=
+  local address addresses port=$1 protocol=$2 wire=
   [[ $protocol != grpc ]] || wire="proto h2"
   addresses=$(list_gate_addresses "$protocol")
   printf 'frontend %s\n  maxconn %s\n' "$port" "$GATE_CONNECTIONS"
-  for address in $addresses; do echo "  bind $address:$port $wire"; done
+  for address in $addresses; do echo "  bind $address:$port v6only $wire"; done
   # gRPC's own services, such as reflection, keep their streams open.
   echo '  acl stream path_beg /grpc.'
   echo '  http-request wait-for-body time 10s unless stream'
@@ -78,10 +105,11 @@ print_gate() {
   echo '  acl large req.body_len,add(txn.head) ge 13000'
   case $protocol in
   xml-rpc)
-    server=$TMPDIR/relay.sock
+    echo '  http-response wait-for-body time 10s at-least 1024'
+    echo '  acl rejected res.body,bytes(0,1024) -m reg <boolean>0</boolean></value>\s*<value><string>[^<]*</string></value>\s*<value><i4>256<'
     # The session is the first value.
     print_credential_rules "req.body,bytes(0,2048),regsub('(?s)^.*?<value>[[:space:]]*(<string>)?',''),field(1,<)" \
-      'res.body,bytes(0,256) -m reg <params>\s*<param>\s*<value>\s*<array>\s*<data>\s*<value>\s*<boolean>1<' 256
+      'res.body,bytes(0,256) -m reg <params>\s*<param>\s*<value>\s*<array>\s*<data>\s*<value>\s*<boolean>1<'
     print_login_log
     # oned closes its connections after each call. Clients of the TLS proxy keep theirs, and so need only one handshake.
     echo '  option http-server-close'
@@ -91,36 +119,49 @@ print_gate() {
   grpc)
     # The session is the first field after the message's header. A failure has its status among the headers.
     print_credential_rules 'req.body,bytes(5),protobuf(1)' 'res.hdr_cnt(grpc-status) eq 0'
+    echo '  acl rejected res.hdr_val(grpc-status) eq 16'
     print_login_log
     ;;
   rest)
     echo '  option forwardfor if-none'
     echo '  http-request set-var-fmt(txn.headers) %[req.fhdr(authorization)]%[req.fhdr(x-onegate-token)]'
     print_credential_rules 'var(txn.headers)' 'status 200:299'
+    echo '  http-request set-var(txn.rejection) int(401) if { req.fhdr_cnt(authorization) gt 0 }'
+    echo '  acl rejected status,sub(txn.rejection) eq 0'
+    # Guests take any response for a success, and retry only if the connection closes without one.
+    printf '  errorfile %s /dev/null\n' 408 500 502 503 504
     ;;
   # Node.js needs no thread for a request, and fireedge/strangers.js limits the bodies. Only logins wait for oned.
-  web) echo '  acl known path_reg -i ^(?!/fireedge/api/auth)' ;;
+  web)
+    echo '  acl known path_reg -i ^(?!/fireedge/api/auth)'
+    echo '  http-request set-var(txn.rejection) int(401) unless known'
+    echo '  acl rejected status,sub(txn.rejection) eq 0'
+    ;;
   esac
+  echo '  http-response deny deny_status 503 if rejected { lua.is_login_overloaded -m bool }'
   printf '  use_backend %s\n' "$port-known if known" "$port-large if large || stream" "$port-unknown"
-  for lane in "known $3" "unknown $UNKNOWN_REQUESTS" "large $LARGE_REQUESTS"; do
-    printf 'backend %s\n  server pod %s maxconn %s %s\n' "$port-${lane% *}" "$server" "${lane#* }" "$wire"
-  done
-  [[ $protocol != xml-rpc ]] || print_relay "$port" $(($3 + UNKNOWN_REQUESTS + LARGE_REQUESTS))
+  print_lane "$port" "$protocol" known "$3"
+  print_lane "$port" "$protocol" unknown "$UNKNOWN_REQUESTS" "$UNKNOWN_QUEUE"
+  print_lane "$port" "$protocol" large "$LARGE_REQUESTS" "$LARGE_QUEUE"
+  [[ $addresses != *:: ]] || print_loopback "$port"
 }
 
-# print_gate_configuration PORT/PROTOCOL/KNOWN_REQUESTS...: a call may take an hour
+# print_gate_configuration PORT/PROTOCOL/KNOWN_REQUESTS...: a call may take an hour. Few clients retry, so the queue outlasts their timeouts.
 print_gate_configuration() {
   local each port protocol known
-  print_common_configuration 1
+  print_common_configuration 1 "lua-load $LIBRARY/edge/logins.lua"
   cat <<CONFIGURATION
   mode http
   timeout http-request 10s
   timeout http-keep-alive 30s
-  timeout queue 20s
+  timeout queue 10m
+  timeout connect 1m
   timeout server 1h
   retries 0
   option tcp-smart-accept
   option tcp-smart-connect
+backend logins
+  stick-table type string len 64 size 20k expire 1s store conn_cur
 CONFIGURATION
   for each; do
     IFS=/ read -r port protocol known <<<"$each"
@@ -131,8 +172,10 @@ CONFIGURATION
 # keep_gate PORT/PROTOCOL/KNOWN_REQUESTS...: never returns. With hostNetwork, addresses come and go, such as a virtual IP.
 keep_gate() {
   local addresses former='' proxy='' next file=$TMPDIR/gate.cfg
+  # Clients retry a refused connection, and scripts wait for an open port.
+  until { : <>"/dev/tcp/127.0.0.1/${1%%/*}"; } 2>/dev/null; do pause 0.1; done
   while true; do
-    addresses=$(hostname -I)
+    addresses=$(list_ipv4_addresses)
     [[ -z $proxy ]] || kill -0 "$proxy" 2>/dev/null || proxy=
     if [[ -z $proxy || $addresses != "$former" ]]; then
       print_gate_configuration "$@" >"$file"
@@ -150,13 +193,12 @@ keep_gate() {
   done
 }
 
-# keep_oned_gate: clients with a known credential get a quarter of oned's connections
+# keep_oned_gate: MAX_CONN doesn't limit oned's gRPC server, so it can only raise the limit of that gate
 keep_oned_gate() {
-  local connections ports
-  connections=$(sed -En 's/^\s*MAX_CONN\s*=\s*"?([0-9]+).*/\1/p' /etc/one/oned.conf)
-  connections=$((${connections:-0} / 4 > 8 ? ${connections:-0} / 4 : 8))
-  ports=("$ONED_PORT/xml-rpc/$connections")
-  ! grep -q '^ *GRPC_PORT' /etc/one/oned.conf || ports+=("2634/grpc/$connections")
+  local calls ports
+  calls=$(count_client_calls /etc/one/oned.conf)
+  ports=("$ONED_PORT/xml-rpc/$calls")
+  ! grep -q '^ *GRPC_PORT' /etc/one/oned.conf || ports+=("2634/grpc/$((calls > DEFAULT_CALLS ? calls : DEFAULT_CALLS))")
   keep_gate "${ports[@]}"
 }
 

@@ -5,52 +5,73 @@ require 'load_opennebula_paths'
 $LOAD_PATH << '/usr/lib/one/ruby'
 require 'OpenNebulaDriver'
 require_relative '../edge/refusals'
+require_relative 'queue'
 
 module OpenNebula
   # Limits the logins that ask another server, such as LDAP.
   module LoginLimit
-    # The driver has 15 threads. The others stay free for the sessions of Sunstone, OneFlow and OneGate.
-    MAX_RUNNING = 8
-    # Below UNKNOWN_REQUESTS in edge/gate.sh, so that other clients still get through a gate.
-    MAX_PENDING = 32
+    # Of the driver's 15 threads. The others stay free for the sessions of Sunstone, OneFlow and OneGate.
+    DEFAULT_RUNNING = 8
+    RESERVED_THREADS = 7
+    # oned reports every refusal as a wrong password. With this file, edge/logins.lua corrects that.
+    REFUSAL_FILE = '/run/one/public/login-refused'.freeze
 
     def initialize(*)
-      @logins = {}
-      @logins_lock = Mutex.new
       super
+      @logins = LoginQueue.new([@concurrency.to_i - RESERVED_THREADS, DEFAULT_RUNNING].max)
+      @logins_lock = Mutex.new
     end
 
     def trigger_action(action, id, *arguments)
       return super unless action == :AUTHENTICATE
 
-      request, _user_id, driver = arguments
+      request, user_id, driver = arguments
       # The driver would drop a request without a password, and oned would wait 90 seconds for its answer.
       return refuse_login(request, 'The password is empty') unless arguments.size == 6
       return super if driver.start_with?('server_')
 
-      position = @logins_lock.synchronize { @logins.size < MAX_PENDING && (@logins[request] = -> { super }) && @logins.size }
-      return super if position && position <= MAX_RUNNING
-      return if position
-
-      Edge::Refusals.report(Edge::Refusals::LOGIN, Edge::Refusals::OVERLOADED)
-      refuse_login(request, "#{MAX_PENDING} other logins are waiting. Check that the directory server responds")
+      update_logins { @logins.add(request, has_account: user_id != '-1') { super(action, id, *arguments) } }
     end
 
     # Answers a login even if the driver raises an exception, and then starts the next one.
     def register_action(action, method, *)
       return super unless action == :AUTHENTICATE
 
+      define_singleton_method(:send_message) do |*message|
+        Thread.current[:login_result] = message[1] if message.first == 'AUTHENTICATE'
+        super(*message)
+      end
       define_singleton_method(:authenticate) do |request, user_id, driver, user, password, secret|
         method.call(request, user_id, driver, user, password, secret)
       rescue StandardError => e
         refuse_login(request, "The driver failed with #{e.class}")
       ensure
-        @logins_lock.synchronize { @logins.delete(request) && @logins.values[MAX_RUNNING - 1] }&.call
+        update_logins { @logins.finish(request, success: Thread.current[:login_result] == 'SUCCESS') }
       end
       super(action, self.method(:authenticate))
     end
 
     private
+
+    def update_logins
+      started, refused = @logins_lock.synchronize do
+        yield
+        @logins.advance
+      end
+      started.each { |login| login.start.call }
+      refused.each do |login|
+        report_overload
+        refuse_login(login.request, 'Too many other logins are waiting. Check that the directory server responds')
+      end
+    end
+
+    def report_overload
+      Edge::Refusals.report(Edge::Refusals::LOGIN, Edge::Refusals::OVERLOADED)
+      # Without truncation, because a gate may be reading.
+      File.write(REFUSAL_FILE, Time.now.to_i.to_s, 0)
+    rescue SystemCallError => e
+      warn "failed to tell the gates about a refused login: #{e.message}"
+    end
 
     def refuse_login(request, reason)
       send_message('AUTHENTICATE', 'FAILURE', request, reason)

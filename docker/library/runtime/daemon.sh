@@ -20,14 +20,8 @@ start() {
 
 # start_behind_gate PORT: a daemon that is paused or has crashed refuses connections, because its gate is in its process group
 start_behind_gate() {
-  [[ -z $gate ]] || open_gate "$1" &
+  [[ -z $gate ]] || keep_gate "$1/$gate" &
   start
-}
-
-# open_gate PORT: waits for the daemon, because guests retry a refused connection but not the gate's HTTP 503
-open_gate() {
-  until { : <>"/dev/tcp/127.0.0.1/$1"; } 2>/dev/null; do pause 0.1; done
-  keep_gate "$1/$gate"
 }
 
 # start_server [PROGRAM]: OpenNebula's server with the name of the role

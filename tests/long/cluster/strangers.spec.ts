@@ -143,12 +143,18 @@ describe("A front-end with clients that don't log in", function () {
     );
     for (const name of portNames) await client.call(name);
     expect(Date.now() - start).to.be.below(9000);
-    await Promise.all(logins);
+    const answers = await Promise.all(logins);
+    expect(
+      answers.filter((answer) => answer.includes("503 Service Unavailable")).length,
+      "no refusal looks like a wrong password",
+    ).to.be.at.least(await readCounter("refused_logins_total"));
     // The queue has drained, so that the next login reaches the directory and waits for it.
     await sleep(15_000);
     const refused = await readCounter("refused_logins_total");
     await Promise.all(
-      Array.from({ length: 16 }, () => client.post(buildUserInfoCall("wrong", "late"))),
+      Array.from({ length: 16 }, (_, number) =>
+        client.post(buildUserInfoCall("wrong", `late${number}`)),
+      ),
     );
     expect(await readCounter("refused_logins_total")).to.equal(refused);
   });

@@ -49,8 +49,8 @@ describe("The health probes", () => {
   it("find a gate only once its daemon listens", async () => {
     const openGate = async (port: number, seconds: number) => {
       const script = `. $LIBRARY/load runtime/daemon
-        keep_gate() { echo open; }
-        read -rt ${seconds} state < <(open_gate ${port}) || kill $!
+        print_gate_configuration() { echo open >&3 && exit; }
+        read -rt ${seconds} state < <(keep_gate ${port}/rest/1 3>&1) || kill $!
         printf %s "\${state:-closed}"`;
       return (await scripts.script(script)).stdout;
     };
