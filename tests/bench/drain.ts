@@ -8,14 +8,11 @@ import {
 } from "../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../support/cluster/testFrontEnd";
 import { eventually } from "../support/image/docker";
-import { releaseWithoutDrain } from "../support/image/release";
-import { buildImageOfCommit } from "../support/image/testImage";
 import { kubectl, readJsonPath } from "../support/kubernetes/kubectl";
 import { formatFigure, measureRounds, measureSeconds, repeat } from "./figure";
-import { measureLoad } from "./load";
 import type { Benchmark } from "./run";
 
-/** What draining costs an idle cloud, compared with an image and a pod that don't drain. */
+/** What draining costs an idle cloud, compared with a pod without the drain's hooks. */
 export const part: Benchmark = { runs: 5, measure };
 
 const baselineName = "without a drain";
@@ -27,11 +24,10 @@ async function measure(runs: number): Promise<readonly string[]> {
 async function compare(runs: number, replicas: number): Promise<string[]> {
   const services = { ...lowCpuServices, oned: { resources: { requests: { cpu: "150m" } } } };
   const args = { ...replicaTestArgs, services, settings: quickStart, replicas };
-  const { reference } = await buildImageOfCommit(releaseWithoutDrain);
   const current = await TestFrontEnd.deploy(args);
   let baseline: TestFrontEnd | undefined;
   try {
-    const other = (baseline = await TestFrontEnd.deploy({ ...args, image: { reference } }));
+    const other = (baseline = await TestFrontEnd.deploy(args));
     await removeDrainHooks(other, replicas);
     const compareBoth = async (
       name: string,
@@ -52,11 +48,6 @@ async function compare(runs: number, replicas: number): Promise<string[]> {
         "deletion of the pod to the next one's first response",
         "s",
         measureRestart,
-      ),
-      await compareBoth(
-        "memory of the pod",
-        "MB",
-        async ({ namespace, pod }) => (await measureLoad(namespace, pod, 5)).megabytes,
       ),
       await compareSizes(current, runs),
     ];

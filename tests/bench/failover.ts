@@ -4,7 +4,6 @@ import { coreServices, replicaTestArgs } from "../support/cluster/replicaSetting
 import { TestFrontEnd } from "../support/cluster/testFrontEnd";
 import { Writers } from "../support/cluster/writers";
 import { getTestbedSkipReason } from "../support/hosts/testbed";
-import { buildImageOfCommit } from "../support/image/testImage";
 import { forceDeletePod } from "../support/kubernetes/kubectl";
 import { Cleanup } from "../support/mocha/cleanup";
 import { createFault, type Outage } from "../support/nodeFaults/faults";
@@ -12,10 +11,7 @@ import { Scenario } from "../support/nodeFaults/scenario";
 import { formatFigure, measureRounds } from "./figure";
 import type { Benchmark } from "./run";
 
-/**
- * The time without writes when the leader's node fails or is drained, beside the same with the previous release's image,
- * and beside the loss of a single replica's pod.
- */
+/** The time without writes when the leader's node fails or is drained, beside the loss of a single replica's pod. */
 export const part: Benchmark = { runs: 5, measure };
 
 /** The interval between two writes, which is the resolution of the figures. */
@@ -26,37 +22,22 @@ async function measure(runs: number): Promise<readonly string[]> {
   if (gap !== undefined) throw new Error(gap);
   const remains = new Cleanup();
   try {
-    const previous = (await buildImageOfCommit()).reference;
     const scenario = await Scenario.start(remains);
     scenario.checksMonitoring = false;
     const services = { ...replicaTestArgs.services, ...coreServices };
     const single = await TestFrontEnd.deploy({ ...replicaTestArgs, services });
     remains.add(() => single.remove());
-    const faults = {
+    const { power, drain, only } = await measureRounds(runs, {
       power: () => loseLeader(scenario, "power failure"),
       drain: () => loseLeader(scenario, "drain"),
-    };
-    const { power, drain, only } = await measureRounds(runs, {
-      ...faults,
       only: () => loseOnlyPod(single),
     });
-    // A rolling update takes as long as several rounds, so the images don't alternate.
-    const { frontEnd } = scenario;
-    await frontEnd.update({ ...frontEnd.overrides, image: { reference: previous } });
-    await scenario.waitUntilHealthy();
-    const before = await measureRounds(runs, faults);
     const lost = single.image.isStub ? [] : await scenario.findLostWrites();
     if (lost.length > 0) throw new Error(`acknowledged writes were lost: ${lost.join(", ")}`);
     const baseline = ["the pod of a single replica is deleted", only] as const;
     const failed = ["no writes after a power failure of the leader's node", power] as const;
     const drained = ["no writes while the leader's node is drained", drain] as const;
-    const previousName = "the same with the previous release's image";
-    return [
-      formatFigure("s", failed, baseline),
-      formatFigure("s", drained, baseline),
-      formatFigure("s", failed, [previousName, before.power]),
-      formatFigure("s", drained, [previousName, before.drain]),
-    ];
+    return [formatFigure("s", failed, baseline), formatFigure("s", drained, baseline)];
   } finally {
     await remains.run();
   }

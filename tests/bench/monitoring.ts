@@ -6,14 +6,12 @@ import { vmsPerHost } from "../outside-host/monitorMessages";
 import type { TestFrontEnd } from "../support/cluster/testFrontEnd";
 import { ExternalHost } from "../support/hosts/externalHost";
 import { type SimulationSettings, simulateMonitoring } from "../support/hosts/monitoringSimulation";
-import { releaseWithoutTls } from "../support/image/release";
-import { buildImageOfCommit } from "../support/image/testImage";
-import { formatFigure, repeat, type Series } from "./figure";
+import { formatFigure, repeat } from "./figure";
 import { measureLoad } from "./load";
 import type { Benchmark } from "./run";
 import { deploySimulatedCloud, query, registerHosts, writeSshKey } from "./simulatedHosts";
 
-/** Authenticated monitoring of many hosts, beside an image without it, and during a flood. */
+/** Authenticated monitoring of many hosts, with and without a flood. */
 export const part: Benchmark = { runs: 3, measure };
 
 const hosts = 1000;
@@ -23,45 +21,27 @@ const seconds = 155;
 type Sample = Awaited<ReturnType<typeof sample>>;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const previous = await buildImageOfCommit(releaseWithoutTls);
   const frontEnd = await deploySimulatedCloud();
   const host = await ExternalHost.add(false);
   try {
     await registerHosts(frontEnd, hosts);
-    const { overrides } = frontEnd;
     const sshKeyFile = writeSshKey(frontEnd);
-    const rounds = await repeat(runs, async () => {
-      await frontEnd.update({ ...overrides, image: { reference: previous.reference } });
-      const before = await sample(frontEnd, host, {});
-      await frontEnd.update(overrides);
-      const sealed = await sample(frontEnd, host, { sshKeyFile });
-      return {
-        before,
-        sealed,
-        flooded: await sample(frontEnd, host, { sshKeyFile, floodFactor: 10 }),
-      };
-    });
-    const names = { before: "previous image", sealed: `${hosts} hosts`, flooded: "during a flood" };
-    const compare = (
-      unit: string,
-      key: keyof Sample,
-      ...pair: readonly (keyof typeof names)[]
-    ): string => {
-      const [result, baseline] = pair.map((run): Series => [
-        names[run],
-        rounds.map((round) => round[run][key]),
-      ]);
-      const [name, values] = result ?? ["", []];
-      return formatFigure(unit, [`${key}, ${name}`, values], baseline ?? ["", []]);
-    };
+    const rounds = await repeat(runs, async () => ({
+      normal: await sample(frontEnd, host, { sshKeyFile }),
+      flooded: await sample(frontEnd, host, { sshKeyFile, floodFactor: 10 }),
+    }));
+    const compare = (unit: string, key: keyof Sample): string =>
+      formatFigure(
+        unit,
+        [`${key}, during a flood`, rounds.map(({ flooded }) => flooded[key])],
+        [`${hosts} hosts`, rounds.map(({ normal }) => normal[key])],
+      );
     return [
-      compare("%", "stored", "sealed", "before"),
-      compare("CPU", "CPU", "sealed", "before"),
-      compare("MB", "memory", "sealed", "before"),
-      compare("%", "stored", "flooded", "sealed"),
-      compare("ms", "delay", "flooded", "sealed"),
-      compare("MB", "memory", "flooded", "sealed"),
-      compare("lines", "log", "flooded", "sealed"),
+      compare("%", "stored"),
+      compare("ms", "delay"),
+      compare("CPU", "CPU"),
+      compare("MB", "memory"),
+      compare("lines", "log"),
     ];
   } finally {
     await host.remove();

@@ -1,47 +1,20 @@
-import { packageRoot } from "../../components/util";
 import { lowCpuServices } from "../support/cluster/replicaSettings";
 import { Writers } from "../support/cluster/writers";
 import { EngineProject } from "../support/engine/engineProject";
 import { readLoadBalancerIp } from "../support/engine/planEffects";
-import { compileCommit, previousRelease } from "../support/image/release";
-import { buildImageOfCommit, getTestImage } from "../support/image/testImage";
+import { getTestImage } from "../support/image/testImage";
 import { formatFigure, measureSeconds } from "./figure";
 import type { Benchmark } from "./run";
 
-/** An `up` that changes one setting, its downtime, and an `up` without changes, beside the previous release. */
+/** An `up` that changes one setting and its downtime, beside an `up` without changes. */
 export const part: Benchmark = { runs: 3, measure };
 
 const password = "A-password-of-the-benchmark";
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const previous = await measureRelease(
-    "settings-previous",
-    await compileCommit(previousRelease),
-    (await buildImageOfCommit()).reference,
-    runs,
-  );
-  const current = await measureRelease(
-    "settings-current",
-    packageRoot(),
-    (await getTestImage()).reference,
-    runs,
-  );
-  return Object.entries({
-    change: "`up` that changes one setting",
-    downtime: "its write downtime",
-    idle: "`up` without changes",
-  }).map(([key, name]) =>
-    formatFigure("s", [name, current[key] ?? []], ["previous release", previous[key] ?? []]),
-  );
-}
-
-async function measureRelease(
-  name: string,
-  checkout: string,
-  image: string,
-  runs: number,
-): Promise<Record<string, number[]>> {
-  const project = await EngineProject.withFrontEnd(name, { "image.reference": image });
+  const name = "settings";
+  const { reference } = await getTestImage();
+  const project = await EngineProject.withFrontEnd(name, { "image.reference": reference });
   const up = (): Promise<number> => measureSeconds(() => project.stack.up());
   const figures = {
     change: new Array<number>(),
@@ -49,7 +22,6 @@ async function measureRelease(
     idle: new Array<number>(),
   };
   try {
-    project.installSources(checkout);
     await project.configureSecret("credentials.oneadminPassword", password);
     project.setInput("services", lowCpuServices);
     await up();
@@ -69,7 +41,18 @@ async function measureRelease(
       figures.downtime.push(Math.max(0, ...writers.listPausesSince(start)));
       figures.idle.push(await up());
     }
-    return figures;
+    return [
+      formatFigure(
+        "s",
+        ["`up` that changes one setting", figures.change],
+        ["`up` without changes", figures.idle],
+      ),
+      formatFigure(
+        "s",
+        ["its write downtime", figures.downtime],
+        ["the whole update", figures.change],
+      ),
+    ];
   } finally {
     await project.remove(name);
   }

@@ -11,9 +11,11 @@ import { formatFigure, measureSeconds, repeat } from "./figure";
 import { measureLoad } from "./load";
 import type { Benchmark } from "./run";
 
-/** What the gates cost beside the previous release's image, and real clients' latency while strangers hold connections. */
+/** What the gates cost beside daemons without a proxy, and real clients' latency while strangers hold connections. */
 export const part: Benchmark = { runs: 3, measure };
 
+/** No input disables the gates. In this commit's image, the daemons serve their ports themselves. */
+const commitWithoutGates = "7ddab446";
 const strangersPerPort = 2000;
 /** Outlasts the strangers' first timeouts, so that it includes their reconnections. */
 const sampleSeconds = 45;
@@ -31,12 +33,14 @@ async function measure(runs: number): Promise<readonly string[]> {
     return frontEnd;
   };
   try {
-    const previous = await deploy({ reference: (await buildImageOfCommit()).reference });
+    const direct = await deploy({
+      reference: (await buildImageOfCommit(commitWithoutGates)).reference,
+    });
     const current = await deploy();
     // FireEdge releases the memory of its start after about a minute.
     await sleep(90_000);
-    const lines = await compareImages(runs, [current, previous]);
-    await previous.remove();
+    const lines = await compareImages(runs, [current, direct]);
+    await direct.remove();
     return [...lines, ...(await compareLoads(runs, current))];
   } finally {
     await remains.run();
@@ -65,7 +69,7 @@ async function compareImages(runs: number, frontEnds: readonly TestFrontEnd[]): 
     return formatFigure(
       unit,
       [name, rounds.map(([now]) => now)],
-      ["the previous release's image", rounds.map(([, before]) => before)],
+      ["without a proxy", rounds.map(([, before]) => before)],
     );
   };
   const clients = frontEnds.map((frontEnd) => new RealClient(frontEnd));
