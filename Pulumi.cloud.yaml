@@ -9,7 +9,7 @@ config:
   opennebula-kubernetes:storage:
     size: 50Gi
     datastores: { storageClass: nfs, accessMode: ReadWriteMany, size: 2Ti }
-  # The API is down while the database is. Use a highly available server, or `bundled: {}` if you have none.
+  # The API is down while the database is. Use a highly available server, or omit this for SQLite on each replica.
   opennebula-kubernetes:database:
     host: db.example.net
     existingSecret: database

@@ -28,7 +28,7 @@ const spec = {
   description: "Back up each front-end of the stack now, and wait for the backups to finish.",
   example: "--stack live",
   options: { stack: stackOption, json: jsonOption },
-  notes: `To restore a front-end, set \`restore\` in the stack configuration file (see docs/backup/front-end.md). To restore a VM, run
+  notes: `To restore a front-end, set the input \`restore\` (see docs/backup/front-end.md). To restore a VM, run
 ${commandName} vm-backup restore.
 
 Exit codes: 0 all backups succeeded, 1 a backup failed or the cluster is unreachable, 2 invalid options.`,

@@ -13,7 +13,9 @@ const optionLine = /^ {2}((?:-[a-z], )?--[a-z-]+(?: [A-Z]+)?) {2,}(\S.*)\n(?! {6
 /** Returns the CLI reference as Markdown, from each command's `--help`. */
 export async function renderCliReference(): Promise<string> {
   const helps = new Map<string, string>();
-  for (const command of Object.keys(commandRegistry)) helps.set(command, await readHelp(command));
+  for (const command of Object.keys(commandRegistry)) {
+    helps.set(command, await expandSubcommands(command, await readHelp(command)));
+  }
   const shared = findSharedOptions(helps);
   const rows = [...shared.values()].map(({ option, description, commands }) => [
     formatCode(option),
@@ -31,7 +33,26 @@ export async function renderCliReference(): Promise<string> {
   ]);
 }
 
-async function readHelp(name: string): Promise<string> {
+/** Replaces the list of subcommands in a command's help with the usage, description and further options of each. */
+async function expandSubcommands(command: string, help: string): Promise<string> {
+  const [list] = /^Commands:\n(?: .*\n)+/m.exec(help) ?? [];
+  if (list === undefined) return help;
+  const squeeze = (text: string): string => text.replaceAll(/\s+/g, " ").trim();
+  const sections: string[] = [];
+  for (const name of list.match(/(?<=^ {2})\S+/gm) ?? []) {
+    const text = await readHelp(command, name);
+    const [usage = "", description = ""] = text.split("\n\n");
+    const options = (text.match(/^ {2}-.*(?:\n {6}.*)*/gm) ?? []).filter(
+      (option) => !squeeze(help).includes(squeeze(option)),
+    );
+    const syntax = usage.slice(usage.indexOf(`${command} ${name}`));
+    // The deeper indentation keeps these options out of the table of shared options, which lists whole commands.
+    sections.push(`${[syntax, description, ...options].join("\n").replaceAll("\n", "\n  ")}\n`);
+  }
+  return help.replace(list, () => sections.join("\n"));
+}
+
+async function readHelp(name: string, ...subcommand: string[]): Promise<string> {
   const context: CommandContext = {
     execOptions: { cwd: packageRoot(), env: {} },
     pulumi,
@@ -40,7 +61,7 @@ async function readHelp(name: string): Promise<string> {
   };
   const command = await commandRegistry[name]?.load();
   // `pulumi --help` is passed on to Pulumi. Without arguments, the command prints its own usage.
-  const result = await command?.(name === "pulumi" ? [] : ["--help"], context);
+  const result = await command?.(name === "pulumi" ? [] : [...subcommand, "--help"], context);
   if (result?.code !== 0) throw new Error(`\`${name} --help\` failed: ${result?.text ?? ""}`);
   return result.text;
 }

@@ -45,7 +45,7 @@ const subcommands = {
   },
 } as const;
 
-const editHint = "edit `hypervisors` in the stack configuration file, then run up";
+const editHint = "edit the input `hypervisors`, then run up";
 
 export const hypervisorsSpec = {
   name: "hypervisors",

@@ -5,7 +5,7 @@ import type { OptionSpecs } from "./spec";
 export const foreignOptions: readonly (readonly [pattern: RegExp, hint: string])[] = [
   [
     /^(-n|--(namespace|set|values|file)$)/,
-    "Settings, including the namespace, belong in the stack configuration file. Select a stack with --stack.",
+    "Settings, including the namespace, belong in the program or the stack configuration file. Select a stack with --stack.",
   ],
   [
     /^--(kube-?)?(context|config)$/,
@@ -31,7 +31,7 @@ export function findArgumentHint(
   options: OptionSpecs,
 ): string | undefined {
   if (command === "backup" && arg === "restore") {
-    return "To restore a front-end, set `restore` in the stack configuration file. To restore a VM, run `vm-backup restore`.";
+    return "To restore a front-end, set the input `restore`. To restore a VM, run `vm-backup restore`.";
   }
   // Word processors replace "--" with a dash.
   const name = arg.replace(/^\p{Pd}+/u, "");

@@ -22,7 +22,7 @@ export function readManualCommands(page: string, location: string): string {
 export function translateForClone(commands: string): string {
   return commands
     .replaceAll(/\bconfig set(?!.* --path)/g, "config set --path")
-    .replaceAll(/(?<=--stack |stack init |rehearsal\/)dev\b/g, "hypervisors")
+    .replaceAll(/(?<=--stack |stack init |bash |rehearsal\/)dev\b/g, "hypervisors")
     .replaceAll(/(?<=^(?:\w+=\S+ )*)pulumi /gm, "npx pulumi ");
 }
 

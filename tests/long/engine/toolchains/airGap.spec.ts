@@ -106,7 +106,9 @@ describe("A bundle on the newest Node.js and Pulumi SDK", function () {
     }).map(([key, value]) => `  opennebula-kubernetes:${key}: ${JSON.stringify(value)}\n`);
     writeFileSync(join(cwd, stackFile), `config:\n${config.join("")}`);
     const env = { ...process.env, PATH: prependNewestNode(), PULUMI_HOME: createPulumiHome(cwd) };
-    const commands = readManualCommands("getting-started/air-gapped.md", "Create the bundle");
+    const commands = translateForClone(
+      readManualCommands("getting-started/air-gapped.md", "Create the bundle"),
+    );
     await runForOutput("bash", ["-ec", `${commands}mv bundle/hypervisors '${home.path}'`], {
       cwd,
       env,
@@ -118,7 +120,9 @@ describe("A bundle on the newest Node.js and Pulumi SDK", function () {
     const npmRegistry = (await runForOutput("npm", ["config", "get", "registry"])).trim();
     const probe = `curl -s -m 5 -o /dev/null ${npmRegistry} || echo unreachable`;
     expect(await type(probe, home.path, enter)).to.equal("unreachable\n");
-    const commands = readManualCommands("getting-started/air-gapped.md", "Install from the bundle");
+    const commands = translateForClone(
+      readManualCommands("getting-started/air-gapped.md", "Install from the bundle"),
+    );
     const output = await type(
       commands.replace("registry.example.net:5000", registry),
       home.path,
@@ -135,7 +139,9 @@ describe("A bundle on the newest Node.js and Pulumi SDK", function () {
       readFileSync(file, "utf8").replace((await getTestImage()).reference, reference),
     );
     await type(
-      readManualCommands("getting-started/air-gapped.md", "Install from the bundle, 2"),
+      translateForClone(
+        readManualCommands("getting-started/air-gapped.md", "Install from the bundle, 2"),
+      ),
       project,
       enter,
     );
