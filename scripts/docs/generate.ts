@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { packageRoot } from "../../components/util";
 import { renderAlertReference } from "./alertReference";
 import { renderCliReference } from "./cliReference";
+import { renderCompatibility } from "./compatibility";
 import { renderConfigurationReference } from "./configurationReference";
 import { renderMetricReference } from "./metricReference";
 import { renderPackageIndex } from "./packageIndex";
@@ -17,6 +18,7 @@ export const generatedFiles: Readonly<Record<string, () => string | Promise<stri
   "docs/reference/cli.md": renderCliReference,
   "docs/reference/alerts.md": renderAlertReference,
   "docs/reference/metrics.md": renderMetricReference,
+  "docs/reference/compatibility.md": renderCompatibility,
   // After the pages above, whose titles it reads.
   "docs/README.md": renderTableOfContents,
   "Pulumi.yaml": renderProjectFile,

@@ -34,19 +34,6 @@ describe("the generated documentation", () => {
   }
 });
 
-describe("the compatibility table", () => {
-  it("names an existing spec for everything that it calls tested", () => {
-    const rows = readText("docs/reference/compatibility.md").match(/^.*\| Tested +\|.*$/gm) ?? [];
-    expect(rows).not.to.be.empty;
-    for (const row of rows) {
-      const specs = listMatches(row.split("|").at(-2) ?? "", /`(.+?)`/g);
-      const isMissing = (spec: string) => !existsSync(join(projectRoot, `tests/${spec}.spec.ts`));
-      expect(specs, row).not.to.be.empty;
-      expect(specs.filter(isMissing), row).to.deep.equal([]);
-    }
-  });
-});
-
 const guides = listPages("docs");
 
 const others = [
@@ -144,6 +131,16 @@ describe("the handwritten pages", () => {
     const named = listMatches(all, /npx opennebula-kubernetes ([a-z][a-z-]*)/g);
     expect(named).not.to.be.empty;
     expect(Object.keys(commandRegistry)).to.include.members(named);
+  });
+
+  it("use only options that the CLI reference lists", () => {
+    // The excluded commands pass options on to other programs.
+    const pattern =
+      /npx opennebula-kubernetes (?!(?:one|pulumi|up|preview|destroy) )((?:\\\n|[^\n`|#&])+)/g;
+    const used = listMatches(listMatches(all, pattern).join(" "), / (--[a-z-]+)/g);
+    const listed = listMatches(readText("docs/reference/cli.md"), /(--[a-z-]+)/g);
+    expect(used).to.include("--map-network");
+    expect(used.filter((option) => !listed.includes(option))).to.deep.equal([]);
   });
 
   it("name inputs that exist", () => {
