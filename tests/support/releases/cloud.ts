@@ -1,0 +1,65 @@
+import type { KubeApi } from "../../../cli/lib/kubernetes/client";
+import { isFrontEnd } from "../../../cli/lib/kubernetes/frontEnd";
+import type { DesiredState } from "../../../cli/lib/pulumi/desiredState";
+import { getObject, getObjects, getStrings, type JsonObject } from "../../../cli/lib/util/json";
+import { buildKubeObject } from "../cli/desiredState";
+import { buildLiveObjects } from "../cli/liveObjects";
+import type { FakeApiServer } from "../kubernetes/fakeApiServer";
+
+/** In a degraded cloud, Jobs and commands fail, a VM is blocked, and `check` has a finding. */
+export type Health = "healthy" | "degraded";
+
+/** Replaces the objects of a fake cluster with those of a running front-end, whose Jobs end at once. */
+export function resetCloud(cluster: FakeApiServer, stack: DesiredState, health: Health): void {
+  const objects = buildLiveObjects(stack);
+  const template = getObject(objects.find(isFrontEnd), "spec", "template");
+  const containerStatuses = getObjects(template, "spec", "containers").map(({ name = "" }) => ({
+    name,
+    containerID: name,
+  }));
+  const pod = buildKubeObject("Pod", "one-0", {
+    ...template,
+    status: { conditions: [{ type: "Ready", status: "True" }], containerStatuses },
+  });
+  const jobPod = buildKubeObject("Pod", "job", { metadata: { ownerReferences: [{}] } });
+  const result = { event: "result", ok: health === "healthy", tiers: [], vms: [] };
+  cluster.logs.set("job", `2026-12-01T10:00:00Z ${JSON.stringify(result)}\n`);
+  cluster.objects.splice(0, Infinity, ...objects, pod, jobPod);
+  const conditions = [{ type: health === "healthy" ? "Complete" : "Failed", status: "True" }];
+  cluster.onCreate = (object) => ({ ...object, status: { conditions } });
+}
+
+function buildAnswers(health: Health, input: JsonObject): Record<string, object> {
+  const ok = health === "healthy";
+  const vm = { id: 7, name: "web1", priority: 0, state: "active", running: true };
+  const user = { state: "gone", kind: "user", id: 2, name: "alice" };
+  // Most clouds have an image that no VM uses.
+  const blocking = !getStrings(input, "accept").includes("image:all");
+  return {
+    check: { machines: 1, hypervisors: 3, findings: ok ? [] : [{ id: "a", severity: "wrong" }] },
+    undo: { since: 0, changes: [user], steps: [user], problems: ok ? [] : ["The name is taken."] },
+    "site-restore": {
+      ok,
+      lostHosts: [],
+      tiers: [],
+      warnings: [],
+      vms: [{ ...vm, datastores: [], networks: [], action: ok ? "restore" : "blocked" }],
+    },
+    failover: {
+      vms: [{ ...vm, action: ok ? "move" : "blocked" }],
+      leftBehind: [{ name: "image:1", text: "image 1", blocking }],
+      canceled: true,
+    },
+  };
+}
+
+/** Creates a replacement for `KubeApi.run` that answers as the front-end's pod. */
+export function createPodStub(health: Health): KubeApi["run"] {
+  return (_pod, _container, [program, command = ""], { stdin, stdout }) => {
+    const input = command === "failover" ? (JSON.parse(String(stdin?.read())) as JsonObject) : {};
+    const hosts = ["kvm1", "kvm2", "kvm7"].map((name, id) => ({ id, name, state: "MONITORED" }));
+    const answer = program === "ruby" ? hosts : buildAnswers(health, input)[command];
+    if (answer !== undefined) stdout.write(`${JSON.stringify(answer)}\n`);
+    return Promise.resolve(answer !== undefined || health === "healthy" ? 0 : 1);
+  };
+}

@@ -1,0 +1,162 @@
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join, relative } from "node:path";
+import { compileFunction } from "node:vm";
+import * as pulumi from "@pulumi/pulumi";
+import { transformSync } from "esbuild";
+import { load } from "js-yaml";
+import {
+  getObject,
+  getObjects,
+  getString,
+  type JsonObject,
+  tryParseJson,
+} from "../../../cli/lib/util/json";
+import { componentType, packageName } from "../../../components/util";
+import { type RecordedResource, runWithMocks } from "../mocks";
+import { projectRoot } from "../projectFiles";
+import { resolveOutput } from "../pulumi/sdkInternals";
+import { minimal } from "../scenarios";
+import { sampleKeys } from "../util/sampleKeys";
+import { toSet } from "./differences";
+import { listFiles, readManual, type Release } from "./release";
+
+/** A user's program as CommonJS. */
+export interface Program {
+  readonly title: string;
+  readonly source: string;
+}
+
+/** Returns a release's examples that need no other provider or secret, and a program for each stack configuration that it shows. */
+export function listPrograms(release: Release): Program[] {
+  const { directory } = release;
+  const examples = listFiles(join(directory, "examples"), /^[^/]+\/index\.ts$/)
+    .map((file) => ({ title: relative(directory, file), text: readFileSync(file, "utf8") }))
+    .filter(({ text }) => !/"@pulumi\/(?!pulumi|kubernetes)|\bConfig\(/.test(text))
+    .map(({ title, text }) => ({
+      title,
+      source: transformSync(text, { loader: "ts", format: "cjs" }).code,
+    }));
+  const stacks = [
+    ...["cloud", "hypervisors"].map((name) =>
+      readFileSync(join(directory, `Pulumi.${name}.yaml`), "utf8"),
+    ),
+    ...(readManual(release).match(/(?<=```yaml\n) *config:\n[^]*?(?=```)/g) ?? []),
+  ];
+  return [...examples, ...stacks.map(toProgram)];
+}
+
+function toProgram(stack: string): Program {
+  // The user's project would have the directory, and `pulumi config set` would add the key.
+  const directory = JSON.stringify(join(projectRoot, "docker", "sqlite"));
+  const text = stack
+    .replaceAll(`${packageName}:`, "")
+    .replaceAll(/directory: [\w/]+/g, `directory: ${directory}`);
+  const { name: _, ...args } = getObject(load(text) as JsonObject, "config");
+  Object.assign(getObject(args, "enrolment", "login"), {
+    privateKey: sampleKeys.openssh.privateKey,
+  });
+  const inputs = JSON.stringify({ ...minimal, ...args });
+  return {
+    title: Object.keys(args).join(", "),
+    source: `module.exports = new (require("${packageName}").OpenNebula)("one", ${inputs});`,
+  };
+}
+
+/** Deploys a program against the mocks. Returns its outputs, and what the daemons and their clients get. */
+export async function observeProgram(release: Release, { source }: Program): Promise<object> {
+  const module = { exports: {} };
+  const importModule = (name: string): unknown =>
+    name === packageName || name.startsWith("..")
+      ? release.exports
+      : createRequire(__filename)(name);
+  const { resources, errors } = await runWithMocks((): unknown =>
+    compileFunction(source, ["module", "require"]).call(undefined, module, importModule),
+  );
+  if (errors.length > 0) throw new Error(errors.join("\n"));
+  const outputs = Object.entries(module.exports).filter(([, value]) =>
+    pulumi.Output.isInstance(value),
+  );
+  const objects = resources
+    .filter(({ type, name }) => type.startsWith("kubernetes:") && !name.endsWith("-settings"))
+    .map(({ type, name, revealedInputs }) => {
+      const key = `${type.replace(/.*:/, "")} ${name}`;
+      return [key, observeObject(revealedInputs)] as const;
+    });
+  return {
+    outputs: await resolveOutput(Object.fromEntries(outputs)),
+    settings: Object.fromEntries(resources.flatMap(listSettings)),
+    ...Object.fromEntries(objects),
+  };
+}
+
+/** Lists the values that onecfg gets, whether from the ConfigMap or the Secret. The shard `image` compares what it writes. */
+function listSettings({ revealedInputs }: RecordedResource): [string, unknown][] {
+  const text = ["data", "stringData"].map((key) => getString(revealedInputs, key, "settings"));
+  const lines = text.join("\n").matchAll(/^(\S+ \S+ (?:".*?"|\S)+) ?(.*)$/gm);
+  return [...lines].map(([, key = "", json = ""]) => {
+    const value = tryParseJson(json) ?? json;
+    // oned.conf has no types.
+    return [key, key.includes("oned.conf") && typeof value === "number" ? json : value];
+  });
+}
+
+/** Changes with every field of the pod. */
+const rolloutChecksum = "OPENNEBULA_ROLLOUT";
+
+function observeObject(object: JsonObject): object {
+  const spec = getObject(object, "spec");
+  const workload = "jobTemplate" in spec ? getObject(spec, "jobTemplate", "spec") : spec;
+  const containers = ["initContainers", "containers"].flatMap((key) =>
+    getObjects(workload, "template", "spec", key),
+  );
+  const files = Object.entries({
+    ...getObject(object, "data"),
+    ...getObject(object, "stringData"),
+  });
+  return {
+    files: Object.fromEntries(files.map(([name, text]) => [name, parseFile(name, text)])),
+    env: keyByName(containers, (container) =>
+      keyByName(
+        getObjects(container, "env"),
+        ({ name, value }) => name === rolloutChecksum || value,
+      ),
+    ),
+    ports: keyByName(getObjects(spec, "ports"), ({ targetPort: _, ...port }) => port),
+    type: spec["type"],
+    schedule: spec["schedule"],
+    replicas: spec["replicas"],
+    claims: spec["volumeClaimTemplates"],
+  };
+}
+
+function parseFile(name: string, text: unknown): unknown {
+  if (typeof text !== "string") return text;
+  return name.endsWith(".json") ? JSON.parse(text) : toSet(text.split("\n"));
+}
+
+function keyByName(items: readonly JsonObject[], read: (item: JsonObject) => unknown): object {
+  return Object.fromEntries(items.map((item) => [getString(item, "name") ?? "", read(item)]));
+}
+
+/** Returns what a program compiles against: the exports, and each property's type and whether it is required. */
+export function observeTypes({ directory }: Release): object {
+  const read = (file: string) => readFileSync(join(directory, file), "utf8");
+  const normalize = (key: string, value: unknown): unknown => {
+    if (key === "description" && typeof value === "string") return undefined;
+    if (!Array.isArray(value)) return value;
+    return key === "enum"
+      ? keyByName(value as JsonObject[], (item) => item["value"])
+      : JSON.stringify(value);
+  };
+  const schema = JSON.parse(read("schema.json"), normalize) as JsonObject;
+  const types = Object.entries(getObject(schema, "types")).map(
+    ([name, type]) => [name, { required: "[]", ...getObject(type) }] as const,
+  );
+  // The component's `required` lists its outputs, which may grow.
+  return {
+    exports: toSet(read("index.ts").match(/\b[A-Z]\w+(?=,| \})/g) ?? []),
+    component: { ...getObject(schema, "resources", componentType), required: undefined },
+    types: Object.fromEntries(types),
+  };
+}
