@@ -214,6 +214,11 @@ async function main(): Promise<number> {
     print("The shard failed, because it skipped tests. Their titles say what is missing.");
     return 1;
   }
+  const hasSkippedLevel = suites.some(({ skipReason }) => skipReason !== undefined);
+  if (hasSkippedLevel && process.env["OPENNEBULA_TEST_LEVELS"] === "required") {
+    print("The run failed, because a required level didn't run. Fix the cause above.");
+    return 1;
+  }
   return isSuccess(total) ? 0 : 1;
 }
 

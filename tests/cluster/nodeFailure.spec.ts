@@ -29,7 +29,10 @@ describe(`three replicas of ${serverDescription} on three nodes`, () => {
       const status = await frontEnd.run("cat /run/one/raft/status.json", name);
       expect(JSON.parse(status)).to.include({ role: "leader", writable: true });
     });
+  });
 
-    if (!frontEnd.image.isStub) expect(await scenario.findLostWrites()).to.deep.equal([]);
+  it("lose no acknowledged write in that failure", async function () {
+    if (scenario.frontEnd.image.isStub) skipBecause(this, "the stub oned doesn't replicate");
+    expect(await scenario.findLostWrites()).to.deep.equal([]);
   });
 });

@@ -73,6 +73,7 @@ describe("test runner", () => {
 
   function runTests(args: string[], extraEnv: Record<string, string> = {}): Promise<CommandResult> {
     const env = {
+      OPENNEBULA_TEST_LEVELS: "",
       ...extraEnv,
       OPENNEBULA_TEST_FOLDER: folder.path,
       DOCKER_HOST: `unix://${folder.resolve("none.sock")}`,
@@ -151,6 +152,13 @@ describe("test runner", () => {
     expect(stdout).to.match(
       /\n2 passed, 2 failed, 1 skipped\nMissing tools: third\n.*export PATH="\$\(\.ci\/tools\):\$PATH"\n$/,
     );
+  });
+
+  it("fails if a level can't run where all are required", async () => {
+    for (const level of ["unit", "image"]) folder.write(`${level}/a.spec.ts`, 'it("a", () => {});');
+    const { code, stdout } = await runTests([], { OPENNEBULA_TEST_LEVELS: "required" });
+    expect(stdout).to.contain("1 passed, 0 failed, 1 skipped");
+    expect(code).to.equal(1);
   });
 
   it("runs only the selected tests", async () => {

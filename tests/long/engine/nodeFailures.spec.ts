@@ -132,8 +132,6 @@ class Deployment {
   }
 
   async expectUserInReplica(pod: string, user: string): Promise<void> {
-    // The stand-in of oned replicates nothing.
-    if ((await getTestImage()).isStub) return;
     const query = [
       "sqlite3",
       "-cmd",
@@ -170,6 +168,7 @@ function deployForSuite(
   before(async function () {
     const gap = getTestbedSkipReason();
     if (gap !== undefined) skipBecause(this, gap);
+    if ((await getTestImage()).isStub) skipBecause(this, "the stub oned doesn't replicate");
     deployment = await Deployment.prepare(namespace, storageClass);
     for (const [index, node] of hasZones ? deployment.nodes.names.entries() : []) {
       await kubectl(["label", "node", node, `${zoneLabel}=zone-${index}`]);

@@ -11,6 +11,7 @@ import type { Pod } from "../../../image/support/pod";
 import type { RunningContainer } from "../../../image/support/runningContainer";
 import { usePod, useTestImage } from "../../../image/support/suiteHooks";
 import { eventually } from "../../../support/image/docker";
+import { skipBecause } from "../../../support/mocha/skip";
 import { type CertificateFiles, TestCa } from "../../../support/util/testCa";
 
 const host = mariaDbEnvironment.OPENNEBULA_DB_HOST;
@@ -141,7 +142,10 @@ describe("OpenNebula's programs on a database server with require_secure_transpo
   it("migrates from SQLite, and runs oned and onemonitord", async () => {
     expect(await oned.log()).to.contain("identical rows");
     expect(await pod.read("etc/oned.conf")).to.contain("/monitoring/proxy.rb");
-    if (image.isStub) return;
+  });
+
+  it("opens all connections of oned and onemonitord", async function () {
+    if (image.isStub) skipBecause(this, "the stub oned has no connection pool");
     const count = "SELECT COUNT(*) FROM information_schema.processlist WHERE db = 'opennebula'";
     expect(Number(await runSqlAsRoot(server, count)), "25 of oned and 15 of onemonitord").to.equal(
       40,
