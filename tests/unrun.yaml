@@ -21,14 +21,10 @@ hosts/shared-storage.md:
 backup/front-end.md:
   Front-end backup and point-in-time restore: *reads
   Configure scheduled backups to S3: &asks it needs a value from the user
-  Run an on-demand backup: *cluster
   Unlock a locked repository: &bucket it needs the user's own bucket or backend
-  Restore a backup: *bucket
 backup/immutable-copies.md:
   Restore from the immutable copy: *hosts
 hosts/add-hosts.md:
-  Add a host: *asks
-  Add a host without root SSH access: *reads
   Add a host from a script: *asks
 operations/troubleshooting.md:
   View status, logs and events: *cluster

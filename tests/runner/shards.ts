@@ -6,6 +6,8 @@ export interface Shard {
   readonly specs: readonly string[];
   /** The feature directories and files that the specs test. A change to one makes the shard's result stale. */
   readonly covers: readonly string[];
+  /** Whether a release waits for the shard. */
+  readonly blocksRelease?: boolean;
   /** Whether the specs inject faults that only the stub packages can simulate. */
   readonly stubs?: boolean;
   /** Number of specs that share the cluster at a time, for specs that mostly wait and measure no time. Default: 1. */

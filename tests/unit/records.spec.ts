@@ -70,7 +70,7 @@ describe("recorded results of the shards", () => {
   it("are replaced by a failure, a skip or an empty run of the same shard only", async () => {
     for (const counts of [{ failed: 1 }, { skipped: 1 }, { passed: 0 }]) {
       await record();
-      await record(counts, "languages");
+      await record(counts, "component");
       expect(await readStatus()).to.equal("current");
       await record(counts);
       expect(await readStatus()).to.contain("failed: ");

@@ -29,10 +29,12 @@ export async function callOned(
   method: string,
   params: readonly RpcValue[],
   seconds = 10,
+  caCertificate?: string,
 ): Promise<RpcResponse> {
   const body = buildMethodCall(method, params);
   const signal = AbortSignal.timeout(seconds * 1000);
-  const text = await postXml(`http://${address}:2633/RPC2`, body, signal);
+  const url = `${caCertificate ? "https" : "http"}://${address}:2633/RPC2`;
+  const text = await postXml(url, body, signal, caCertificate);
   const [, flag, value = "", code] =
     /<boolean>([01])<\/boolean>.*?<(?:i4|int|string)>(.*?)<\/(?:i4|int|string)>(?:.*?<i4>(\d+)<)?/s.exec(
       text,
@@ -45,18 +47,30 @@ export async function callOned(
 export interface OnedAccess {
   readonly address?: string | undefined;
   readonly password: string;
+  /** Enables TLS. */
+  readonly caCertificate?: string | undefined;
   /** Response timeout in seconds. Default: 60. */
   readonly seconds?: number;
 }
 
 /** Calls `one.<method>` as oneadmin and returns the result. Throws if oned returns an error. */
-export async function callAsOneadmin(
-  { address = "", password, seconds = 60 }: OnedAccess,
+export function callAsOneadmin(
+  access: OnedAccess,
   method: string,
   ...params: readonly RpcValue[]
 ): Promise<string> {
-  const all = [`oneadmin:${password}`, ...params];
-  const { ok, value } = await callOned(address, `one.${method}`, all, seconds);
+  return callAs("oneadmin", access, method, ...params);
+}
+
+/** Calls `one.<method>` as the user whose password is in the access. Throws if oned returns an error. */
+export async function callAs(
+  user: string,
+  { address = "", password, seconds = 60, caCertificate }: OnedAccess,
+  method: string,
+  ...params: readonly RpcValue[]
+): Promise<string> {
+  const all = [`${user}:${password}`, ...params];
+  const { ok, value } = await callOned(address, `one.${method}`, all, seconds, caCertificate);
   if (!ok) throw new Error(`${method}: ${value}`);
   return unescapeXml(value);
 }

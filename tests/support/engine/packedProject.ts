@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { packageName } from "../../../components/util";
 import { projectRoot } from "../projectFiles";
@@ -51,15 +51,13 @@ export class PackedProject extends TempDir {
     return output;
   }
 
-  /** Unpacks the package. Its declared dependencies are links into the clone, which saves downloading them. */
-  private async install(): Promise<void> {
+  /** Installs the package of a built checkout. Its dependencies are links into the clone, which saves downloading them. */
+  async install(checkout = projectRoot): Promise<void> {
     const target = this.resolve("node_modules", packageName);
+    rmSync(dirname(target), { recursive: true, force: true });
     mkdirSync(target, { recursive: true });
     const pack = ["pack", "--silent", "--ignore-scripts", "--pack-destination", this.path];
-    const archive = (await runForOutput("npm", pack, { cwd: projectRoot }))
-      .trim()
-      .split("\n")
-      .at(-1);
+    const archive = (await runForOutput("npm", pack, { cwd: checkout })).trim().split("\n").at(-1);
     await runForOutput("tar", [
       "-xzf",
       this.resolve(archive ?? ""),
@@ -67,6 +65,11 @@ export class PackedProject extends TempDir {
       target,
       "--strip-components=1",
     ]);
+    this.write(
+      `node_modules/.bin/${packageName}`,
+      `#!/bin/sh\nexec '${this.cli.join("' '")}' "$@"\n`,
+      0o755,
+    );
     const { dependencies } = JSON.parse(readFileSync(join(target, "package.json"), "utf8")) as {
       dependencies: object;
     };

@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import { request } from "node:http";
+import { request as requestWithTls } from "node:https";
 import { text } from "node:stream/consumers";
 
 /** The source ports, which are below both the NodePort range and the kernel's ephemeral range. */
@@ -21,11 +22,16 @@ const connectSeconds = 10;
  * Each connection uses the next source port. An unanswered attempt to connect to a Service leaves a conntrack entry for two
  * minutes. If the kernel picked that port again, the connection would bypass the Service's current endpoints and fail.
  */
-export async function postXml(url: string, body: string, signal: AbortSignal): Promise<string> {
+export async function postXml(
+  url: string,
+  body: string,
+  signal: AbortSignal,
+  ca?: string,
+): Promise<string> {
   for (;;) {
     portIndex = (portIndex + 1) % portCount;
     try {
-      return await postFromPort(firstPort + portIndex, url, body, signal);
+      return await postFromPort(firstPort + portIndex, url, body, { signal, ca });
     } catch (error) {
       if (!(error instanceof Error && "code" in error && portInUse.includes(error.code))) {
         throw error;
@@ -38,12 +44,13 @@ function postFromPort(
   localPort: number,
   url: string,
   body: string,
-  signal: AbortSignal,
+  connection: { signal: AbortSignal; ca: string | undefined },
 ): Promise<string> {
   const headers = { "content-type": "text/xml" };
-  const options = { method: "POST", headers, agent: false, localPort, signal };
+  const options = { method: "POST", headers, agent: false, localPort, ...connection };
+  const send = url.startsWith("https:") ? requestWithTls : request;
   return new Promise((resolve, reject) => {
-    const call = request(url, { ...options, timeout: connectSeconds * 1000 }, (response) => {
+    const call = send(url, { ...options, timeout: connectSeconds * 1000 }, (response) => {
       resolve(text(response));
     });
     call.on("timeout", () => {

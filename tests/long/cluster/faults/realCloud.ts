@@ -87,8 +87,8 @@ printf '%s\\n' 'Package: tools' 'Version: 1' 'Architecture: all' 'Maintainer: te
 dpkg-deb --build /tmp/tools && dpkg --install /tmp/tools.deb`;
 
 /** Boots a host without OpenNebula's package or oneadmin's key. Root logs in with the sample key. */
-export async function addUnpreparedServer(remains: Cleanup): Promise<KvmHost> {
-  const server = await addServer(remains, 0, createDatastoreDirectory());
+export async function addUnpreparedServer(remains: Cleanup, number = 0): Promise<KvmHost> {
+  const server = await addServer(remains, number, createDatastoreDirectory());
   await server.host.runAsRoot(`${forgetOpenNebula}
     mkdir -p /root/.ssh && echo '${sampleKeys.pkcs1.publicKey}' >/root/.ssh/authorized_keys`);
   return server;

@@ -1,0 +1,81 @@
+import type { OpenNebulaArgs } from "../../../../index";
+import type { OnedAccess } from "../../../image/support/xmlRpc";
+import { findFreeLoadBalancerIp } from "../../../support/cluster/loadBalancer";
+import { waitForLeaderPod } from "../../../support/cluster/replicaSettings";
+import { PackedProject } from "../../../support/engine/packedProject";
+import { execInPod, removeNamespace } from "../../../support/kubernetes/kubectl";
+import type { Cleanup } from "../../../support/mocha/cleanup";
+import { requireInitialized } from "../../../support/mocha/requireInitialized";
+import { readReadmeProgram } from "../../../support/util/manualExamples";
+import { runForOutput } from "../../../support/util/runCommand";
+import { sampleKeys } from "../../../support/util/sampleKeys";
+import type { KvmHost } from "../../cluster/faults/kvmHost";
+import { addUnpreparedServer } from "../../cluster/faults/realCloud";
+import { Guests } from "../hosts/guests";
+
+/** The README's program in a project with the packed package, and two servers without OpenNebula. */
+export class ReadmeCloud {
+  readonly namespace = "one";
+  readonly guests = new Guests((script) => this.run(script));
+  /** oneadmin's access to the API, as of the last update. */
+  access: OnedAccess = { password: "" };
+  private address = "";
+  private readonly fragments: string[] = [];
+
+  private constructor(
+    readonly project: PackedProject,
+    readonly hosts: readonly [KvmHost, KvmHost],
+  ) {}
+
+  static async create(remains: Cleanup): Promise<ReadmeCloud> {
+    const hosts = [
+      await addUnpreparedServer(remains),
+      await addUnpreparedServer(remains, 1),
+    ] as const;
+    for (const { host } of hosts) {
+      for (const other of hosts) host.addHostsEntry(other.host.name, other.host.address);
+    }
+    const cloud = new ReadmeCloud(await PackedProject.create(readReadmeProgram()), hosts);
+    remains.add(() => removeNamespace(cloud.namespace));
+    cloud.project.write("key", sampleKeys.pkcs1.privateKey, 0o600);
+    await cloud.type("pulumi config set registry registry.example.net");
+    await cloud.moveTo("one.example.net");
+    return cloud;
+  }
+
+  /** Selects a new load balancer address, `monitorAddress` and `hostname` for the next update. */
+  async moveTo(hostname: string): Promise<void> {
+    this.address = requireInitialized(await findFreeLoadBalancerIp());
+    for (const { host } of this.hosts) host.addHostsEntry(hostname, this.address);
+    this.set({ hostname });
+  }
+
+  /** Replaces inputs in the program. A string is TypeScript, as in the manual. */
+  set(inputs: Partial<OpenNebulaArgs> | string): void {
+    this.fragments.push(typeof inputs === "string" ? inputs : JSON.stringify(inputs).slice(1, -1));
+    const program = readReadmeProgram(...this.fragments);
+    this.project.write("index.ts", program.replaceAll("192.0.2.50", this.address));
+  }
+
+  /** Runs plain `pulumi up`, and returns its output. */
+  async up(): Promise<string> {
+    const output = await this.project.succeed(["pulumi", "up", "--yes"]);
+    const { oneadminPassword: password = "", caCertificate } = JSON.parse(
+      await this.type("pulumi stack output --json --show-secrets"),
+    ) as Record<string, string>;
+    this.access = { address: this.address, password, caCertificate };
+    return output;
+  }
+
+  /** Runs commands in the project's directory, and returns their standard output. */
+  type(commands: string): Promise<string> {
+    const { path: cwd, env } = this.project;
+    return runForOutput("bash", ["-eo", "pipefail", "-c", commands], { cwd, env, seconds: 900 });
+  }
+
+  /** Runs a script in the leader's oned container. */
+  async run(script: string): Promise<string> {
+    const pod = await waitForLeaderPod(this);
+    return execInPod({ namespace: this.namespace, pod, container: "oned" }, script);
+  }
+}

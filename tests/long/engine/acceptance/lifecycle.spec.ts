@@ -1,0 +1,159 @@
+import { expect } from "chai";
+import { callAsOneadmin } from "../../../image/support/xmlRpc";
+import { lowCpuServices, waitForLeaderPod } from "../../../support/cluster/replicaSettings";
+import { eventually } from "../../../support/image/docker";
+import { startRepository } from "../../../support/image/packageRepository";
+import { compileCommit, releaseWithoutDrain } from "../../../support/image/release";
+import { buildImageOfCommit, getTestImage } from "../../../support/image/testImage";
+import { kubectl, readJsonPath } from "../../../support/kubernetes/kubectl";
+import { Cleanup } from "../../../support/mocha/cleanup";
+import { skipAfterFailure } from "../../../support/mocha/skip";
+import { readManualCommands } from "../../../support/util/manualCommands";
+import { requireRealHosts } from "../../cluster/faults/realCloud";
+import { readField } from "../operations/busyCloud";
+import { ReadmeCloud } from "./cloud";
+import { Tenant } from "./tenant";
+
+// The tests share one cloud and run in order.
+describe("The life of a cloud with a busy tenant", function () {
+  this.timeout(1_800_000);
+  skipAfterFailure(this);
+  const remains = new Cleanup();
+  const tenant = new Tenant(() => cloud.access);
+  let cloud: ReadmeCloud;
+  let request: (port: number) => Promise<string>;
+  let qemu: string;
+
+  const readQemuPid = () => cloud.hosts[0].runAsRoot("pgrep -f '[g]uest=one-0,'");
+  const readPodUid = () => readJsonPath("{.metadata.uid}", "pod", "-n", "one", "one-0");
+
+  /** Asserts that the tenant gets on, and that the first VM has never restarted and reaches OneGate. */
+  async function expectWorkingCloud(): Promise<void> {
+    await tenant.advance();
+    expect(await readQemuPid(), "the first VM's process").to.equal(qemu);
+    expect(await cloud.guests.read(0, "LCM_STATE"), "RUNNING").to.equal("3");
+    const reachesOneGate = async () => (await request(5030)).includes('"ID":"0"');
+    await eventually("the guest reaches OneGate", reachesOneGate, 120, 1000);
+  }
+
+  /** Updates the cloud, and asserts that none of the tenant's operations fails. */
+  async function expectHarmlessUpdate(): Promise<void> {
+    tenant.errors.clear();
+    await cloud.up();
+    await expectWorkingCloud();
+    expect([...tenant.errors]).to.deep.equal([]);
+  }
+
+  before(async function () {
+    await requireRealHosts(this);
+    cloud = await ReadmeCloud.create(remains);
+  });
+
+  after(() => {
+    tenant.abort();
+    return remains.run();
+  });
+
+  it("begins with the previous release, which provisions two hosts", async () => {
+    const storeKey = readManualCommands("hosts/add-hosts.md", "Add a host");
+    await cloud.type(storeKey.replace("~/.ssh/id_ed25519", "key"));
+    await cloud.project.install(await compileCommit(releaseWithoutDrain));
+    const { url, keyUrl, version } = await startRepository();
+    cloud.set({
+      version,
+      image: { reference: (await buildImageOfCommit(releaseWithoutDrain)).reference },
+      hypervisors: cloud.hosts.map((host) => host.toHypervisorArgs()),
+      storage: { datastores: { accessMode: "ReadWriteMany" } },
+      // Only requests: three replicas must fit on the test bed's node.
+      services: lowCpuServices,
+    });
+    cloud.set(`backup: { include: ["datastores"], password: config.getSecret("backup.password") },
+      enrolment: {
+        login: { privateKey: config.requireSecret("enrolment.login.privateKey") },
+        packageRepository: "${url}",
+        packageKey: "${keyUrl}",
+      }`);
+    await cloud.up();
+    const [host] = cloud.hosts;
+    await cloud.guests.prepare(host);
+    request = await cloud.guests.attachClient(host, await cloud.guests.start(host));
+    qemu = await readQemuPid();
+    await cloud.run(`oneuser create tenant ${Tenant.password}
+      onetemplate create <<<'NAME=guest CPU=0.05 MEMORY=32 DISK=[IMAGE_ID=0] NIC=[NETWORK_ID=0]'
+      oneacl create '@1 TEMPLATE+IMAGE+NET/* USE' && oneacl create '@1 VM/@1 ADMIN'`);
+    tenant.start();
+    await expectWorkingCloud();
+  });
+
+  // The previous release's pod doesn't drain, so an operation may fail.
+  it("updates to this release", async () => {
+    await cloud.project.install();
+    cloud.set({ image: { reference: (await getTestImage()).reference } });
+    await cloud.up();
+    await expectWorkingCloud();
+    const print = readManualCommands("hosts/add-hosts.md", "Add a host without root SSH access");
+    await cloud.hosts[1].runAsRoot(await cloud.type(print));
+  });
+
+  it("rejects a wrong setting before the pod stops", async () => {
+    const uid = await readPodUid();
+    cloud.set({
+      settings: [
+        { file: "/etc/one/oned.conf", path: "AUTH_MAD/EXECUTABLE", value: "one_auth_mod" },
+      ],
+    });
+    const { code, output } = await cloud.project.run(["pulumi", "up", "--yes", "--skip-preview"]);
+    expect(code, output).not.to.equal(0);
+    expect(output).to.contain("settings[0]");
+    expect(await readPodUid()).to.equal(uid);
+    cloud.set({ settings: [] });
+  });
+
+  it("changes `hostname`, `monitorAddress` and `tproxy`", async () => {
+    await cloud.moveTo("cloud.example.net");
+    const entry = { servicePort: 8080, remoteAddr: "cloud.example.net", remotePort: 5030 };
+    cloud.set({ tproxy: { enabled: true, entries: [entry] } });
+    await expectHarmlessUpdate();
+    expect(await request(8080)).to.contain('"ID":"0"');
+  });
+
+  it("grows to three replicas with TLS, and has no drift", async () => {
+    cloud.set({ replicas: 3, tls: { selfSigned: {} } });
+    await expectHarmlessUpdate();
+    const status = await cloud.type("npx opennebula-kubernetes status --json");
+    expect(JSON.parse(status)).to.deep.include({ differences: [] });
+  });
+
+  it("loses the leader", async () => {
+    const leader = await waitForLeaderPod(cloud);
+    await cloud.run("(sleep 0.3; pkill -KILL -x oned) &>/dev/null &");
+    await waitForLeaderPod(cloud, leader);
+    await expectWorkingCloud();
+  });
+
+  it("restores a backup, with every VM that the tenant was given", async () => {
+    await tenant.stop();
+    const report = await cloud.type(
+      readManualCommands("backup/front-end.md", "Run an on-demand backup"),
+    );
+    const [, snapshot = ""] = /backup (\w+) from/.exec(report) ?? [];
+    await kubectl(
+      ["-n", "one", "wait", "--for=condition=Complete", "--timeout=300s", "job/images-now"],
+      { seconds: 310 },
+    );
+    await cloud.run("onetemplate delete guest && oneuser delete tenant");
+    await cloud.type(readManualCommands("backup/front-end.md", "Restore a backup"));
+    cloud.set({ restore: { snapshot, force: true } });
+    await cloud.up();
+    for (const vm of tenant.vms) {
+      expect(readField(await callAsOneadmin(cloud.access, "vm.info", vm), "UNAME")).to.equal(
+        "tenant",
+      );
+    }
+    tenant.start();
+    await expectWorkingCloud();
+    await tenant.stop();
+    expect(new Set(tenant.vms).size, "distinct VM IDs").to.equal(tenant.vms.length);
+    await cloud.type("npx opennebula-kubernetes check >&2");
+  });
+});
