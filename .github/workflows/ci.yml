@@ -36,6 +36,8 @@ jobs:
           go-version: stable
           cache: false
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+      - name: Let slapd read a configuration in /tmp, which Ubuntu's AppArmor profile denies
+        run: sudo mkdir -p /etc/apparmor.d/local && echo '/tmp/** rwk,' | sudo tee /etc/apparmor.d/local/usr.sbin.slapd
       - name: Install test tools
         run: .ci/tools >> "$GITHUB_PATH"
       - run: npm ci

@@ -1,4 +1,4 @@
-# Runs the slow tests and rare cases in tests/long every night, and before each release.
+# Runs the slow tests and rare cases in tests/long every night. A release runs only the shards that block it.
 name: Long tests
 
 on:
@@ -6,17 +6,23 @@ on:
     - cron: "17 1 * * *"
   workflow_dispatch:
   workflow_call:
+    inputs:
+      release:
+        type: boolean
+        required: true
 
 permissions:
   contents: read
 
 concurrency:
   # The nightly run must not cancel that of a release.
-  group: long-${{ github.event_name }}-${{ github.ref }}
+  group: long-${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: true
 
 env:
   OPENNEBULA_TEST_REPORTS: reports
+  # Each run injects other faults.
+  OPENNEBULA_TEST_SEED: ${{ github.run_number }}00
   OPENNEBULA_TEST_REPOSITORY: https://downloads.opennebula.io/repo
   OPENNEBULA_TEST_VERSION: 7.4.0
   OPENNEBULA_TEST_FORMER_VERSION: 7.2.0
@@ -34,8 +40,10 @@ jobs:
           persist-credentials: false
       # Shards that use a cluster run on the oldest supported Kubernetes and on the newest tested one.
       - id: list
+        env:
+          RELEASE: ${{ inputs.release }}
         run: |
-          jq --raw-output '[to_entries[] | {shard: .key, kubernetes:
+          jq --raw-output '[to_entries[] | select(env.RELEASE != "true" or .value.blocksRelease) | {shard: .key, kubernetes:
             (if .value.specs[0] | test("^(cluster|engine)/") then "1.29", "1.37" else "1.37" end)}] | "shards=\(tojson)"' \
             tests/long/shards.json >> "$GITHUB_OUTPUT"
 
@@ -77,6 +85,7 @@ jobs:
 
   debian-13:
     name: KVM hosts with Debian 13
+    if: ${{ !inputs.release }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     env:
@@ -96,6 +105,7 @@ jobs:
 
   kubernetes:
     name: Cluster and engine, Kubernetes ${{ matrix.kubernetes }}, Node ${{ matrix.node }}
+    if: ${{ !inputs.release }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     strategy:

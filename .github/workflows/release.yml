@@ -1,49 +1,76 @@
-# Collects changesets in a release pull request. Merging it publishes the images and then the npm package, with provenance.
+# A push only collects changesets in a release pull request. A manual run publishes the images and then the npm package.
 # Later jobs attach the plugin executables, the language SDKs and the image's SBOM to the GitHub release.
 name: Release
 
 on:
   push:
     branches: [main]
+  workflow_dispatch:
+    inputs:
+      version:
+        description: The version to publish, as in package.json on main
+        required: true
 
 permissions:
   contents: read
 
 # Releases run one at a time, and a running release is never canceled.
-concurrency: release
+concurrency: release-${{ github.event_name }}
 
 env:
   OPENNEBULA_VERSIONS: 7.0.0 7.2.0 7.4.0
 
 jobs:
+  changesets:
+    name: Update the release pull request
+    if: github.event_name == 'push'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: write
+      pull-requests: write
+    steps:
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+      - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
+        with:
+          node-version: 24
+      - run: npm ci
+      - uses: changesets/action@8488615a623b1b9c987934bb89eae8af6a946ac1 # v2.1.1
+        with:
+          version-script: npm run release:version
+          pr-title: Release
+          commit-message: Release
+
   version:
     name: Check the version
+    if: github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     timeout-minutes: 5
-    outputs:
-      due: ${{ steps.due.outputs.due }}
     steps:
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
-      - id: due
-        name: Check whether this push publishes a version
+      - env:
+          VERSION: ${{ inputs.version }}
         run: |
-          changesets=$(find .changeset -name '*.md' ! -name README.md)
-          published=$(npm view "$(jq -r '.name + "@" + .version' package.json)" version 2>/dev/null || true)
-          if [[ -z $changesets$published ]]; then echo "due=true"; else echo "due=false"; fi >> "$GITHUB_OUTPUT"
+          fail() { echo "::error::$1" && exit 1; }
+          [[ $GITHUB_REF == refs/heads/main ]] || fail "Run this workflow on main."
+          [[ $VERSION == "$(jq -r .version package.json)" ]] || fail "The version differs from package.json. Enter that version."
+          [[ -z $(find .changeset -name '*.md' ! -name README.md) ]] || fail "Changesets are pending. Merge the Release pull request first."
+          versions=$(npm view "$(jq -r .name package.json)" versions --json)
+          [[ $versions != *"\"$VERSION\""* ]] || fail "Version $VERSION is already published. Add a changeset."
 
   long:
     name: Long tests
     needs: version
-    if: needs.version.outputs.due == 'true'
     uses: ./.github/workflows/long.yml
+    with:
+      release: true
 
   # Builds on native runners, because the build starts OpenNebula to verify the image.
   build:
     name: Build images on ${{ matrix.runner }}
-    needs: [version, long]
-    if: needs.version.outputs.due == 'true'
+    needs: long
     strategy:
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
@@ -93,15 +120,12 @@ jobs:
           path: components/image/published.json
 
   npm:
-    name: Version or publish
-    needs: [version, images]
-    # A push that publishes nothing only updates the release pull request.
-    if: ${{ !cancelled() && (needs.version.outputs.due == 'false' || needs.images.result == 'success') }}
+    name: Publish the npm package
+    needs: images
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
       contents: write
-      pull-requests: write
       # For trusted publishing and provenance.
       id-token: write
     outputs:
@@ -121,7 +145,6 @@ jobs:
       - run: npm test unit component static
       - run: npm run test:long component -- -g "the tag of a release"
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
-        if: needs.version.outputs.due == 'true'
         with:
           name: images
           path: components/image
@@ -129,10 +152,7 @@ jobs:
         # Requires v2 of the action: v1 can't detect what changesets 3 has published.
         uses: changesets/action@8488615a623b1b9c987934bb89eae8af6a946ac1 # v2.1.1
         with:
-          version-script: npm run release:version
           publish-script: npm run release:publish
-          pr-title: Release
-          commit-message: Release
           # The action can't parse Keep a Changelog headings, and would use the whole changelog as release notes.
           create-github-releases: false
           # A later step creates the tags, which also contain the compiled package.

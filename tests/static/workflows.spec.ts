@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
 import { k3sChannel } from "../../cli/commands/quickstart/host/k3s";
+import { shards } from "../runner/shards";
 import { projectRoot, listWorkflows } from "../support/projectFiles";
 
 interface Job {
@@ -13,7 +14,7 @@ interface Job {
 }
 
 interface Workflow {
-  readonly jobs: Readonly<Record<"npm" | "images" | "long" | "build", Job>>;
+  readonly jobs: Readonly<Record<"changesets" | "npm" | "long", Job> & Record<string, Job>>;
 }
 
 function read(path: string): string {
@@ -58,11 +59,25 @@ describe("the image audit", () => {
 describe("the release workflow", () => {
   const { jobs } = load(read(".github/workflows/release.yml")) as Workflow;
 
-  it("publishes nothing before the long tests have passed", () => {
-    expect(jobs.long.uses).to.equal("./.github/workflows/long.yml");
-    expect(jobs.build.needs).to.include("long");
-    expect(jobs.images.needs).to.equal("build");
-    expect(jobs.npm.if).to.contain("needs.images.result == 'success'");
+  const listNeeds = (name: string): string[] =>
+    [jobs[name]?.needs ?? []].flat().flatMap((need) => [need, ...listNeeds(need)]);
+
+  it("publishes only in a manual run, after the long tests have passed", () => {
+    const { changesets, version, long, ...publishing } = jobs;
+    expect(JSON.stringify(changesets)).not.to.match(/publish|id-token|packages/);
+    expect(version?.if).to.equal("github.event_name == 'workflow_dispatch'");
+    expect(long.uses).to.equal("./.github/workflows/long.yml");
+    for (const [name, job] of Object.entries(publishing)) {
+      expect(listNeeds(name), name).to.include.members(["version", "long"]);
+      expect(job.if ?? "", name).not.to.match(/always|cancelled|failure/);
+    }
+  });
+
+  it("waits for the shards that contributing/releasing.md names", () => {
+    const [, list = ""] =
+      /waits for the shards (.*?)\. /.exec(read("contributing/releasing.md")) ?? [];
+    const blocking = Object.keys(shards).filter((name) => shards[name]?.blocksRelease);
+    expect(list.match(/(?<=`)[\w-]+(?=`)/g)).to.have.members(blocking);
   });
 
   it("moves the major version tag that docs/guides/pull-requests.md uses", () => {

@@ -22,6 +22,14 @@ runs:
     - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
     # Without a command, the action only installs the CLI.
     - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
+      with:
+        pulumi-version: 3.277.0
+    - name: Install kind
+      shell: bash
+      run: GOBIN=$RUNNER_TEMP/kind go install sigs.k8s.io/kind@v0.33.0 && echo "$RUNNER_TEMP/kind" >> "$GITHUB_PATH"
+    - name: Let slapd read a configuration in /tmp, which Ubuntu's AppArmor profile denies
+      shell: bash
+      run: sudo mkdir -p /etc/apparmor.d/local && echo '/tmp/** rwk,' | sudo tee /etc/apparmor.d/local/usr.sbin.slapd
     - shell: bash
       env:
         ARGUMENTS: ${{ inputs.arguments }}

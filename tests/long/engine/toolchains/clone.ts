@@ -43,6 +43,10 @@ export async function createShell(cwd: string): Promise<(commands: string) => Pr
   const env = {
     ...process.env,
     ...buildEngineEnv(cwd),
+    // A workstation without providers on PATH must download them into the empty home.
+    PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: String(
+      findInstalledCommand("pulumi-resource-kubernetes") !== undefined,
+    ),
     PATH: prependNewestNode(),
     PULUMI_HOME: createPulumiHome(await getClone()),
   };
