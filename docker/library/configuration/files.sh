@@ -15,6 +15,8 @@ write_configuration() {
   mkdir -p "$COPY/etc/one" "$COPY/var/lib/one/remotes/etc"
   cp -a "$PRISTINE/etc/." "$COPY/etc/one/"
   cp -a "$PRISTINE/remotes/etc/." "$COPY/var/lib/one/remotes/etc/"
+  # At the packaged CPU priority, the drivers miss oned's start deadline on a busy node.
+  [[ ! -e $COPY/etc/one/defaultrc ]] || sed -i 's/^PRIORITY=19$/PRIORITY=0/' "$COPY/etc/one/defaultrc"
   copy_own_files configFiles "$OWN_CONFIG_FILES" "$COPY/etc/one"
   copy_own_files remotes "$OWN_REMOTES" "$COPY/var/lib/one/remotes" -path "$OWN_REMOTES/etc/*"
   {
