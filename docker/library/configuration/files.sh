@@ -2,7 +2,7 @@
 # Writes /etc/one and the remotes directory: the packaged files, then the user's files, then the settings.
 
 load configuration/onecfg configuration/settings configuration/remotes configuration/patches federation/settings \
-  login/drivers simulation/drivers
+  edge/capacity login/drivers simulation/drivers
 
 readonly COPY=$TMPDIR/copy ORIGINAL=$TMPDIR/original OWN_CONFIG_FILES=/etc/opennebula/config-files
 # All lines for onecfg, and the user's part of them.
@@ -34,6 +34,7 @@ write_configuration() {
   [[ ! -s $USER_LINES ]] || cp -a "$COPY" "$ORIGINAL"
   patch "$LINES_FILE" "$COPY" || report_refusal "$own"
   [[ ! -s $USER_LINES ]] || verify_files "$own"
+  reserve_connections "$COPY/etc/one/oned.conf"
   ! is_simulated || simulate_hypervisors "$COPY"
   write_monitor_keys "$COPY/etc/one/monitor"
   fill "$COPY/etc/one" /etc/one

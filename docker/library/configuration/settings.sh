@@ -67,8 +67,6 @@ pod_settings() {
   role_settings
   sunstone_settings
   listen_addresses
-  # The gates pass on fewer requests than this, and the rest is for probes, drivers, replication and commands in the pod.
-  setting "$ONED_CONF" MAX_CONN text 400
   setting "$ONED_CONF" MAX_CONN_BACKLOG text 400
   # The packaged address is for IPv6. Without IPv6, onemonitord would end, and oned with it.
   has_ipv6 || setting "$MONITORD_CONF" NETWORK/ADDRESS quoted 0.0.0.0
