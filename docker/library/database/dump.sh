@@ -24,7 +24,7 @@ known_instead() {
   [[ $set == utf8* || $set == latin* ]] || set=utf8mb4
   case $1 in
   *_bin | *_cs | *_as_ci) echo "${set}_bin" ;;
-  # general_ci treats all emoji as equal, so names that were unique would collide.
+  # general_ci treats "ß" as "s", and all emoji as equal, so names that were unique would collide.
   utf8*_ai_ci) echo "${set}_unicode_520_ci" ;;
   *) echo "${set}_general_ci" ;;
   esac

@@ -23,6 +23,12 @@ has_oneadmin() {
   ((found > 0))
 }
 
+# run_onedb ARGUMENT...: onedb connects with the database's character set, but older mysql2 gems don't know the name utf8mb3
+run_onedb() {
+  if uses_mysql && [[ $(ask "$DB_NAME" <<<"SELECT @@character_set_database" 2>/dev/null) == utf8mb3 ]]; then set -- "$@" --encoding utf8mb4; fi
+  onedb "$@"
+}
+
 # schema [OPTION...]: current, empty, old, newer or unknown, of oned's database or of the database in onedb's options;
 # the output of onedb is in $TMPDIR/onedb.log
 schema() {
@@ -31,7 +37,7 @@ schema() {
     echo current
     return
   fi
-  onedb version -v "$@" >"$TMPDIR/onedb.log" 2>&1 </dev/null || code=$?
+  run_onedb version -v "$@" >"$TMPDIR/onedb.log" 2>&1 </dev/null || code=$?
   case $code in
   0) echo current ;;
   # onedb also says so if a question fails, such as at a server that stops.

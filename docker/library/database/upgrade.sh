@@ -46,11 +46,11 @@ abandon() {
 # migrate OPTION...: upgrades and checks the database that onedb's options name
 migrate() {
   local code=0
-  onedb upgrade -v --no-backup "$@" </dev/null 2>&1 | tee "$TMPDIR/upgrade.log" >&2 || code=$?
+  run_onedb upgrade -v --no-backup "$@" </dev/null 2>&1 | tee "$TMPDIR/upgrade.log" >&2 || code=$?
   ((code == 0)) || abandon "onedb upgrade: $(onedb_cause "$TMPDIR/upgrade.log" "$code")"
   [[ $(schema "$@") == current ]] || abandon "onedb upgrade succeeded, but onedb version reports: $(cause "$TMPDIR/onedb.log")"
   # By default, fsck would make a dump of the copy.
-  onedb fsck --force --backup /dev/null "$@" </dev/null 2>&1 | tee "$TMPDIR/upgrade.log" >&2 || code=$?
+  run_onedb fsck --force --backup /dev/null "$@" </dev/null 2>&1 | tee "$TMPDIR/upgrade.log" >&2 || code=$?
   case $code in
   0) ;;
   1) say "onedb fsck repaired the errors listed above in the upgraded database" ;;
