@@ -5,6 +5,7 @@ import { pushTestImage } from "../../../support/image/testImage";
 import {
   applyManifests,
   execInPod,
+  kubectl,
   readJsonPath,
   removeNamespace,
   startPod,
@@ -22,18 +23,25 @@ import { password } from "./sourceServer";
 
 const namespace = "migration-release";
 const pod = "cloud-opennebula-0";
+// In latin1, the second byte of "Á" is an unassigned character.
+const group = "Ángel-東京";
+const listGroups = "onegroup list -x";
 
 function toEnv(variables: Readonly<Record<string, string>>) {
   return Object.entries(variables).map(([name, value]) => ({ name, value }));
 }
 
+/** Builds a StatefulSet with the probes, the `fsGroup` and the single volume of the chart. */
 function buildStatefulSet(image: string, database: string): object {
   const labels = { "app.kubernetes.io/instance": "cloud" };
+  const probe = { exec: { command: ["bash", "-c", "oneuser show 0"] }, failureThreshold: 3 };
   const container = {
     name: "opennebula",
     image,
     command: ["bash", "/srv/chart"],
     env: toEnv({ DB_HOST: database, DB_PASSWORD: "of-the-database", ONEADMIN_PASSWORD: password }),
+    livenessProbe: { ...probe, initialDelaySeconds: 120, periodSeconds: 30, timeoutSeconds: 10 },
+    readinessProbe: { ...probe, initialDelaySeconds: 60, periodSeconds: 10, timeoutSeconds: 5 },
     volumeMounts: [{ name: "data", mountPath: "/var/lib/one" }],
   };
   const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
@@ -45,7 +53,11 @@ function buildStatefulSet(image: string, database: string): object {
       selector: { matchLabels: labels },
       template: {
         metadata: { labels },
-        spec: { containers: [container], terminationGracePeriodSeconds: 5 },
+        spec: {
+          containers: [container],
+          securityContext: { fsGroup: 9869 },
+          terminationGracePeriodSeconds: 5,
+        },
       },
       volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
     },
@@ -90,6 +102,10 @@ describe("Migrating a release of the Helm chart", function () {
         { name: "mariadb", image: reference, command: ["sh", "-c", script], env, readinessProbe },
       ],
     });
+    await execInPod(
+      { namespace, pod: "mariadb", container: "mariadb" },
+      "mariadb -uoneadmin -pof-the-database opennebula -e 'ALTER DATABASE CHARACTER SET latin1'",
+    );
     await applyManifests([
       buildStatefulSet(await pushTestImage(await buildSourceImage()), await readAddress("mariadb")),
     ]);
@@ -113,14 +129,37 @@ describe("Migrating a release of the Helm chart", function () {
     await run("onevm create --name diskless --cpu 0.1 --memory 64 --hold && onevm deploy 0 0");
     await eventually("the VM runs", prints("onevm list --no-header -l STAT", "runn"), 120);
     qemu = await readQemuPid();
+    await run(`LANG=C.UTF-8 onegroup create ${group}`);
+    // `fsGroup` changes the modes of the volume's files for each new pod.
+    await kubectl(["delete", "pod", "-n", namespace, pod]);
+    await eventually(
+      "the new pod responds",
+      prints("onevm list >/dev/null && stat -c %a ~/.ssh/id_rsa", "660"),
+      180,
+      1000,
+    );
     migration = await Migration.create(remains, "migration-chart");
     migration.project.setInput("database", { bundled: { reference } });
   });
 
   after(() => remains.run());
 
-  it("moves it with three commands, and scales it to zero", async () => {
-    await migration.succeed("inspect", `helm://${namespace}/cloud`);
+  it("blocks on what stays in the release, and keeps the user's remedy when it is accepted", async () => {
+    const [source, finding] = [`helm://${namespace}/cloud`, "file:/var/lib/one/.aws"];
+    await run("mkdir ~/.aws && echo '[default]' >~/.aws/config");
+    const { code, output } = await migration.migrate(["inspect", source]);
+    expect([code, output.match(/(?<=--accept )\S+(?=: )/g)], output).to.deep.equal([1, [finding]]);
+    await migration.project.configure({
+      "remotes[1].path": "hooks/aws",
+      "remotes[1].secret": "true",
+    });
+    await migration.project.configureSecret("remotes[1].content", "of-the-user");
+    await run("echo '# of-the-source' >>~/remotes/hooks/notify");
+    const report = await migration.succeed("inspect", source, "--accept", finding);
+    expect(report.match(/input:\S+(?=: )/g), report).to.deep.equal(["input:remotes[hooks/aws]"]);
+  });
+
+  it("moves it with its latin1 database, and scales it to zero", async () => {
     expect(await migration.succeed("rehearse")).to.contain(
       "1 VM, 1 network and 2 users are unchanged",
     );
@@ -132,8 +171,14 @@ describe("Migrating a release of the Helm chart", function () {
     expect(
       await readJsonPath("{.spec.replicas}", "-n", namespace, "statefulset", "cloud-opennebula"),
     ).to.equal("0");
-    expect(await migration.run("cat ~/config")).to.contain("VM_RESTRICTED_ATTR=OF_THE_SOURCE");
-    await migration.run("onegroup create hooked");
+    expect(await migration.run("cat ~/config"))
+      .to.contain("VM_RESTRICTED_ATTR=OF_THE_SOURCE")
+      .and.to.contain("COMPARE_BINARY=yes");
+    expect(await migration.run(listGroups)).to.contain(group);
+    expect(await migration.run("cat ~/remotes/hooks/{aws,notify}"))
+      .to.contain("of-the-user")
+      .and.to.contain("of-the-source");
+    await migration.run("onegroup create hooked-é");
     await eventually("the hook has run", async () =>
       (await migration.run("onehook log --hook-id 0")).includes("SUCCESS"),
     );
@@ -143,6 +188,10 @@ describe("Migrating a release of the Helm chart", function () {
 
   it("goes back with the changes", async () => {
     await migration.succeed("back", "--yes");
+    expect(await run(listGroups))
+      .to.contain(group)
+      .and.to.contain("hooked-é");
+    await run(`ssh ${host.host.address} true`);
     expect((await run("onevm list --no-header -l STAT")).split(/\s+/)).to.deep.equal([
       "runn",
       "runn",
