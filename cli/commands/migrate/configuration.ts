@@ -9,7 +9,8 @@ import {
 } from "../../../components/configuration";
 import { fileRoots } from "../../../components/remotes";
 import { tryOrUndefined } from "../../lib/util/errors";
-import { getArray, getObjects, type JsonObject } from "../../lib/util/json";
+import { getArray, getObjects, type Json, type JsonObject } from "../../lib/util/json";
+import { formatSizeLimit, limits } from "../../lib/util/limits";
 import {
   compareOnedConf,
   compareYaml,
@@ -34,7 +35,11 @@ const networkConfPath = "/var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf";
 
 /** Keys that other parts of the plan carry over, and report. */
 const plannedKeys =
-  /^(DB|FEDERATION|RAFT_\w+_HOOK|DATASTORE_LOCATION|ONEGATE_ENDPOINT|:tproxy)(\/|$)/;
+  /^(DB$|DB\/(BACKEND|SERVER|PORT|USER|PASSWD|DB_NAME|ENCODING)|FEDERATION|RAFT_\w+_HOOK|DATASTORE_LOCATION|ONEGATE_ENDPOINT|:tproxy)(\/|$)/;
+/** oned's built-in values, which the usual MySQL block repeats. */
+const databaseDefaults = /^DB\/(CONNECTIONS=25|COMPARE_BINARY=no|TIMEOUT=)$/i;
+/** Space in the stack's configuration for `restore`, the migration's record and the user's inputs. */
+const reservedBytes = 8 * 1024;
 const secretWords = /passw|secret|token|credential|private.key|api.?key|:\/\/[^\s/:]*:[^\s/]*@/i;
 /** Paths whose files are secret whatever they contain. */
 const secretPaths = /^(auth|hooks)\/|\.(key|pem)$/;
@@ -43,7 +48,7 @@ const dropped = "If you accept, the new front-end has the packaged one.";
 /** Plans the source's configuration for a front-end that may have a newer version. */
 export class ConfigurationPlan {
   readonly settings: JsonObject[] = [];
-  readonly files: CarriedFile[] = [];
+  private readonly files: (CarriedFile & { readonly source: SourceFile })[] = [];
 
   constructor(
     private readonly report: Report,
@@ -65,6 +70,46 @@ export class ConfigurationPlan {
     }
   }
 
+  /** Reports and returns the files to carry over. Secret ones must fit into the stack's configuration, beside `inputs`. */
+  fitFiles(inputs: JsonObject): CarriedFile[] {
+    let free = limits.settings - reservedBytes - measureConfig(inputs);
+    const secrets = this.files
+      .filter(({ secret }) => secret)
+      .sort((a, b) => a.bytes.length - b.bytes.length);
+    const oversized = new Set<SourceFile>();
+    for (const { source, path, bytes } of secrets) {
+      free -= measureConfig({ path, content: bytes.toString(), secret: true, executable: true });
+      if (free < 0) oversized.add(source);
+    }
+    return this.files.flatMap(({ source, ...file }) => {
+      const name = `file:${source.path}`;
+      // The finding "prometheus" covers these files, which the pod doesn't read.
+      if (!/^(prometheus|alertmanager)\//.test(file.path)) {
+        this.report.addReference(name, source.references, "edit the file");
+      }
+      if (oversized.has(source)) return this.reportOversized(source, file);
+      const text = `${source.isAdded ? "added" : "replaced"} by \`${file.input}\`${file.secret ? ", as a secret" : ""}.`;
+      this.report.add("carried", name, text);
+      return [file];
+    });
+  }
+
+  private reportOversized({ path }: SourceFile, file: CarriedFile): CarriedFile[] {
+    const cause = `may be secret, but doesn't fit into the ${formatSizeLimit(limits.settings)} of a stack's configuration.`;
+    if (!file.path.includes("/")) {
+      this.report.add(
+        "blocking",
+        `file:${path}`,
+        `${cause} Add it to \`${file.input}\` with \`existingSecret\`, and accept.`,
+      );
+      return [];
+    }
+    const text = `${cause} Move any credentials into a small file. Then accept, which writes this file to migrated/ unencrypted.`;
+    return this.report.add("blocking", `plaintext:${path}`, text)
+      ? [{ ...file, secret: false }]
+      : [];
+  }
+
   private addFile(file: SourceFile): void {
     const { path, bytes } = file;
     const block = (text: string) => this.report.add("blocking", `file:${path}`, text);
@@ -81,13 +126,14 @@ export class ConfigurationPlan {
           `was changed, and can't be compared with the packaged file. Repeat your changes in \`settings\` or \`remotes\`, and accept.`,
         );
       }
-      for (const difference of differences ?? []) this.addSetting(path, difference);
+      for (const difference of differences ?? []) this.addSetting(file, difference);
     } else {
       this.carryFile(file, bytes);
     }
   }
 
-  private carryFile({ path: absolute, executable, isAdded }: SourceFile, bytes: Buffer): void {
+  private carryFile(source: SourceFile, bytes: Buffer): void {
+    const { path: absolute, executable } = source;
     const input = absolute.startsWith(`${fileRoots.remotes}/`) ? "remotes" : "configFiles";
     const path = absolute.slice(fileRoots[input].length + 1);
     const isText = isUtf8(bytes) && !bytes.includes(0);
@@ -113,18 +159,14 @@ export class ConfigurationPlan {
         `is binary, and may be secret. Add it to \`${input}\` with \`existingSecret\`, and accept.`,
       );
     } else {
-      this.files.push({ input, path, bytes, executable, secret });
-      this.report.add(
-        "carried",
-        `file:${absolute}`,
-        `${isAdded ? "added" : "replaced"} by \`${input}\`${secret ? ", as a secret" : ""}.`,
-      );
+      this.files.push({ input, path, bytes, executable, secret, source });
     }
   }
 
-  private addSetting(file: string, difference: Difference): void {
+  private addSetting({ path: file, references }: SourceFile, difference: Difference): void {
     const { path, action, value } = difference;
     if (plannedKeys.test(path)) return;
+    if (file === onedConfPath && databaseDefaults.test(`${path}=${value ?? ""}`)) return;
     const name = `setting:${file}:${path}`;
     const violation =
       onecfgKeyRule(getSyntax(file) === "oned")(path) ?? getValueRule(file)(value ?? "");
@@ -150,15 +192,29 @@ export class ConfigurationPlan {
       const secret =
         value !== undefined && !path.endsWith("_ATTR") && secretWords.test(`${path} ${value}`);
       this.settings.push({ file, ...difference, ...(secret && { secret }) });
+      const used = references.filter((each) => action !== "rm" && mentions(value ?? "", each));
+      this.report.addReference(name, used, "change the key");
       const verb = { set: "set", ins: "added", rm: "removed" }[action];
       this.report.add("carried", name, `${verb} by \`settings\`${secret ? ", as a secret" : ""}.`);
     }
   }
 }
 
-// The pod allows 400 connections, and its gates rely on that.
+// The pod's own defaults are at least as high.
 function isBelowGates({ path, value }: Difference): boolean {
-  return /^MAX_CONN(_BACKLOG)?$/.test(path) && !(Number(value) > 400);
+  return /^MAX_CONN(_BACKLOG)?$/.test(path) && !(Number(value) > (path === "MAX_CONN" ? 100 : 400));
+}
+
+function mentions(value: string, name: string): boolean {
+  return value
+    .toLowerCase()
+    .split(name.includes(":") ? /[^\w:]+/ : /[^\w.-]+/)
+    .includes(name);
+}
+
+// Pulumi passes each input as JSON text within JSON.
+function measureConfig(value: Json): number {
+  return Buffer.byteLength(JSON.stringify(JSON.stringify(value)));
 }
 
 function listDifferences({ path, original }: SourceFile, text: string): Difference[] | undefined {
@@ -193,6 +249,11 @@ export function planProxy(inventory: Inventory, report: Report): JsonObject | un
         ...(networks.length > 0 && { networks }),
       };
     });
+  const { references = [] } = inventory.files.find(({ path }) => path === networkConfPath) ?? {};
+  const used = references.filter((name) =>
+    entries.some(({ remoteAddr }) => mentions(JSON.stringify(remoteAddr), name)),
+  );
+  report.addReference("tproxy", used, "change its :remote_addr");
   const onegate = entries.length < all.length;
   report.add(
     "carried",

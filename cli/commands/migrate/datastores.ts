@@ -2,7 +2,7 @@ import { posix } from "node:path";
 import { shell } from "../../../components/util";
 import { formatMebibytes } from "../../lib/util/format";
 import type { JsonObject } from "../../lib/util/json";
-import type { SourceDatastore } from "./inventory";
+import type { Inventory, SourceDatastore } from "./inventory";
 import type { Report } from "./report";
 
 /** A datastore whose directory the hosts share, so that the pod mounts it instead of copying it. */
@@ -25,10 +25,12 @@ export interface DatastorePlan {
 const networkFileSystems = /^(nfs|ceph|cifs|smb|fuse|gfs|ocfs|lustre|beegfs|gpfs|virtiofs|9p)/;
 /** Transfer drivers with which the hosts open the front-end's own files. */
 const sharedDrivers = /^(shared|qcow2|fs_lvm)$/;
+/** Transfer drivers with which they never do. */
+const copyingDrivers = /^(local|ssh|fs_lvm_ssh|lvm|ceph|dev|iscsi_libvirt|dummy|-|)$/;
 
 /** Decides for each datastore whether it is copied, mounted or left alone. `claims` has the user's PVCs by datastore ID. */
 export function planDatastores(
-  datastores: readonly SourceDatastore[],
+  { datastores, isPod }: Inventory,
   claims: Readonly<Record<string, string>>,
   report: Report,
 ): DatastorePlan {
@@ -36,9 +38,12 @@ export function planDatastores(
   for (const datastore of datastores) {
     const { id, name, path, mount } = datastore;
     const subject = `datastore:${id}`;
-    const [claim, nfs] = [claims[id], findExport(datastore)];
+    // That volume is deleted with the source, even if it is network storage.
+    const isPrivate =
+      (isPod || isOnHomeVolume(datastore)) && copyingDrivers.test(datastore.tmDriver);
+    const [claim, nfs] = [claims[id], isPrivate ? undefined : findExport(datastore)];
     const isShared =
-      networkFileSystems.test(mount.type) ||
+      (networkFileSystems.test(mount.type) && !isPrivate) ||
       (sharedDrivers.test(datastore.tmDriver) && !datastore.hasBridges);
     if (datastore.isDangling) {
       report.add(
@@ -76,7 +81,29 @@ export function planDatastores(
       }
     }
   }
+  for (const datastore of datastores.filter(({ id }) =>
+    plan.shared.some((each) => each.id === id),
+  )) {
+    reportSourceStorage(datastore, isPod, report);
+  }
   return plan;
+}
+
+function isOnHomeVolume({ mount }: SourceDatastore): boolean {
+  return ["/", "/var", "/var/lib", "/var/lib/one"].includes(mount.target);
+}
+
+/** Reports a datastore that the pod mounts, if its storage would be deleted with the source. */
+function reportSourceStorage(datastore: SourceDatastore, isPod: boolean, report: Report): void {
+  const { id, name, path = "", mount, isExportedBySource } = datastore;
+  const subject = `reference:datastore:${id}`;
+  if (isPod || (isOnHomeVolume(datastore) && networkFileSystems.test(mount.type))) {
+    const text = `${name} stays on the source's own volume, ${mount.source}, because the hosts share it. Keep that volume: for a Helm release, set its PersistentVolume's reclaim policy to Retain. Then accept.`;
+    report.add("blocking", subject, text);
+  } else if (isExportedBySource || !networkFileSystems.test(mount.type)) {
+    const text = `${name} is mounted, not copied, so its files stay at ${path} on the old server. Move the export to other storage before you delete that server.`;
+    report.add("changed", subject, text);
+  }
 }
 
 function findExport({ path = "", mount }: SourceDatastore): SharedDatastore["nfs"] {

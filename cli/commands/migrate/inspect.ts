@@ -13,7 +13,7 @@ import { parseInventory } from "./inventory";
 import { planMigration } from "./plan";
 import { call } from "./program";
 import { type MigrationRecord, readRecord, writeRecord } from "./record";
-import { formatReport, isBlocking } from "./report";
+import { describeKeptInput, formatReport, isBlocking } from "./report";
 import { readServer } from "./server";
 import { openSource } from "./source";
 import { ownProgramKey, StackInputs } from "./stackInputs";
@@ -61,7 +61,7 @@ export async function inspectSource(
     );
   }
   const generateName = (): string => `migration-${randomBytes(8).toString("hex")}`;
-  const { digest, servers, findings } = plan;
+  const { digest, servers } = plan;
   const record = {
     ...choices,
     id: generateName(),
@@ -71,8 +71,9 @@ export async function inspectSource(
     digest,
   };
   await writeRecord(backend, { ...record, state: "draft" });
-  await inputs.write(plan, { ...record, state: "draft" });
+  const kept = await inputs.write(plan, { ...record, state: "draft" });
   await writeRecord(backend, { ...record, state: "inspected" });
+  const findings = [...plan.findings, ...kept.map(describeKeptInput)];
   const blocking = findings.filter(isBlocking).length;
   const text = options.json
     ? formatJson({ ok: blocking === 0, findings })

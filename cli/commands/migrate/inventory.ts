@@ -37,6 +37,10 @@ export function parseInventory(report: JsonObject) {
     driversVersion: readText(report, "driversVersion"),
     isMysql: readText(report, "database", "backend") === "mysql",
     databaseBytes: toCount(getValue(report, "database", "bytes")),
+    /** The character sets of the tables, if oned.conf sets DB/ENCODING. */
+    characterSets: getStrings(report, "database", "characterSets"),
+    /** True for a Helm release. */
+    isPod: report["isPod"] === true,
     login: {
       isValid: getValue(report, "login", "isValid") === true,
       hasKey: getValue(report, "login", "hasKey") === true,
@@ -63,6 +67,16 @@ export function parseInventory(report: JsonObject) {
     /** The optional daemons that are running. */
     daemons: getStrings(report, "daemons"),
     hasCrontab: report["hasCrontab"] === true,
+    /** The system's crontabs that run OpenNebula's commands. */
+    cronFiles: getStrings(report, "cronFiles"),
+    /** The objects whose attributes point to the source. */
+    references: getObjects(report, "references").map((object) => ({
+      kind: readText(object, "kind"),
+      id: toCount(object["id"]),
+      attributes: getStrings(object, "attributes"),
+    })),
+    /** IDs of the images whose file is on the source, but not in a datastore's directory. */
+    outsideImages: getArray(report, "outsideImages").map(toCount),
     onegateVms: toCount(report["onegateVms"]),
     wildVms: getArray(report, "wildVms").map(toCount),
     removedNetworks: getArray(report, "removedNetworks").map(toCount),
@@ -80,6 +94,8 @@ function parseFile(file: JsonObject) {
     /** The packaged text, if the source has a copy. */
     original: getString(file, "original"),
     executable: file["executable"] === true,
+    /** The source's own names and addresses in the changed lines. */
+    references: getStrings(file, "references"),
   };
 }
 
@@ -93,6 +109,9 @@ function parseHost(host: JsonObject) {
     target: readText(host, "target"),
     address: readText(host, "address"),
     port: toCount(host["port"]),
+    isSource: host["isSource"] === true,
+    /** The source's own names in the host's ProxyJump or ProxyCommand. */
+    proxies: getStrings(host, "proxies"),
     isInHostsFile: host["isInHostsFile"] === true,
   };
 }
@@ -103,6 +122,7 @@ function parseDatastore(datastore: JsonObject) {
     name: readText(datastore, "name"),
     tmDriver: readText(datastore, "tmDriver"),
     hasBridges: readText(datastore, "bridges").trim() !== "",
+    isExportedBySource: datastore["isExportedBySource"] === true,
     isDangling: datastore["isDangling"] === true,
     /** The directory without links. Undefined if the source has none. */
     path: getString(datastore, "path"),

@@ -14,6 +14,7 @@ import {
   readChangedFile,
 } from "./configuration";
 import { type DatastorePlan, planDatastores } from "./datastores";
+import { reportDependencies } from "./dependencies";
 import { getOnedValue, type OnedConf, parseOnedConf } from "./differences";
 import type { Inventory, SourceHost } from "./inventory";
 import { type Finding, Report } from "./report";
@@ -55,8 +56,8 @@ export function planMigration(inventory: Inventory, { version, accepted, claims 
     getSeries(version) !== getSeries(inventory.version),
   );
   configuration.addFiles(inventory);
-  const { settings, files } = configuration;
-  const datastores = planDatastores(inventory.datastores, claims, report);
+  const { settings } = configuration;
+  const datastores = planDatastores(inventory, claims, report);
   const volumes = datastores.shared.map(({ id, claim }) => ({
     name: `datastore-${id}`,
     mountPath: `/var/lib/one/datastores/${id}`,
@@ -73,7 +74,10 @@ export function planMigration(inventory: Inventory, { version, accepted, claims 
     ...(tproxy && { tproxy }),
     ...(federation && { federation }),
   };
+  const files = configuration.fitFiles(inputs);
   checkHooks(inventory, report);
+  checkEncoding(inventory, conf, report);
+  reportDependencies(inventory, report);
   reportAddresses(inventory, tproxy?.["onegate"] === true, report);
   const servers = planServers(inventory, conf, datastores, report);
   const subject = [inputs, files, datastores.shared, servers, inventory.login, inventory.version];
@@ -131,11 +135,7 @@ function checkVersions(inventory: Inventory, target: string, report: Report): vo
   }
 }
 
-/** What the packages and their daemons put into /var/lib/one, or what a migration carries over. */
-const knownHome =
-  /^(\..*|backups|config|datastores|fireedge|lost\+found|one\.db.*|oneform|oneks|remotes|sunstone.*|vms)$/;
-
-function checkHome({ login, home, hasCrontab }: Inventory, conf: OnedConf, report: Report): void {
+function checkHome({ login }: Inventory, conf: OnedConf, report: Report): void {
   if (!login.isValid) {
     report.add(
       "fatal",
@@ -147,7 +147,7 @@ function checkHome({ login, home, hasCrontab }: Inventory, conf: OnedConf, repor
     report.add(
       "fatal",
       "ssh-key",
-      "oneadmin has no usable id_rsa, id_ed25519 or id_ecdsa in /var/lib/one/.ssh. Give the key mode 0600, and remove any passphrase with `ssh-keygen -p`.",
+      "oneadmin has no usable id_rsa, id_ed25519 or id_ecdsa in /var/lib/one/.ssh. Make the key readable for oneadmin, and remove any passphrase with `ssh-keygen -p`.",
     );
   }
   report.add(
@@ -160,20 +160,22 @@ function checkHome({ login, home, hasCrontab }: Inventory, conf: OnedConf, repor
     const text = `DATASTORE_LOCATION is ${location}, but the pod and its hosts use /var/lib/one/datastores. Link that path to yours on every server, and update the images' SOURCE.`;
     report.add("fatal", "datastore-location", text);
   }
-  for (const name of home.filter((each) => !knownHome.test(each))) {
-    report.add(
-      "blocking",
-      `file:/var/lib/one/${name}`,
-      "isn't carried over. If the cloud needs it, mount it with `pod.volumes`. Then accept.",
-    );
+}
+
+// The new oned connects with the tables' character set, so the server no longer converts their text.
+function checkEncoding({ characterSets }: Inventory, conf: OnedConf, report: Report): void {
+  const encoding = getOnedValue(conf, "DB", "ENCODING")?.toLowerCase() ?? "";
+  if (encoding === "") return;
+  const name = `setting:${onedConfPath}:DB/ENCODING`;
+  const others = characterSets.filter(
+    (each) => each.replace(/mb\d$/, "") !== encoding.replace(/mb\d$/, ""),
+  );
+  if (others.length === 0) {
+    report.add("carried", name, "follows from the tables, which keep their character set.");
+    return;
   }
-  if (hasCrontab) {
-    report.add(
-      "blocking",
-      "crontab",
-      "oneadmin's crontab isn't carried over. Replace it with `backup`, `showback` or CronJobs, and accept.",
-    );
-  }
+  const text = `is ${encoding}, but tables use ${others.join(" and ")}, so non-ASCII text would be garbled. Run ALTER TABLE NAME CONVERT TO CHARACTER SET ${encoding} for each table. Accept only if all text is ASCII.`;
+  report.add("blocking", name, text);
 }
 
 function planHost(host: SourceHost, report: Report): JsonObject[] {
@@ -307,7 +309,7 @@ function planDefaults(
     report.add(
       "changed",
       "database",
-      "is copied to a bundled MariaDB server, unless you set `database` to a new, empty one.",
+      "is copied, with its character set, to a bundled MariaDB server, unless you set `database` to a new, empty one.",
     );
   } else report.add("carried", "database", "SQLite, with its IDs.");
   const services = ["oneform", "oneks"].filter((name) => daemons.includes(name));

@@ -1,4 +1,5 @@
 import { shell } from "../../../components/util";
+import { formatShortList } from "../../lib/util/format";
 import { sanitize } from "./program";
 
 /** What a migration does with one thing that the source has. */
@@ -12,24 +13,46 @@ export interface Finding {
 
 /** Collects the findings of an inspection. */
 export class Report {
-  readonly findings: Finding[] = [];
+  private readonly added: Finding[] = [];
   private readonly accepted: ReadonlySet<string>;
 
   constructor(accepted: readonly string[]) {
     this.accepted = new Set(accepted);
   }
 
+  /** The findings. What still points to the source doesn't count as carried over. */
+  get findings(): Finding[] {
+    const names = new Set(this.added.map(({ name }) => name));
+    return this.added.filter(
+      ({ name, outcome }) => outcome !== "carried" || !names.has(`reference:${name}`),
+    );
+  }
+
+  /** Blocks if there are any `references` to the source. `remedy` is the step that changes them. */
+  addReference(subject: string, references: readonly string[], remedy: string): void {
+    if (references.length === 0) return;
+    const text = `points to the old front-end (${formatShortList(references)}). Move that service or data to another server, and ${remedy}. If you accept, keep the old server until you have. After the cutover, localhost is the pod.`;
+    this.add("blocking", `reference:${subject}`, text);
+  }
+
   /** Adds a finding, and returns true if the user has accepted it. */
   add(outcome: Exclude<Finding["outcome"], "accepted">, subject: string, text: string): boolean {
     const name = sanitize(subject, 300);
     const isAccepted = outcome === "blocking" && this.accepted.has(name);
-    this.findings.push({
+    this.added.push({
       name,
       outcome: isAccepted ? "accepted" : outcome,
       text: sanitize(text, 600),
     });
     return isAccepted;
   }
+}
+
+/** Describes an entry or file that the user has added or changed since the previous inspection. */
+export function describeKeptInput(path: string): Finding {
+  const text =
+    "differs from the source, and is kept. Remove the entry or file to follow the source again.";
+  return { name: sanitize(`input:${path}`, 300), outcome: "changed", text };
 }
 
 export function isBlocking({ outcome }: Finding): boolean {

@@ -120,7 +120,8 @@ async function waitForSupervisor(api: KubeApi, pod: ObjectRef): Promise<void> {
   );
 }
 
-const agentFiles = "server database files inventory services transfer hosts main".split(" ");
+const agentFiles =
+  "server database identity references files inventory services transfer hosts main".split(" ");
 
 /** Sends docker/caretaker/migration ahead of each action's input, so that nothing is installed on the source. */
 function withAgent(place: string, run: Program["run"]): Program {

@@ -1,23 +1,25 @@
 import { createHash } from "node:crypto";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import sshpk from "sshpk";
 import { packageName } from "../../../components/util";
 import { findStackFile, readRawStackConfig } from "../../lib/evaluate/stackConfig";
 import { listInputs } from "../../lib/frontend/inputUses";
 import type { Backend } from "../../lib/pulumi/state/backend";
 import { UsageError } from "../../lib/util/errors";
-import { getObject, isObject, type Json, type JsonObject, mapObject } from "../../lib/util/json";
+import { getObject, getString, type JsonObject } from "../../lib/util/json";
 import { toYaml } from "../../lib/yaml/jsYaml";
 import { type Project, readProject } from "../../lib/yaml/project";
-import type { CarriedFile } from "./configuration";
+import { InputMerge } from "./inputMerge";
+import { MigratedDirectory } from "./migratedDirectory";
 import type { Plan } from "./plan";
 import type { MigrationRecord } from "./record";
+import { SecretValues } from "./secretValues";
 
 /** The configuration key that has all inputs, for a project with its own program. */
 export const ownProgramKey = "migratedFrontEnd";
 
-/** The inputs that each inspection replaces. */
+/** The inputs that each inspection derives from the source. */
 const plannedInputs = listInputs(({ migrate }) => migrate);
 const keyPath = "restore.repository.sftp.privateKey";
 
@@ -60,25 +62,27 @@ export class StackInputs {
     return code === 0 && stdout.trim() !== "" ? `${stdout.trim()}\n` : undefined;
   }
 
-  async write(plan: Plan, record: MigrationRecord): Promise<void> {
+  /** Writes a plan's inputs. Returns the paths of the user's own entries and changes, which are kept. */
+  async write(plan: Plan, record: MigrationRecord): Promise<string[]> {
     const key = (await this.readKey()) ?? sshpk.generatePrivateKey("ed25519").toString("openssh");
-    const current = this.read();
-    const defaults = Object.entries(plan.defaults).filter(([input]) => !(input in current));
-    const inputs = {
-      ...Object.fromEntries(defaults),
-      ...plan.inputs,
-      ...this.writeFiles(plan.files),
-      restore: buildRestore(record, key),
-    };
-    const secrets = new Map<string, string>();
-    await this.replace(getObject(extractSecrets(inputs, "", secrets)), current);
-    for (const [path, value] of secrets) {
-      // Pulumi removes one line break from the end of its input.
-      await this.backend.queryOrThrow(
-        ["config", "set", "--secret", "--path", this.toPath(path)],
-        `${value}\n`,
-      );
+    const [current, secrets] = [this.read(), new SecretValues()];
+    const directory = new MigratedDirectory(this.backend.execOptions.cwd, this.backend.stack);
+    const base = directory.readInputs(getString(current, "restore", "host"));
+    const planned = secrets.hidePlain({ ...plan.inputs, ...directory.writeFiles(plan.files) });
+    const merge = new InputMerge(base !== undefined);
+    const inputs = Object.fromEntries(
+      Object.entries(plan.defaults).filter(([input]) => !(input in current)),
+    );
+    const own = secrets.hideEncrypted(current);
+    for (const input of plannedInputs.filter((each) => each !== "restore")) {
+      const versions = { base: base?.[input], current: own[input], planned: planned[input] };
+      const value = input in own ? merge.merge(input, versions) : planned[input];
+      if (value !== undefined) inputs[input] = value;
     }
+    inputs["restore"] = secrets.hidePlain(buildRestore(record, key));
+    await this.replace(secrets.reveal(inputs), current, secrets.listPlain(inputs));
+    directory.recordInputs(record.id, secrets.describeStored(planned, inputs, this.read()));
+    return [...merge.kept, ...directory.kept];
   }
 
   private toPath(input: string): string {
@@ -86,17 +90,16 @@ export class StackInputs {
   }
 
   // `pulumi config` takes values only as arguments, which can't hold a large cloud's hosts.
-  private async replace(inputs: JsonObject, current: JsonObject): Promise<void> {
+  private async replace(
+    inputs: JsonObject,
+    current: JsonObject,
+    secrets: ReadonlyMap<string, string>,
+  ): Promise<void> {
     const kept = Object.entries(current).filter(([input]) => !plannedInputs.includes(input));
     const values = this.isOwnProgram
       ? { [ownProgramKey]: { ...Object.fromEntries(kept), ...inputs } }
       : inputs;
-    await this.backend.queryOrThrow([
-      "config",
-      "rm-all",
-      ...(this.isOwnProgram ? [ownProgramKey] : plannedInputs),
-    ]);
-    const file = findStackFile(this.project, this.backend.stack) ?? "";
+    const file = realpathSync(findStackFile(this.project, this.backend.stack) ?? "");
     const text = readFileSync(file, "utf8");
     const [heading, indentation = ""] =
       /^config: *\r?\n(?=(?: *(?:#.*)?\r?\n)*( +)\S)/m.exec(text) ?? [];
@@ -110,59 +113,50 @@ export class StackInputs {
       ([input, value]) => [`${this.project.name}:${input}`, value] as const,
     );
     const lines = toYaml(Object.fromEntries(named)).replaceAll(/^(?=.)/gm, indentation);
-    writeFileSync(
-      file,
-      text.replace(/^config: *\r?\n/m, () => heading + lines),
-    );
-  }
-
-  /** Writes the files that aren't secret beside the program, and returns the entries for all files. */
-  private writeFiles(files: readonly CarriedFile[]): JsonObject {
-    const root = `migrated/${this.backend.stack.split("/").at(-1) ?? ""}`;
-    const { cwd } = this.backend.execOptions;
-    rmSync(join(cwd, root), { recursive: true, force: true });
-    const entries = {
-      remotes: new Map<string, JsonObject>(),
-      configFiles: new Map<string, JsonObject>(),
-    };
-    for (const { input, path, bytes, executable, secret } of files) {
-      if (secret) {
-        entries[input].set(path, {
-          path,
-          content: bytes.toString(),
-          secret,
-          ...(executable && { executable }),
-        });
-        continue;
+    const keys = (this.isOwnProgram ? [ownProgramKey] : plannedInputs).flatMap((input) => [
+      input,
+      `${this.project.name}:${input}`,
+    ]);
+    // An interruption must not leave the stack without the user's entries, or with empty secrets.
+    const draft = join(dirname(file), `.draft.${basename(file)}`);
+    try {
+      const others = removeKeys(text, indentation, keys);
+      writeFileSync(
+        draft,
+        others.replace(/^config: *\r?\n/m, () => heading + lines),
+        { mode: statSync(file).mode },
+      );
+      for (const [path, value] of secrets) {
+        const args = [
+          "config",
+          "set",
+          "--config-file",
+          draft,
+          "--secret",
+          "--path",
+          this.toPath(path),
+        ];
+        // Pulumi removes one line break from the end of its input.
+        await this.backend.queryOrThrow(args, `${value}\n`);
       }
-      const [top = ""] = path.split("/");
-      entries[input].set(top, { path: top, directory: `${root}/${input}/${top}` });
-      const target = join(cwd, root, input, path);
-      mkdirSync(dirname(target), { recursive: true });
-      writeFileSync(target, bytes, { mode: executable ? 0o755 : 0o644 });
+      renameSync(draft, file);
+    } finally {
+      rmSync(draft, { force: true });
     }
-    return {
-      remotes: [...entries.remotes.values()],
-      configFiles: [...entries.configFiles.values()],
-    };
   }
 }
 
-/** Returns the inputs without their secret strings, and adds those to `secrets` by their property path. */
-function extractSecrets(value: Json, path: string, secrets: Map<string, string>): Json {
-  if (Array.isArray(value)) {
-    return value.map((item, index) => extractSecrets(item, `${path}[${index}]`, secrets));
-  }
-  if (!isObject(value)) return value;
-  const secretKeys = value["secret"] === true ? ["value", "content"] : ["password", "privateKey"];
-  return mapObject(value, (item, key) => {
-    const property = path === "" ? key : `${path}.${key}`;
-    if (!secretKeys.includes(key) || typeof item !== "string") {
-      return extractSecrets(item, property, secrets);
-    }
-    if (item !== "") secrets.set(property, item);
-    return "";
+/** Removes keys from the `config:` block of a stack's file, and keeps the other lines as they are. */
+function removeKeys(text: string, indentation: string, keys: readonly string[]): string {
+  const keyLine = new RegExp(`^(${indentation})?["']?(\\w[^\\s"']*)["']?:\\s`);
+  let [isConfig, isRemoved] = [false, false];
+  const lines = text.split(/(?<=\n)/).filter((line) => {
+    const [, indented, key] = keyLine.exec(line) ?? [];
+    if (key !== undefined && indented === undefined) isConfig = key === "config";
+    if (key !== undefined) isRemoved = isConfig && keys.includes(key);
+    return !isRemoved || line.startsWith("#") || line.startsWith(`${indentation}#`);
   });
+  return lines.join("");
 }
 
 /** Returns the password of the staging pod's repository. */

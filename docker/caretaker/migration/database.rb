@@ -34,6 +34,10 @@ module Migration
         query("SELECT oid FROM #{table} WHERE #{condition} ORDER BY oid;").flatten.map(&:to_i)
       end
 
+      def list_tables
+        query(mysql? ? 'SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE();' : 'SELECT name FROM sqlite_master;').flatten
+      end
+
       # Returns the character sets of OpenNebula's tables on a MySQL server.
       def list_character_sets
         query("SELECT DISTINCT character_set_name FROM information_schema.columns WHERE table_schema = DATABASE() AND column_name = 'body';").flatten

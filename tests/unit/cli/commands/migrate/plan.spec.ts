@@ -16,6 +16,7 @@ const host = {
   vmDriver: "kvm",
   cluster: "default",
 };
+const homeOnNfs = { fstype: "nfs4", source: "nas:/pvc-1", target: "/var/lib/one" };
 const sixTen = { version: "6.10.0", driversVersion: "6.10.0" };
 
 function toFile(path: string, text: string, original?: string): JsonObject {
@@ -101,6 +102,40 @@ describe("The plan of a migration", () => {
       "blocking",
       "datastore:100",
     ],
+    "a shared datastore on the release's volume": [
+      withDatastore("shared", homeOnNfs),
+      "blocking",
+      "reference:datastore:100",
+    ],
+    "a backup server on the source": [
+      { references: [{ kind: "datastore", id: "101", attributes: ["RSYNC_HOST: old"] }] },
+      "blocking",
+      "reference:datastore:101",
+    ],
+    "a setting that names the source": [
+      {
+        files: [
+          {
+            ...withOnedConf('HOSTNAME = old\nA = "http://old/"\nB = bold').files[0],
+            references: ["old"],
+          },
+        ],
+      },
+      "blocking",
+      "reference:setting:/etc/one/oned.conf:A",
+    ],
+    "credentials in a dot directory": [
+      { home: [".aws", ".bash_history", ".bashrc", ".one", ".ssh"] },
+      "blocking",
+      "file:/var/lib/one/.aws",
+    ],
+    "an image outside the datastores": [{ outsideImages: ["3"] }, "blocking", "image-files"],
+    "the source's Prometheus": [{ daemons: ["prometheus"] }, "blocking", "prometheus"],
+    "an ENCODING that differs from the tables": [
+      { ...withOnedConf("DB = [ ENCODING = utf8mb4 ]"), database: { characterSets: ["latin1"] } },
+      "blocking",
+      "setting:/etc/one/oned.conf:DB/ENCODING",
+    ],
     "a crontab": [{ hasCrontab: true }, "blocking", "crontab"],
     "wild VMs of 6.10": [{ ...sixTen, wildVms: [7] }, "blocking", "wild-vms"],
     "vCenter hosts of 6.10": [
@@ -172,6 +207,63 @@ describe("The plan of a migration", () => {
       nfs: { server: "nas", path: "/export/100" },
       mountOptions: ["vers=4.2"],
     });
+  });
+
+  it("copies a datastore off the source's own network volume", () => {
+    const { copied, shared } = plan(withDatastore("local", homeOnNfs)).datastores;
+    expect([copied.map(({ id }) => id), shared]).to.deep.equal([[100], []]);
+  });
+
+  it("doesn't count what stays on the source as carried over", () => {
+    const references = [{ kind: "vm", id: "7", attributes: ["GATEWAY: 192.0.2.1"] }];
+    const { findings } = plan(
+      {
+        ...withDatastore("shared", { fstype: "ext4" }),
+        hosts: [{ ...host, isSource: true }],
+        references,
+      },
+      { claims: { 100: "images" } },
+    );
+    const outcomes = findings
+      .filter(({ name }) => name.includes(":"))
+      .map(({ outcome, name }) => `${outcome} ${name}`);
+    expect(outcomes).to.have.members([
+      "changed reference:datastore:100",
+      "changed reference:host:kvm1",
+      "changed reference:vm",
+    ]);
+  });
+
+  it("carries over the database's options, but not its login", () => {
+    const block =
+      "DB = [ BACKEND = mysql, PASSWD = a, ENCODING = latin1, CONNECTIONS = 25, COMPARE_BINARY = yes ]";
+    const { inputs } = plan({
+      files: [
+        toFile("/etc/one/oned.conf", block, "DB = [ BACKEND = sqlite, TIMEOUT = 2500 ]"),
+        toFile("/etc/one/monitord.conf", "DB = [ CONNECTIONS = 25 ]", "DB = [ CONNECTIONS = 15 ]"),
+      ],
+    });
+    expect(inputs["settings"]).to.deep.equal([
+      { file: "/etc/one/oned.conf", path: "DB/COMPARE_BINARY", action: "ins", value: "yes" },
+      { file: "/etc/one/monitord.conf", path: "DB/CONNECTIONS", action: "set", value: "25" },
+    ]);
+    expect(
+      validate({ ...inputs, database: { bundled: {} }, image: { reference: "one:1" } }),
+    ).to.deep.equal([]);
+  });
+
+  it("stores a file that overfills the configuration unencrypted, but only once that is accepted", () => {
+    const files = [10_000, 3000].map((lines) =>
+      toFile(`${remotes}/tm/a/${lines}`, "echo $TOKEN\n".repeat(lines)),
+    );
+    const name = `plaintext:${remotes}/tm/a/10000`;
+    const list = (accepted: string[]) =>
+      plan({ files }, { accepted }).files.map(({ path, secret }) => `${path} ${secret}`);
+    expect(plan({ files }).findings.find((each) => each.name === name)?.outcome).to.equal(
+      "blocking",
+    );
+    expect(list([])).to.deep.equal(["tm/a/3000 true"]);
+    expect(list([name])).to.deep.equal(["tm/a/10000 false", "tm/a/3000 true"]);
   });
 
   it("marks the files that may have credentials as secret", () => {
