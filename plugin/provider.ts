@@ -1,8 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { awaitKnownString } from "../components/pulumiInternals";
 import { componentType, packageRoot } from "../components/util";
 import { OpenNebula } from "../index";
+import { interceptUserErrors, withUserErrors } from "./userErrors";
 
 /** Constructs the component for Pulumi's plugin protocol. */
 async function construct(
@@ -16,7 +18,10 @@ async function construct(
   if (!(component instanceof OpenNebula)) throw new Error(`${type} can't be constructed.`);
   const { urn, ...fields } = component;
   const outputs = Object.entries(fields).filter(([, value]) => pulumi.Output.isInstance(value));
-  return Promise.resolve({ urn, state: Object.fromEntries(outputs) });
+  const state = Object.fromEntries(outputs);
+  // Wait for the outputs here, so that an invalid value in one of them fails this function instead of the SDK.
+  await awaitKnownString(pulumi.output(state).apply(() => urn));
+  return { urn, state };
 }
 
 /** Reads the generated schema. Deriving it takes seconds, and the standalone executable has no sources. */
@@ -27,5 +32,11 @@ export function readSchema(): string {
 /** Serves the component to programs in other languages. */
 export function serve(schema: string): void {
   const { version } = JSON.parse(schema) as { version: string };
-  void pulumi.provider.main({ version, schema, construct }, process.argv.slice(2));
+  const provider: pulumi.provider.Provider = {
+    version,
+    schema,
+    construct: (name, ...rest) => withUserErrors(name, () => construct(name, ...rest)),
+  };
+  void pulumi.provider.main(provider, process.argv.slice(2));
+  interceptUserErrors();
 }

@@ -2,18 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { OpenNebula } from "../index";
 import { readComponentConfig } from "./config";
 
-// Pulumi prints an error with its stack trace and all fields, but only the message of a RunError.
-function deploy(): OpenNebula {
-  const { name, args } = readComponentConfig();
-  try {
-    return new OpenNebula(name, args);
-  } catch (error) {
-    if (pulumi.InputPropertiesError.isInstance(error)) throw new pulumi.RunError(error.message);
-    throw error;
-  }
-}
-
-const frontEnd = deploy();
+const { name, args } = readComponentConfig();
+const frontEnd = new OpenNebula(name, args);
 
 export const {
   hostname,

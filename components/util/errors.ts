@@ -10,7 +10,26 @@ export class CodedError extends Error {
   ) {
     super(message, options);
     repairStackTrace(this);
+    markAsRunError(this);
   }
+}
+
+/**
+ * Makes Pulumi print only the message of an uncaught error, as it does for a `RunError`. The error keeps its class, and
+ * the CLI needn't load the SDK.
+ */
+export function markAsRunError(error: Error): void {
+  let { message } = error;
+  Object.defineProperties(error, {
+    __pulumiRunError: { value: true },
+    message: {
+      get: () => message,
+      // The SDK adds this prefix once for each resource that uses a failed Output.
+      set: (text: string) => {
+        message = text.replace(/^error serializing property "[^"]*": /, "");
+      },
+    },
+  });
 }
 
 /** Rejects an operation that would lose data or break a running front-end. */

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { markAsRunError } from "../util";
 import { valueAt } from "./hooks";
 
 /** What is wrong with a value and how to fix it. Completes a sentence that starts with the value. */
@@ -46,6 +47,7 @@ export class ValidationError extends pulumi.InputPropertiesError {
   ) {
     // Leave `errors` empty, because the Pulumi engine would print the value at each path, which may be a password.
     super({ message, errors: [] });
+    markAsRunError(this);
   }
 }
 

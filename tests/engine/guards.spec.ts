@@ -6,8 +6,9 @@ import { useTools } from "../support/mocha/tools";
 
 const name = "guards-test";
 const args = { version: "7.2.0", image: { reference: "registry.example.net/one:7.2.0" } };
+const stackTrace = /unhandled exception|Traceback|error serializing|\.[jt]s:\d+/;
 
-// Each of these previews ends at the component's own hook, before any child is planned.
+// Each of these previews ends at the component's validation or own hook, so it is quick.
 describe("the component's guards under the real engine", () => {
   const stack = new RoutedStack();
 
@@ -40,6 +41,19 @@ describe("the component's guards under the real engine", () => {
         stack.declare({ name: "one", args });
         const { code, output } = await stack.run(route, ["preview"]);
         expect(output).to.contain('"7.2.0" is older than the deployed "7.4.0"');
+        expect(output).not.to.match(stackTrace);
+        expect(code).not.to.equal(0);
+      });
+
+      if (route === "inline") return;
+
+      it("print only the message of an invalid input", async () => {
+        const mistake = { hostname: "a b" };
+        const inputs =
+          route === "python" ? { args, secretArgs: mistake } : { args: { ...args, ...mistake } };
+        stack.declare({ name: "other", ...inputs });
+        const { code, output } = await stack.run(route, ["preview"]);
+        expect(output).to.contain("is not a DNS name").and.not.to.match(stackTrace);
         expect(code).not.to.equal(0);
       });
     });

@@ -91,7 +91,7 @@ describe("an invalid value in an Output", () => {
           pulumi.output(invalid),
         ) as Args;
         const pathPattern = path.replace(/\.0/, "\\[0\\]");
-        await expectRejected(args, new RegExp(`${pathPattern}: .*${violation}`), gated);
+        await expectRejected(args, new RegExp(`^${pathPattern}: .*${violation}`), gated);
       });
     }
   }

@@ -20,6 +20,8 @@ export interface Program {
   /** Name of the component. Without one, the program declares no front-end. */
   readonly name?: string;
   readonly args: object;
+  /** Further inputs, which the program passes as secret Outputs. */
+  readonly secretArgs?: object;
   readonly protect?: boolean;
   /** Puts the component below another parent, without an alias. */
   readonly isMoved?: boolean;
@@ -39,6 +41,7 @@ function nodeProgram(construct: string): string {
 const fs = require("node:fs");
 const program = JSON.parse(fs.readFileSync("../program.json", "utf8"));
 const { name, args } = program;
+for (const key in program.secretArgs) args[key] = pulumi.secret(program.secretArgs[key]);
 const opts = Object.fromEntries(program.protect ? [["protect", true]] : []);
 if (program.isMoved) opts.parent = new pulumi.ComponentResource("test:index:Group", "group");
 if (program.kubeconfig) {
@@ -78,6 +81,7 @@ import pulumi
 with open("../program.json") as file:
     program = json.load(file)
 args = program["args"]
+args.update({key: pulumi.Output.secret(value) for key, value in program.get("secretArgs", {}).items()})
 parent = pulumi.ComponentResource("test:index:Group", "group") if program.get("isMoved") else None
 if "declaredNamespace" in program:
     inputs = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": program["declaredNamespace"]}}
