@@ -1,5 +1,7 @@
+import { isIP } from "node:net";
 import * as pulumi from "@pulumi/pulumi";
 import {
+  auto,
   checkDeferredInput,
   checkInput,
   formatViolation,
@@ -7,7 +9,9 @@ import {
   hostnameSyntaxRule,
   Problems,
   withFallback,
+  withoutFinalDot,
 } from "../validation";
+import type { EgressServer } from "./policy/peers";
 import { hasExternalAddress, isExternal, ServiceType } from "./service/expose";
 import type { NetworkSettings } from "./settings";
 
@@ -29,6 +33,26 @@ export function getHostname(
       ? inCluster
       : checkDeferredInput("hostname", balancer, hostnameSyntaxRule),
   );
+}
+
+/** Resolves the external hostname to loopback inside the pod, because some load balancers lack hairpin support. */
+export function buildHostAliases(hostname: string) {
+  // Resolvers ignore case, but Kubernetes accepts only lowercase aliases.
+  const name = withoutFinalDot(hostname).toLowerCase();
+  const isExternalName = name !== auto && isIP(name) === 0 && !name.includes(".svc.");
+  return isExternalName ? [{ ip: "127.0.0.1", hostnames: [name] }] : [];
+}
+
+/** Warns about external servers that the pod can't reach, because they have the name that it resolves to loopback. */
+export function checkShadowedServers(
+  hostname: string,
+  servers: readonly EgressServer[],
+): string | undefined {
+  const aliases = buildHostAliases(hostname).flatMap(({ hostnames }) => hostnames);
+  const shadowed = servers.filter(({ host }) => aliases.includes(host.toLowerCase()));
+  if (shadowed.length === 0) return undefined;
+  const ports = [...new Set(shadowed.map(({ port }) => port))].join(", ");
+  return `hostname: the pod resolves this name to itself, so it can't reach the external server that another input names by it (port ${ports}). Give that server another DNS name, or use its IP address.`;
 }
 
 // Returns true for a cluster-internal `hostname`. A short name doesn't count, as hypervisors may resolve it.

@@ -12,5 +12,10 @@ export * from "./tproxy";
 export type { NetworkSettings } from "./settings";
 export { checkTrustedProxy, hasIngressOrGateway } from "./trustedProxy";
 export { resolveNetworkArgs, resolveAddressArgs } from "./args";
-export { checkInternalHostname, checkSshNodePort, checkHostNetworkHostname } from "./hostname";
+export {
+  buildHostAliases,
+  checkInternalHostname,
+  checkSshNodePort,
+  checkHostNetworkHostname,
+} from "./hostname";
 export { checkFrontEndReachable } from "./monitorAddress";

@@ -6,6 +6,7 @@ import { auto } from "../validation";
 import type { Runtime } from "../workload";
 import { type Addresses, resolveAddresses } from "./addresses";
 import { buildEndpoints, getClientHost } from "./endpoints";
+import { checkShadowedServers } from "./hostname";
 import { createNetworkPolicy, buildNetworkPolicySpec } from "./policy/networkPolicy";
 import type { EgressServer } from "./policy/peers";
 import { createPlaceholderEndpoint } from "./service/placeholder";
@@ -38,6 +39,13 @@ export function createNetwork(
   const services = createServices(scope, settings);
   createPlaceholderEndpoint(scope, runtime, settings);
   const addresses = resolveAddresses(scope, settings, services);
+  // With `hostNetwork`, loopback is the node, which may run those servers.
+  if (!settings.expose.hostNetwork) {
+    pulumi.output({ hostname: addresses.hostname, servers }).apply((known) => {
+      const warning = checkShadowedServers(known.hostname, known.servers);
+      if (warning !== undefined) void pulumi.log.warn(warning);
+    });
+  }
   createNetworkPolicy(
     scope,
     settings.access,

@@ -1,4 +1,3 @@
-import { isIP } from "node:net";
 import type * as k8s from "@pulumi/kubernetes";
 import { type Configuration, credentialsMount, hostKeyMount } from "../configuration";
 import {
@@ -13,9 +12,8 @@ import {
   type PortSettings,
 } from "../daemons";
 import { type ContainerAccess, omitIfEmpty, runMount } from "../kubernetes";
-import type { Network } from "../network";
+import { buildHostAliases, type Network } from "../network";
 import type { PodVolumes } from "../storage";
-import { auto } from "../validation";
 import {
   applyContainerLimits,
   type BasePodSpec,
@@ -101,12 +99,6 @@ function buildNetworkSpec(
   return expose.hostNetwork
     ? { hostNetwork: true, dnsPolicy: "ClusterFirstWithHostNet" }
     : { securityContext: { ...securityContext, sysctls } };
-}
-
-/** Resolves the external hostname to loopback inside the pod, because some load balancers lack hairpin support. */
-export function buildHostAliases(hostname: string): k8s.types.input.core.v1.HostAlias[] {
-  const isExternalName = hostname !== auto && isIP(hostname) === 0 && !hostname.includes(".svc.");
-  return isExternalName ? [{ ip: "127.0.0.1", hostnames: [hostname] }] : [];
 }
 
 /** Builds the init container that writes OpenNebula's configuration files. */

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import {
   checkWhenKnown,
   cidrRange,
+  dnsLabelRule,
   isDeferred,
   mapInput,
   objectNameRule,
@@ -19,7 +20,11 @@ export interface AccessPeer {
   range?: pulumi.Input<string>;
 }
 
-export const peerRules = { namespace: objectNameRule, range: cidrRange };
+export const peerRules = {
+  // The name becomes the value of a label.
+  namespace: (name: string) => (name.length > 63 ? dnsLabelRule : objectNameRule)(name),
+  range: cidrRange,
+};
 
 /**
  * Rejects an Output that resolves to an empty allowlist, such as the ranges of hosts that don't exist yet. Kubernetes would

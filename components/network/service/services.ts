@@ -13,6 +13,7 @@ import {
 import { beforeChange } from "../../validation";
 import type { NetworkSettings } from "../settings";
 import { hasIngressOrGateway, findPasswordlessAuth } from "../trustedProxy";
+import { listAnnotationWarnings } from "./annotations";
 import { hasExternalIps, type ExposeSettings, ServiceLayout, ServiceType } from "./expose";
 import { listExternalPorts } from "./externalPorts";
 import { findAwsUdpWarning, listNodeSshWarnings, claimsNewAddresses } from "./loadBalancer";
@@ -91,6 +92,11 @@ export function createServices(scope: Scope, settings: NetworkSettings): k8s.cor
     pulumi.all([spec, annotations]).apply(([{ ports }, resolved]) => {
       const warning = findAwsUdpWarning(expose, resolved, ports);
       if (warning !== undefined) void pulumi.log.warn(warning);
+    });
+  }
+  if (expose.type === ServiceType.LoadBalancer) {
+    pulumi.output(expose.annotations).apply((resolved) => {
+      for (const warning of listAnnotationWarnings(resolved)) void pulumi.log.warn(warning);
     });
   }
   return services;

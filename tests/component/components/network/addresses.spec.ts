@@ -1,7 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
+import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../../index";
+import { deploy } from "../../../support/mocks";
 import { itDeploys } from "../../../support/pulumi/deploymentCases";
 import type { LoadBalancerIngress } from "../../../support/pulumi/mockProviders";
+import { minimal } from "../../../support/scenarios";
 
 type Args = Partial<OpenNebulaArgs>;
 
@@ -177,5 +180,22 @@ describe("IPv6 addresses", () => {
       objects,
       refusal: /tproxy\.onegateRemoteAddr: "fd00::1" .*only IPv4/,
     },
+  });
+});
+
+describe("the pod's alias for `hostname`", () => {
+  itDeploys({
+    "is lowercase": {
+      args: { hostname: "ONE.example.net" },
+      objects: {
+        "StatefulSet one": { "pod.hostAliases": [{ ip: "127.0.0.1", hostnames: [hostname] }] },
+      },
+    },
+  });
+
+  it("causes a warning if it hides an external server", async () => {
+    const database = { host: "One.example.net.", existingSecret: "db" };
+    const { warnings } = await deploy({ ...minimal, hostname, database });
+    expect(warnings.join("\n")).to.match(/^hostname: .*port 3306/m);
   });
 });

@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { listAnnotationWarnings } from "../../../../components/network/service/annotations";
 import { selectIngressAddress } from "../../../../components/network/service/loadBalancer";
 import type { OpenNebulaArgs } from "../../../../index";
 import { deploy, type MockOptions } from "../../../support/mocks";
@@ -119,4 +120,35 @@ describe("the load balancer address", () => {
       }
     });
   }
+});
+
+describe("load balancer annotations", () => {
+  const aws = "service.beta.kubernetes.io/aws-load-balancer";
+
+  it("cause a warning if they change the traffic of every port", () => {
+    for (const [key, harmful, harmless] of [
+      [`${aws}-proxy-protocol`, "*", ""],
+      [
+        `${aws}-target-group-attributes`,
+        "a=b,proxy_protocol_v2.enabled=true",
+        "proxy_protocol_v2.enabled=false",
+      ],
+      [`${aws}-backend-protocol`, "http", "tcp"],
+      [`${aws}-ssl-cert`, "arn:aws:acm:a", ""],
+      ["load-balancer.hetzner.cloud/uses-proxyprotocol", "true", "false"],
+      ["service.beta.kubernetes.io/do-loadbalancer-protocol", "http2", "tcp"],
+      ["service.beta.kubernetes.io/linode-loadbalancer-default-proxy-protocol", "v2", "none"],
+    ] as const) {
+      expect(listAnnotationWarnings({ [key]: harmful }), key).to.have.length(1);
+      expect(listAnnotationWarnings({ [key]: harmless }), key).to.deep.equal([]);
+    }
+    const limited = { [`${aws}-ssl-cert`]: "arn:aws:acm:a", [`${aws}-ssl-ports`]: "2616" };
+    expect(listAnnotationWarnings(limited)).to.deep.equal([]);
+  });
+
+  it("are checked once they resolve", async () => {
+    const annotations = { [`${aws}-proxy-protocol`]: Promise.resolve("*") };
+    const { warnings } = await deploy({ ...single, expose: { ...single.expose, annotations } });
+    expect(warnings.join()).to.contain(`${aws}-proxy-protocol`);
+  });
 });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { buildHostAliases } from "../../../../components/pod/podSpec";
+import { buildHostAliases } from "../../../../components/network";
 import type { OpenNebulaArgs } from "../../../../index";
 import {
   getPodContainer,
