@@ -7,6 +7,7 @@ import {
   buildBasePodSpec,
   buildContainerSpec,
   type Runtime,
+  selectOtherImage,
 } from "../workload";
 import { databaseUser, serverTlsDirectory } from "./bundledSecrets";
 import { type BundledDatabaseSettings, databaseDefaults } from "./settings";
@@ -105,13 +106,13 @@ function buildDrainWait(seconds: number): k8s.types.input.core.v1.Lifecycle {
 }
 
 function buildServerContainer(
-  { pullPolicy }: Runtime,
+  runtime: Runtime,
   { reference, resources }: BundledDatabaseSettings,
 ): Container {
   return {
     // Don't rename this container to "mariadb". Earlier releases used that name with another probe type, and the API
     // server would merge the two probes and reject the result.
-    ...buildContainerSpec("server", { image: reference, pullPolicy }),
+    ...buildContainerSpec("server", selectOtherImage(runtime, reference)),
     args: serverArgs,
     env: environment,
     ports: [{ name: "mariadb", containerPort: databaseDefaults.port, protocol: "TCP" }],

@@ -3,3 +3,4 @@ export type * from "./args";
 export { createDatastoreCheck, guardDatastoreRemoval, guardVolumeSources } from "./guards";
 export { buildDatastoreAccess, buildExtrasPart, buildPreflightExtras } from "./part";
 export { checkExtras, resolveExtras } from "./settings";
+export { checkVaultAnnotations } from "./vault";

@@ -3,10 +3,11 @@ import type * as k8s from "@pulumi/kubernetes";
 import { buildClaimVolume, buildSecretVolume, dataVolume } from "../kubernetes";
 import type { PodPart } from "../pod";
 import { mapInput } from "../validation";
-import { buildContainerSpec, type Runtime } from "../workload";
+import { buildContainerSpec, type Runtime, selectOtherImage } from "../workload";
 import type { ExtraVariable, ExtraVolume, Sidecar, SidecarMount } from "./args";
 import { logsVolume } from "./reserved";
 import { type ExtrasSettings, isPersistent, type VolumeSettings } from "./settings";
+import { withoutVaultSidecar, withVaultToken } from "./vault";
 
 type Volume = k8s.types.input.core.v1.Volume;
 type VolumeMount = k8s.types.input.core.v1.VolumeMount;
@@ -18,7 +19,7 @@ export function buildExtrasPart(pod: ExtrasSettings, runtime: Runtime): PodPart 
     const subPath = mount.subPath === undefined ? "log" : `log/${mount.subPath}`;
     return { ...mount, name: dataVolume, subPath };
   };
-  return {
+  return withVaultToken({
     annotations: pod.annotations,
     volumes: buildVolumes(pod, pod.volumes),
     sidecars: pod.sidecars.map((sidecar) => buildSidecar(sidecar, runtime, mountInSidecar)),
@@ -28,7 +29,7 @@ export function buildExtrasPart(pod: ExtrasSettings, runtime: Runtime): PodPart 
         .filter(({ containers }) => containers.includes(daemon))
         .flatMap((volume) => buildMounts(pod, volume)),
     }),
-  };
+  });
 }
 
 /**
@@ -47,8 +48,8 @@ export function buildPreflightExtras(pod: ExtrasSettings, runtime: Runtime): Pod
     buildMounts(pod, isPersistent(volume) ? { ...volume, readOnly: true } : volume),
   );
   const variables = new Map(pod.env.map((variable) => [variable.name, toEnvVar(variable)]));
-  return {
-    annotations: pod.annotations,
+  return withVaultToken({
+    annotations: withoutVaultSidecar(pod.annotations),
     volumes: [...buildVolumes(pod, volumes), ...(pod.sidecars.length === 0 ? [] : [scratch])],
     sidecars: pod.sidecars.map((sidecar) => buildSidecar(sidecar, runtime, mountInSidecar)),
     prepare: { env: [...variables.values()], volumeMounts: mounts },
@@ -58,7 +59,7 @@ export function buildPreflightExtras(pod: ExtrasSettings, runtime: Runtime): Pod
         (existingSecret ?? csi) === undefined ? [] : (mountPath ?? []),
       ),
     ],
-  };
+  });
 }
 
 /** Builds the volumes of the datastores, and the mounts at which docker/library/storage/datastore-volumes.sh finds them. */
@@ -106,11 +107,11 @@ function toEnvVar({ name, value, valueFrom }: ExtraVariable): k8s.types.input.co
 
 function buildSidecar(
   { volumeMounts, ...sidecar }: Sidecar,
-  { pullPolicy }: Runtime,
+  runtime: Runtime,
   mount: (mount: SidecarMount) => VolumeMount,
 ): k8s.types.input.core.v1.Container {
   return {
-    ...buildContainerSpec(sidecar.name, { image: sidecar.image, pullPolicy }),
+    ...buildContainerSpec(sidecar.name, selectOtherImage(runtime, sidecar.image)),
     args: undefined,
     ...sidecar,
     volumeMounts: volumeMounts?.map(mount),

@@ -3,6 +3,7 @@ import { checkAnnotations, getDataClaimName } from "../kubernetes";
 import { claimSuffix, type StorageSettings } from "../storage";
 import {
   checkFields,
+  checkResolved,
   dnsLabelRule,
   getIfKnown,
   objectNameRule,
@@ -11,6 +12,14 @@ import {
   type Rule,
 } from "../validation";
 import type { ExtraVariable, ExtraVolume, PodExtras, Sidecar } from "./args";
+import {
+  checkCsiSource,
+  checkPort,
+  checkVariable,
+  checkVariableSource,
+  imageRule,
+  nfsRules,
+} from "./kubernetesFields";
 import {
   absolutePathRule,
   isInHome,
@@ -50,7 +59,6 @@ const subPathRule: Rule<string> = (path) =>
 /** Validates each entry of `pod` by itself, and applies defaults. */
 export function resolveExtras(problems: Problems, pod: PodExtras = {}): ExtrasSettings {
   const { volumes = [], env = [], sidecars = [], annotations = {} } = pod;
-  checkAnnotations(problems, "pod.annotations", annotations);
   const volumeNames = [logsVolume, ...volumes.map(({ name }) => name)];
   return {
     annotations,
@@ -92,7 +100,9 @@ function resolveVolume(problems: Problems, path: string, volume: ExtraVolume): V
     existingClaim: objectNameRule,
     existingConfigMap: objectNameRule,
     existingSecret: objectNameRule,
+    nfs: nfsRules,
   });
+  checkResolved(problems, `${path}.csi`, volume.csi, checkCsiSource);
   return { containers: defaultContainers, readOnly: false, ...checked, datastore };
 }
 
@@ -108,10 +118,17 @@ function resolveVariable(problems: Problems, path: string, variable: ExtraVariab
     const code = value === undefined ? "Required" : "Conflict";
     problems.addWithoutValue(path, "must set exactly one of `value` and `valueFrom`.", code);
   }
+  checkResolved(problems, `${path}.valueFrom`, valueFrom, checkVariableSource);
   const advice = "would be visible in the pod's spec. Put it in a Secret, and use `valueFrom`.";
   const checked =
     value === undefined ? {} : { value: rejectSecret(`${path}.value`, value, advice) };
-  return { ...variable, ...checked, containers };
+  // Any string is valid, but an Output may resolve to another type.
+  return checkFields(
+    problems,
+    path,
+    { ...variable, ...checked, containers },
+    { value: () => undefined },
+  );
 }
 
 function resolveSidecar(
@@ -121,11 +138,13 @@ function resolveSidecar(
   volumeNames: readonly string[],
 ): Sidecar {
   checkResources(problems, `${path}.resources`, sidecar.resources ?? {});
+  checkSidecarLists(problems, path, sidecar);
   const taken = "is used by the front-end. Use another one.";
   const isOwnPortName = (name: string) =>
     name === "metrics" || portTable.some((port) => port.name === name);
   return checkFields(problems, path, sidecar, {
     name: (name) => (reservedContainers.includes(name) ? taken : dnsLabelRule(name)),
+    image: imageRule,
     ports: {
       name: (name) => (isOwnPortName(name) ? taken : undefined),
       containerPort: (port) => (reservedPorts.includes(port) ? taken : undefined),
@@ -141,10 +160,31 @@ function resolveSidecar(
   });
 }
 
+function checkSidecarLists(problems: Problems, path: string, sidecar: Sidecar): void {
+  const { env = [], ports = [], volumeMounts = [] } = sidecar;
+  for (const [index, variable] of env.entries()) {
+    checkResolved(problems, `${path}.env[${index}]`, variable, checkVariable);
+  }
+  for (const [index, port] of ports.entries()) {
+    checkResolved(problems, `${path}.ports[${index}]`, port, checkPort);
+  }
+  rejectDuplicates(problems, `${path}.env`, "name", env);
+  rejectDuplicates(problems, `${path}.volumeMounts`, "mountPath", volumeMounts);
+  rejectDuplicates(problems, `${path}.ports`, "name", ports);
+  for (const key of ["containerPort", "hostPort"] as const) {
+    rejectDuplicates(problems, `${path}.ports`, key, ports, (a, b) => {
+      const isSameAddress = key === "containerPort" || a.hostIP === b.hostIP;
+      const isSameProtocol = (a.protocol ?? "TCP") === (b.protocol ?? "TCP");
+      return Boolean(a[key]) && a[key] === b[key] && isSameProtocol && isSameAddress;
+    });
+  }
+}
+
 /** Settings that can conflict with `pod`. */
 interface RelatedSettings extends DaemonSettings {
   readonly name: string;
   readonly pod: ExtrasSettings;
+  readonly annotations: ExtrasSettings["annotations"];
   readonly createNamespace: boolean;
   readonly expose: { readonly hostNetwork: boolean };
   readonly storage: StorageSettings;
@@ -152,21 +192,25 @@ interface RelatedSettings extends DaemonSettings {
 
 /** Checks the entries of `pod` against each other, and against the services and volumes of the front-end. */
 export function checkExtras(problems: Problems, settings: RelatedSettings): void {
-  const { volumes, env, sidecars } = settings.pod;
+  const { volumes, env, sidecars, annotations } = settings.pod;
+  checkAnnotations(problems, "pod.annotations", annotations, settings.annotations);
   const sharesContainer = (a: { containers: string[] }, b: { containers: string[] }) =>
     a.containers.some((name) => b.containers.includes(name));
   const overlaps = ({ mountPath: a }: ExtraVolume, { mountPath: b }: ExtraVolume) =>
     a !== undefined && b !== undefined && (isWithin(a, b) || isWithin(b, a));
-  rejectDuplicates(problems, "volumes", "name", volumes, (a, b) => a.name === b.name);
-  rejectDuplicates(problems, "volumes", "mountPath", volumes, overlaps);
+  rejectDuplicates(problems, "pod.volumes", "name", volumes);
+  rejectDuplicates(problems, "pod.volumes", "mountPath", volumes, overlaps);
   rejectDuplicates(
     problems,
-    "env",
+    "pod.env",
     "name",
     env,
     (a, b) => a.name === b.name && sharesContainer(a, b),
   );
-  rejectDuplicates(problems, "sidecars", "name", sidecars, (a, b) => a.name === b.name);
+  rejectDuplicates(problems, "pod.sidecars", "name", sidecars);
+  for (const [index, sidecar] of sidecars.entries()) {
+    if (settings.expose.hostNetwork) checkHostPorts(problems, `pod.sidecars[${index}]`, sidecar);
+  }
   for (const [index, variable] of env.entries()) {
     checkContainers(problems, `pod.env[${index}]`, variable, settings);
   }
@@ -181,13 +225,22 @@ function rejectDuplicates<T>(
   list: string,
   key: keyof T & string,
   entries: readonly T[],
-  collides: (a: T, b: T) => boolean,
+  collides = (a: T, b: T) => a[key] !== undefined && a[key] === b[key],
 ): void {
   for (const [index, entry] of entries.entries()) {
     const first = entries.slice(0, index).findIndex((other) => collides(entry, other));
     if (first < 0) continue;
-    const violation = `collides with pod.${list}[${first}]. Change one of the two.`;
-    problems.add(`pod.${list}[${index}].${key}`, entry[key], violation, "Duplicate");
+    const violation = `collides with ${list}[${first}]. Change one of the two.`;
+    problems.add(`${list}[${index}].${key}`, entry[key], violation, "Duplicate");
+  }
+}
+
+function checkHostPorts(problems: Problems, path: string, { ports = [] }: Sidecar): void {
+  for (const [index, port] of ports.entries()) {
+    const hostPort = getIfKnown(port.hostPort);
+    if (!hostPort || hostPort === (getIfKnown(port.containerPort) ?? hostPort)) continue;
+    const violation = "must equal `containerPort` with `expose.hostNetwork`. Remove it.";
+    problems.add(`${path}.ports[${index}].hostPort`, hostPort, violation, "Conflict");
   }
 }
 

@@ -61,7 +61,10 @@ export interface Image {
   reference?: pulumi.Input<string>;
   /** Builds the image and pushes it to a registry. Excludes `reference`. */
   build?: ImageBuild;
-  /** Image pull policy: "IfNotPresent", "Always" or "Never". Default: "IfNotPresent". */
+  /**
+   * Image pull policy: "IfNotPresent", "Always" or "Never". With "Never", sidecars and the bundled database use
+   * "IfNotPresent". Default: "IfNotPresent".
+   */
   pullPolicy?: PullPolicy;
   /** Names of image pull Secrets in the same namespace. Default: none. */
   pullSecrets?: pulumi.Input<pulumi.Input<string>[]>;

@@ -19,6 +19,7 @@ import {
   buildContainerSpec,
   buildFrontEndAffinity,
   type Runtime,
+  selectOtherImage,
 } from "../workload";
 import type { ConfigurationCheck } from "./configuration";
 import { imageApiVersionFile } from "./imageVersion";
@@ -111,7 +112,10 @@ function buildContainers(
     ...Object.fromEntries(claims.map((value, index) => [`CLAIM_${index}`, value])),
     ...(internetProxy && buildProxyVariables(internetProxy, "localhost,127.0.0.1")),
   };
-  const env = [...toEnv(variables), ...extraEnv];
+  const env = [
+    ...toEnv(variables).filter((own) => !extraEnv.some(({ name }) => name === own.name)),
+    ...extraEnv,
+  ];
   const containers: Container[] = [
     {
       ...buildContainerSpec("front-end", runtime),
@@ -123,7 +127,7 @@ function buildContainers(
     },
   ];
   if (database !== undefined && "bundled" in database) {
-    const image = { ...runtime, image: pulumi.output(database.bundled.reference) };
+    const image = selectOtherImage(runtime, database.bundled.reference);
     const container = {
       ...buildContainerSpec("database", image),
       command: ["true"],

@@ -9,5 +9,5 @@ export * from "./rules/names";
 export * from "./problems";
 export * from "./rules/quantity";
 export { createCidrMatcher } from "./rules/cidrRanges";
-export { validateSchema } from "./typeCheck";
+export { checkResolved, validateSchema } from "./typeCheck";
 export { timeZoneRule } from "./rules/timeZone";

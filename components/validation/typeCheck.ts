@@ -1,8 +1,15 @@
+import * as pulumi from "@pulumi/pulumi";
 import { findNearestName, isObject } from "../util";
 import { describeMissingInput, joinPath, suggestProperty } from "./hints";
 import { checkWhenKnown, isDeferred } from "./inputs";
 import type { Problems } from "./problems";
-import { getArgsSpec, type ObjectSpec, resolveTypeRef, type TypeSpec } from "./schema";
+import {
+  getArgsSpec,
+  getInputType,
+  type ObjectSpec,
+  resolveTypeRef,
+  type TypeSpec,
+} from "./schema";
 
 /** Inputs for which "" is a value: the value of a setting, and the fields of Kubernetes types. */
 const allowsEmptyString =
@@ -30,8 +37,39 @@ const decimalCommaHint = "In a decimal number, use a dot instead of a comma.";
  * Validates the names and types of the inputs against schema.json, since stack configuration files and other languages
  * bypass TypeScript's checks. Returns the inputs without null and empty strings, which mean "unset" as in Helm values.
  */
-export function validateSchema<T extends object>(problems: Problems, args: T): T {
-  return checkObject(problems, "", args, getArgsSpec()) as T;
+export function validateSchema<T extends object>(problems: Problems, args: T | undefined): T {
+  return checkObject(problems, "", args ?? {}, getArgsSpec()) as T;
+}
+
+/**
+ * Validates an object whose fields may be Outputs at any depth, such as a Kubernetes type. If it has any, the check runs
+ * once all have resolved, and a problem fails the update.
+ */
+export function checkResolved<T extends object>(
+  problems: Problems,
+  path: string,
+  object: T | undefined,
+  check: (problems: Problems, path: string, resolved: pulumi.Unwrap<T>) => void,
+): void;
+export function checkResolved(
+  problems: Problems,
+  path: string,
+  object: unknown,
+  check: (problems: Problems, path: string, resolved: unknown) => void,
+): void {
+  if (!containsDeferred(object)) {
+    if (object !== undefined) check(problems, path, object);
+    return;
+  }
+  const type = getInputType(stripIndexes(path)) ?? {};
+  checkWhenKnown(problems, pulumi.output(object), (deferredProblems, resolved) => {
+    const typed = checkValue(deferredProblems, path, resolved, type.items ?? type);
+    if (deferredProblems.list.length === 0) check(deferredProblems, path, typed);
+  });
+}
+
+function containsDeferred(value: unknown): boolean {
+  return isDeferred(value) || (isObject(value) && Object.values(value).some(containsDeferred));
 }
 
 function checkObject(problems: Problems, path: string, object: object, spec: ObjectSpec): object {

@@ -7,6 +7,7 @@ import {
   type ImageSettings,
   type PackageLoginSettings,
   type ProxySettings,
+  PullPolicy,
 } from "../image";
 import type { Scope } from "../kubernetes";
 import { getIfKnown, mapInput, parseQuantity, type Problems } from "../validation";
@@ -92,6 +93,14 @@ export function buildContainerSpec(
   };
 }
 
+/** Selects a third-party image. It doesn't inherit "Never", which is meant for a front-end image that no registry has. */
+export function selectOtherImage({ pullPolicy }: Runtime, image: pulumi.Input<string>) {
+  return {
+    image,
+    pullPolicy: pullPolicy === PullPolicy.Never ? PullPolicy.IfNotPresent : pullPolicy,
+  };
+}
+
 /** The fields that all pod specs share. */
 export interface BasePodSpec extends Omit<PodSpec, "containers" | "securityContext"> {
   readonly securityContext: k8s.types.input.core.v1.PodSecurityContext;
@@ -116,7 +125,7 @@ export function buildBasePodSpec(
     imagePullSecrets:
       getIfKnown(pullSecrets)?.length === 0
         ? undefined
-        : mapInput(pullSecrets, (names) => names.map((name) => ({ name }))),
+        : mapInput(pullSecrets, (names) => [...new Set(names)].map((name) => ({ name }))),
     ...scheduling,
     // Select nodes with the image's CPU architecture, because the cluster's other nodes can't run the image.
     ...(architecture && {

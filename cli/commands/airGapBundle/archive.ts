@@ -3,6 +3,7 @@ import { copyFileSync, createReadStream, existsSync, readdirSync, writeFileSync 
 import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { packageRoot } from "../../../components/util";
+import { hasImage } from "../../lib/images/delivery";
 import { buildImage } from "../../lib/images/docker";
 import { toPulumiError, PulumiUnavailableError } from "../../lib/pulumi/cli/runner";
 import type { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
@@ -79,7 +80,7 @@ async function saveImage(
 ): Promise<BundledImage> {
   if (build !== undefined) {
     await buildImage(build, shell, log);
-  } else if (!isLocal) {
+  } else if (!isLocal || !(await hasImage(reference, shell))) {
     log(`Pulling the image ${reference}.`);
     await shell.output("docker", "pull", "--quiet", reference);
   }

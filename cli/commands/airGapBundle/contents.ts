@@ -89,20 +89,22 @@ export interface UsedImage {
   readonly name: string;
   /** How to build the image, or undefined if the stack uses an existing one. */
   readonly build: ImageBuild | undefined;
-  /** Whether the pods use `imagePullPolicy: Never`, so that the image can't be pulled. */
+  /** Whether `image.pullPolicy` is "Never", so that the image may exist only on this workstation. */
   readonly isLocal: boolean;
 }
 
 export function listUsedImages({ resources, images }: DesiredState): UsedImage[] {
   const found = new Map<string, UsedImage>();
-  for (const container of resources.flatMap(({ object = {} }) => listContainers(object))) {
+  const containers = resources.flatMap(({ object = {} }) => listContainers(object));
+  const isLocal = containers.some((container) => container["imagePullPolicy"] === "Never");
+  for (const container of containers) {
     const reference = getString(container, "image") ?? "";
     found.set(reference, {
       reference,
       setting: container["name"] === "server" ? "database.bundled.reference" : "image.reference",
       name: getBundleName(reference),
       build: images.find(({ name }) => name === reference),
-      isLocal: container["imagePullPolicy"] === "Never",
+      isLocal,
     });
   }
   return [...found.values()];

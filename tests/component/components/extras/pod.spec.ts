@@ -22,7 +22,52 @@ const datastore = (id: number) => ({
 });
 
 describe("the input `pod`", () => {
+  it("checks the Outputs inside a Kubernetes type, and the type of a value", async () => {
+    const run = async (name: string, value: string) => {
+      const valueFrom = { secretKeyRef: pulumi.output({ name, key: "token" }) };
+      const env = [
+        { name: "A", valueFrom },
+        { name: "B", value: pulumi.jsonParse(value) },
+      ];
+      return (await deploy({ ...minimal, pod: { env } })).errors.map((text) => text.split(":")[0]);
+    };
+    expect(await run("array", '""')).to.deep.equal([]);
+    expect(await run("Array", "7")).to.have.members([
+      "pod.env[0].valueFrom.secretKeyRef.name",
+      "pod.env[1].value",
+    ]);
+  });
+
   itDeploys({
+    "pulls third-party images although the front-end's is never pulled": {
+      args: {
+        image: { ...minimal.image, pullPolicy: "Never" },
+        database: { bundled: {} },
+        pod: { sidecars: [{ name: "shipper", image: "shipper:1" }] },
+      },
+      objects: {
+        "StatefulSet one": {
+          "containers.oned.imagePullPolicy": "Never",
+          "containers.shipper.imagePullPolicy": "IfNotPresent",
+        },
+        "StatefulSet one-database": { "containers.server.imagePullPolicy": "IfNotPresent" },
+      },
+    },
+    "gives Vault Agent a token that no other container mounts, and lets the preflight pod finish": {
+      args: { pod: { annotations: { "vault.hashicorp.com/agent-inject": "true" } } },
+      objects: {
+        "StatefulSet one": {
+          "spec.template.metadata.annotations":
+            /^(?!.*populate).*token-volume-name":"vault-agent-token"/,
+          "pod.volumes": /"vault-agent-token".*serviceAccountToken/,
+          "pod.containers": /^(?!.*vault)/,
+        },
+        "Pod one-trial": {
+          "metadata.annotations": /pre-populate-only":"true"/,
+          "spec.volumes": /"vault-agent-token"/,
+        },
+      },
+    },
     "mounts datastores in the services that use them, and checks them in a Job instead of the preflight pod":
       {
         args: { pod: { volumes: [datastore(100), { ...datastore(101), readOnly: true }] } },

@@ -83,6 +83,43 @@ describeValidation("the pod's extras", (pod) => ({ pod }), {
   ],
 });
 
+const withSource = (valueFrom: object) => ({ env: [{ name: "A", valueFrom }] });
+const port = { containerPort: 80 };
+const logs = { name: "logs", mountPath: "/logs" };
+
+describeValidation("a sidecar", (change) => ({ pod: { sidecars: [{ ...sidecar, ...change }] } }), {
+  valid: [
+    {
+      env: [{ name: "log.level" }],
+      ports: [port, { ...port, name: "9p", protocol: "UDP", hostPort: 0 }],
+    },
+    withSource({ fieldRef: { fieldPath: "metadata.labels['example.net/a']" } }),
+    withSource({ resourceFieldRef: { resource: "limits.memory", divisor: "1024Ki" } }),
+    withSource({ configMapKeyRef: { name: "a", key: ".env", optional: true } }),
+  ],
+  invalid: (
+    [
+      [{ image: "a:1 " }, "Invalid", "image"],
+      [{ ports: [{ ...port, name: "prometheus-metrics" }] }, "Invalid", "ports[0].name"],
+      [{ ports: [{ ...port, protocol: "tcp" }] }, "Invalid", "ports[0].protocol"],
+      [{ ports: [port, port] }, "Duplicate", "ports[1].containerPort"],
+      [{ env: [variable, variable] }, "Duplicate", "env[1].name"],
+      [{ volumeMounts: [logs, logs] }, "Duplicate", "volumeMounts[1].mountPath"],
+      [withSource({}), "Required", "env[0].valueFrom"],
+      [
+        withSource({ secretKeyRef: { key: "a" } }),
+        "Required",
+        "env[0].valueFrom.secretKeyRef.name",
+      ],
+      [
+        withSource({ fieldRef: { fieldPath: "status.podIp" } }),
+        "Invalid",
+        "env[0].valueFrom.fieldRef.fieldPath",
+      ],
+    ] as const
+  ).map(([change, code, path]) => [change, code, `pod.sidecars[0].${path}`]),
+});
+
 describe("the guards of extra volumes", () => {
   const check = (mode: string, replicas: number) =>
     checkSource(

@@ -36,8 +36,8 @@ it("a bundle lists each image once, by tag", () => {
     ({ name, setting, build, isLocal }) => [name, setting, build !== undefined, isLocal] as const,
   );
   expect(found).to.deep.equal([
-    ["opennebula:0123456789ab", "image.reference", false, false],
-    ["mariadb:11.4", "database.bundled.reference", false, false],
+    ["opennebula:0123456789ab", "image.reference", false, true],
+    ["mariadb:11.4", "database.bundled.reference", false, true],
     ["one:latest", "image.reference", true, true],
   ]);
 });
