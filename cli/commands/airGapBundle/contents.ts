@@ -1,9 +1,12 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { splitNameAndTag } from "../../../components/image";
+import { packageName } from "../../../components/util";
 import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
 import { toPulumiError, type ExecOptions, type PulumiCli } from "../../lib/pulumi/cli/runner";
 import type { DesiredState } from "../../lib/pulumi/desiredState";
+import { UsageError } from "../../lib/util/errors";
 import { findPlugin } from "../../lib/util/executables";
 import {
   asObject,
@@ -130,11 +133,30 @@ export interface Plugin {
   readonly version: string;
 }
 
-/** Lists the provider plugins that a project's npm dependencies require. */
+/** Lists the provider plugins that a project's npm dependencies require, including those of this package. */
 export function listRequiredPlugins(directory: string): Plugin[] {
+  const plugins = new Map<string, Plugin>();
+  for (const plugin of listDependencyPlugins(directory)) {
+    const { name, version } = plugins.get(plugin.name) ?? plugin;
+    if (version !== plugin.version) {
+      throw new UsageError(
+        "PluginVersionConflict",
+        `The project uses the provider ${name} in versions ${version} and ${plugin.version}, but a bundle holds only one. Update it in package.json, and run \`npm dedupe\`.`,
+      );
+    }
+    plugins.set(name, plugin);
+  }
+  return [...plugins.values()];
+}
+
+function listDependencyPlugins(directory: string): Plugin[] {
   const packages = Object.keys(getObject(readPackage(directory), "dependencies"));
+  const { resolve } = createRequire(join(realpathSync(directory), "package.json"));
   return packages.flatMap((name) => {
-    const found = readPackage(join(directory, "node_modules", name));
+    const candidates = (resolve.paths(name) ?? []).map((modules) => join(modules, name));
+    const path = candidates.find(existsSync) ?? join(directory, "node_modules", name);
+    if (name === packageName) return listDependencyPlugins(path);
+    const found = readPackage(path);
     const plugin = getObject(found, "pulumi");
     // Skip the Docker provider: it only builds images, and the bundle already contains the built images.
     if (plugin["resource"] !== true || name === "@pulumi/docker") return [];

@@ -1,7 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import { runBundle } from "../../../../../cli/commands/airGapBundle/command";
-import { listUsedImages } from "../../../../../cli/commands/airGapBundle/contents";
+import {
+  listRequiredPlugins,
+  listUsedImages,
+} from "../../../../../cli/commands/airGapBundle/contents";
 import { type CommandResult, toErrorResult } from "../../../../../cli/lib/pulumi/commandContext";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import {
@@ -40,6 +43,43 @@ it("a bundle lists each image once, by tag", () => {
     ["mariadb:11.4", "database.bundled.reference", false, true],
     ["one:latest", "image.reference", true, true],
   ]);
+});
+
+describe("the plugins of a project that depends on this package", () => {
+  const scratch = useTempDir();
+  const component = "node_modules/opennebula-kubernetes";
+  const install = (directory: string, name: string, version: string) =>
+    scratch.write(
+      `${directory}/node_modules/@pulumi/${name}/package.json`,
+      JSON.stringify({ version, pulumi: { resource: true } }),
+    );
+
+  beforeEach(() => {
+    scratch.write(
+      "package.json",
+      '{"dependencies":{"opennebula-kubernetes":"*","@pulumi/tls":"*"}}',
+    );
+    scratch.write(
+      `${component}/package.json`,
+      '{"dependencies":{"@pulumi/random":"*","@pulumi/tls":"*"}}',
+    );
+    install(".", "tls", "5.0.0");
+    install(component, "random", "4.0.0");
+  });
+
+  it("include each of the component's providers once", () => {
+    expect(listRequiredPlugins(scratch.path)).to.deep.equal([
+      { name: "random", version: "4.0.0" },
+      { name: "tls", version: "5.0.0" },
+    ]);
+  });
+
+  it("can't have two versions of a provider", () => {
+    install(component, "tls", "5.1.0");
+    expect(() => listRequiredPlugins(scratch.path))
+      .to.throw()
+      .with.property("code", "PluginVersionConflict");
+  });
 });
 
 describe("bundle, with a stub for Docker", () => {
