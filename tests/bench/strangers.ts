@@ -11,11 +11,15 @@ import { formatFigure, measureSeconds, repeat } from "./figure";
 import { measureLoad } from "./load";
 import type { Benchmark } from "./run";
 
-/** What the gates cost beside daemons without a proxy, and real clients' latency while strangers hold connections. */
+/** What the gates cost beside plain oned, and real clients' latency while strangers hold connections. */
 export const part: Benchmark = { runs: 3, measure };
 
-/** No input disables the gates. In this commit's image, the daemons serve their ports themselves. */
-const commitWithoutGates = "7ddab446";
+/** The commits whose images are the baselines. The first has no gates, so its clients connect to oned itself. */
+const baselines = {
+  "plain oned": "7ddab446",
+  "the gates of f5b05311 (regression check, not published)": "f5b05311",
+};
+
 const strangersPerPort = 2000;
 /** Outlasts the strangers' first timeouts, so that it includes their reconnections. */
 const sampleSeconds = 45;
@@ -33,15 +37,17 @@ async function measure(runs: number): Promise<readonly string[]> {
     return frontEnd;
   };
   try {
-    const direct = await deploy({
-      reference: (await buildImageOfCommit(commitWithoutGates)).reference,
-    });
-    const current = await deploy();
-    // FireEdge releases the memory of its start after about a minute.
-    await sleep(90_000);
-    const lines = await compareImages(runs, [current, direct]);
-    await direct.remove();
-    return [...lines, ...(await compareLoads(runs, current))];
+    const lines: string[] = [];
+    for (const [name, commit] of Object.entries(baselines)) {
+      // Both are new in each comparison, because the calls add VMs.
+      const baseline = await deploy({ reference: (await buildImageOfCommit(commit)).reference });
+      const current = await deploy();
+      // FireEdge releases the memory of its start after about a minute.
+      await sleep(90_000);
+      lines.push(...(await compareImages(runs, [current, baseline], name)));
+      await Promise.all([baseline.remove(), current.remove()]);
+    }
+    return [...lines, ...(await compareLoads(runs, await deploy()))];
   } finally {
     await remains.run();
   }
@@ -51,7 +57,11 @@ async function measureCall(client: RealClient, name: PortName): Promise<number> 
   return 1000 * (await measureSeconds(() => client.call(name)));
 }
 
-async function compareImages(runs: number, frontEnds: readonly TestFrontEnd[]): Promise<string[]> {
+async function compareImages(
+  runs: number,
+  frontEnds: readonly TestFrontEnd[],
+  baselineName: string,
+): Promise<string[]> {
   const compare = async (
     unit: string,
     name: string,
@@ -69,7 +79,7 @@ async function compareImages(runs: number, frontEnds: readonly TestFrontEnd[]): 
     return formatFigure(
       unit,
       [name, rounds.map(([now]) => now)],
-      ["without a proxy", rounds.map(([, before]) => before)],
+      [baselineName, rounds.map(([, before]) => before)],
     );
   };
   const clients = frontEnds.map((frontEnd) => new RealClient(frontEnd));
