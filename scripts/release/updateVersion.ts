@@ -16,7 +16,7 @@ function main(): void {
   write(page, /(?<=\/tree\/v)\d+/, major);
   // Once the package is published, npx downloads it, so the demo needs no clone.
   write("docs/getting-started/demo.md", /^git clone .*\n(?=npx opennebula-kubernetes demo )/m, "");
-  for (const file of ["README.md", page]) write(file, /^\*\*Not released yet\.\*\*.*\n\n/m, "");
+  for (const file of ["README.md", page]) write(file, /^\*\*Not published yet\.\*\*.*\n\n/m, "");
 }
 
 main();
