@@ -171,7 +171,7 @@ const daemonTable = [
     name: "fireedge",
     key: "fireedge",
     requests: { cpu: "50m", memory: "384Mi" },
-    needs: ["broker", "probes", "legacyUploads", "uploads"],
+    needs: ["broker", "probes", "nodeUploads", "uploads"],
     confinement: {
       // FireEdge starts as soon as it has its login.
       home: [".opennebula-kubernetes/zone", ".one/fireedge_key", ".one/sunstone_auth"],

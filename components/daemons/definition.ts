@@ -55,7 +55,7 @@ export type DaemonNeed =
   | "database"
   | "hostKey"
   | "hosts"
-  | "legacyUploads"
+  | "nodeUploads"
   | "probes"
   | "uploads";
 

@@ -156,6 +156,15 @@ function buildDaemonContainers(
     });
 }
 
+/** Builds the variable with a container's limit for ephemeral storage, which a LimitRange may have set. */
+function buildEphemeralLimitVariable(containerName: string) {
+  const resourceFieldRef = { containerName, resource: "limits.ephemeral-storage", divisor: "1Mi" };
+  return {
+    name: `OPENNEBULA_${containerName.toUpperCase()}_EPHEMERAL_MIB`,
+    valueFrom: { resourceFieldRef },
+  };
+}
+
 function getPartForNeed(
   need: DaemonNeed,
   { database, configuration, volumes }: PodCore,
@@ -186,9 +195,12 @@ function getPartForNeed(
       };
     case "uploads":
       return { volumeMounts: [volumes.uploads.mount] };
-    case "legacyUploads":
-      // Earlier images keep uploads on the node's disk.
-      return { volumeMounts: [{ name: "var-tmp", mountPath: "/var/tmp", subPath: "uploads" }] };
+    case "nodeUploads":
+      // The node's disk takes the uploads that are too large for the volume, and all uploads of earlier images.
+      return {
+        env: ["oned", "fireedge"].map(buildEphemeralLimitVariable),
+        volumeMounts: [{ name: "var-tmp", mountPath: "/var/tmp", subPath: "uploads" }],
+      };
     case "hostKey":
       return { volumeMounts: [hostKeyMount] };
     case "hosts":

@@ -7,7 +7,8 @@ const { pipeline } = require("node:stream/promises");
 const { UserLimit, askBroker, runAsCaller, startDownload } = require("./commands");
 const { Refusal, getZoneId, ownZone, readObject } = require("./oned");
 
-const commands = new UserLimit(8, "running actions");
+// Sunstone sends an action for all selected objects at once, and doesn't retry.
+const commands = new UserLimit(8, "running actions", 100);
 const levels = { E: "error", W: "warning", I: "info" };
 
 function parseId(value) {
@@ -24,10 +25,10 @@ function formatOptions(options) {
 
 function parseName(value) {
   // OpenNebula's commands would read such a name as an option.
-  if (typeof value !== "string" || !/^[^-]/.test(value)) {
+  if (!["string", "number"].includes(typeof value) || !/^[^-]/.test(value)) {
     throw new Refusal(400, 'The name is empty or starts with "-".');
   }
-  return value;
+  return String(value);
 }
 
 /** Checks the caller's access to an object first, so that a refusal has oned's status, then runs a command on it. */
@@ -86,6 +87,7 @@ async function downloadApp({ params, query }, caller, response) {
   const id = parseId(params.id);
   const app = await readObject(caller, getZoneId(query), "marketapp", id);
   await commands.run(caller.id, async () => {
+    if (response.closed) return;
     const download = startDownload(app.SOURCE);
     response.attachment(`one-marketplaceapp-${id}`).set("Cache-Control", "no-transform");
     const [[code]] = await Promise.all([

@@ -35,25 +35,27 @@ function denyCommands() {
 
 /** Counts what each user has running, because a process costs the pod memory. */
 class UserLimit {
-  #counts = new Map();
+  #users = new Map();
 
-  constructor(limit, noun) {
-    Object.assign(this, { limit, noun });
+  constructor(limit, noun, maxWaiting = 0) {
+    Object.assign(this, { limit, noun, maxWaiting });
   }
 
-  /** Runs `work` unless the user has reached the limit. */
+  /** Runs `work` once the user is below the limit. Rejects if too many of the user's requests are waiting. */
   async run(userId, work) {
-    const count = this.#counts.get(userId) ?? 0;
-    if (count >= this.limit) {
+    const user = this.#users.get(userId) ?? { running: 0, waiting: [] };
+    this.#users.set(userId, user);
+    if (user.running < this.limit) user.running += 1;
+    else if (user.waiting.length < this.maxWaiting) {
+      await new Promise((resolve) => user.waiting.push(resolve));
+    } else {
       throw new Refusal(429, `You already have ${this.limit} ${this.noun}. Wait for one to end.`);
     }
-    this.#counts.set(userId, count + 1);
     try {
       return await work();
     } finally {
-      const remaining = this.#counts.get(userId) - 1;
-      if (remaining === 0) this.#counts.delete(userId);
-      else this.#counts.set(userId, remaining);
+      if (user.waiting.length > 0) user.waiting.shift()();
+      else if (--user.running === 0) this.#users.delete(userId);
     }
   }
 }

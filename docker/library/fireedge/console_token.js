@@ -5,9 +5,10 @@ const { parseId } = require("./actions");
 const { buildParameters } = require("./console_parameters");
 const { Refusal, getZoneId, impersonate, ownZone, readObject } = require("./oned");
 const { seal, unseal } = require("./seal");
-const { findCaller } = require("./session");
+const { findCaller, parseCookies } = require("./session");
 
 const lifetimeMs = 60_000;
+const reconnectCookie = "ConsoleReconnect";
 
 async function readConnection(caller, zone, vmId, type) {
   const [user, vm] = await Promise.all([
@@ -17,10 +18,23 @@ async function readConnection(caller, zone, vmId, type) {
   return { user, parameters: buildParameters(type, vm, user) };
 }
 
-async function issueConsoleToken({ params, query }, caller) {
+/** Identifies the browser to a console server that won't get its session: in OpenNebula 7.0, or in another zone. */
+function setReconnectCookie({ headers }, { id, login }, response) {
+  response.cookie(reconnectCookie, seal("reconnect", { userId: id, expiry: login.expiry * 1000 }), {
+    httpOnly: true,
+    sameSite: "strict",
+    secure: headers.referer?.startsWith("https:"),
+  });
+}
+
+async function issueConsoleToken(request, caller, response) {
+  const { headers, params, query } = request;
   const [vmId, zone, type] = [parseId(params.id), getZoneId(query), params.type.toLowerCase()];
   const { user } = await readConnection(caller, zone, vmId, type);
+  const needsCookie = zone !== ownZone || findCaller({ cookie: headers.cookie }) === undefined;
+  if (needsCookie) setReconnectCookie(request, caller, response);
   return seal("console", {
+    needsCookie,
     userId: Number(user.ID),
     name: user.NAME,
     vmId,
@@ -30,19 +44,27 @@ async function issueConsoleToken({ params, query }, caller) {
   });
 }
 
-function readToken(token) {
+function readToken(purpose, token) {
   try {
-    return unseal("console", token);
+    return unseal(purpose, token);
   } catch {
     throw new Refusal(401, "The console token is invalid. Open the console again.");
   }
 }
 
+function isBrowserOf({ userId, needsCookie }, headers) {
+  const cookie = parseCookies(headers)[reconnectCookie];
+  if (!needsCookie || cookie === undefined) return findCaller(headers)?.id === userId;
+  const browser = readToken("reconnect", cookie);
+  return browser.userId === userId && browser.expiry > Date.now();
+}
+
 /** Asks oned whether a token's user still has access, and returns the user's ID, the VM's ID and guacd's settings. */
 async function redeemConsoleToken(token, headers) {
-  const { userId, name, vmId, zone, type, expiry } = readToken(token);
+  const claims = readToken("console", token);
+  const { userId, name, vmId, zone, type, expiry } = claims;
   // Sunstone's Reconnect button sends the old token. The user's session could get a new one anyway.
-  if (Date.now() > expiry && findCaller(headers)?.id !== userId) {
+  if (Date.now() > expiry && !isBrowserOf(claims, headers)) {
     throw new Refusal(401, "The console token has expired. Open the console again.");
   }
   if (zone !== ownZone) throw new Refusal(403, `The console token is for zone ${zone}.`);
@@ -54,4 +76,4 @@ async function redeemConsoleToken(token, headers) {
   return { userId, vmId, type, parameters };
 }
 
-module.exports = { issueConsoleToken, redeemConsoleToken };
+module.exports = { issueConsoleToken, reconnectCookie, redeemConsoleToken };

@@ -17,8 +17,7 @@ const decisionLifetimeMs = 30_000;
 const states = new WeakMap();
 
 async function maySee({ headers, query }, kind, id) {
-  // OpenNebula 7.0 passes the session in the query.
-  const caller = findCaller({ authorization: `Bearer ${query.token}`, ...headers });
+  const caller = findCaller(headers, query);
   if (caller === undefined || kind === undefined) return false;
   try {
     await readObject(caller, getZoneId(query), kind, id);

@@ -9,12 +9,14 @@ const { actAsCaller } = require("./oned");
 const { guardRoutes } = require("./routes");
 const { replaceSessions } = require("./session");
 const { limitStrangers } = require("./strangers");
+const { interceptUploadSettings } = require("./uploads");
 
 // FireEdge starts a process for each API call, with this file too. That process only passes the call on to oned.
 if (process.send === undefined) {
   replaceSessions(logins);
   limitStrangers();
   guardRoutes();
+  interceptUploadSettings();
   actAsCaller();
   denyCommands();
   filterEvents();

@@ -2,10 +2,13 @@
 
 // The current logins. A JWT is valid only if its hash is listed here, so requests need neither a key nor a call to oned.
 const { createHash, randomBytes } = require("node:crypto");
+const { reconnectCookie } = require("./console_token");
 const { Refusal, callAsServer, loadZones, parseXml } = require("./oned");
 const { deleteLogins, readLogins, saveLogin } = require("./store");
 
 const maxLoginsPerUser = 100;
+/** FireEdge's default, for a token that FireEdge hasn't recorded. oned enforces the token's own expiry. */
+const defaultLifetimeSeconds = 3 * 3600;
 const sweepIntervalMs = 10_000;
 
 /** `{ claims, expiry }` by name, oldest first. An ended login has the expiry 0 until its document is deleted. */
@@ -109,7 +112,9 @@ function loadLogins() {
 /** Records a login that has passed all of FireEdge's checks. Returns its JWT, which lacks serveradmin's token. */
 function startLogin(claims, sign) {
   const jwt = sign({ ...claims, jti: randomBytes(32).toString("hex") });
-  const { expires, time } = findToken(claims);
+  const { expires, time } = findToken(claims) ?? {
+    time: Date.now() / 1000 + defaultLifetimeSeconds,
+  };
   const [name, login] = [computeName(jwt), { claims, expiry: expires ?? time }];
   logins.set(name, login);
   for (const oldest of listLoginsOf(claims.iss).slice(0, -maxLoginsPerUser)) endLogin(oldest);
@@ -142,7 +147,7 @@ function delayResponse(response) {
 /** Replaces FireEdge's logout, which can end another login of the same user instead. */
 async function logOut(_request, { login }, response) {
   endLogin(login);
-  response.clearCookie("FireedgeToken");
+  for (const name of ["FireedgeToken", reconnectCookie]) response.clearCookie(name);
   if (await deleteEndedLogins()) return "Logout successful";
   throw new Refusal(503, "You are logged out, but OpenNebula hasn't stored the logout yet.");
 }

@@ -107,13 +107,18 @@ async function readObject(caller, zone, kind, id) {
   return parseXml(await callOned(caller, zone, `${kind}.info`, [id, true]));
 }
 
-/** Calls a method of this zone as serveradmin, even during a user's request. */
-function callAsServer(method, ...values) {
+/** Calls a method of a zone as serveradmin, even during a user's request. */
+function callZoneAsServer(zone, method, ...values) {
   // oned starts a process to verify each new token, so the token changes only once an hour.
   const expiry = (Math.floor(Date.now() / 3_600_000) + 2) * 3600;
   const server = impersonate(readServerLogin().split(":")[0], expiry);
   const signal = AbortSignal.timeout(serverTimeoutMs);
-  return callers.run(server, () => callOned(server, ownZone, method, values, signal));
+  return callers.run(server, () => callOned(server, zone, method, values, signal));
+}
+
+/** Calls a method of this zone as serveradmin. */
+function callAsServer(method, ...values) {
+  return callZoneAsServer(ownZone, method, ...values);
 }
 
 /** Gives FireEdge the addresses of a federation's zones, which it reads only when a user logs in. */
@@ -130,6 +135,8 @@ module.exports = {
   Refusal,
   actAsCaller,
   callAsServer,
+  callOned,
+  callZoneAsServer,
   formatLogin,
   getEndpoint,
   getZoneId,

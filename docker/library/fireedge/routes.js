@@ -4,11 +4,12 @@
 const { STATUS_CODES } = require("node:http");
 const { downloadApp, exportApp, importApp, readVmLog, saveAsTemplate } = require("./actions");
 const { issueConsoleToken } = require("./console_token");
+const { listHosts, readCluster } = require("./inventory");
 const { delayResponse, logOut } = require("./logins");
 const { patchModule } = require("./modules");
 const { Refusal } = require("./oned");
 const { callers, findCaller, runCheck, setLoginCheck } = require("./session");
-const { admitUpload } = require("./uploads");
+const { receiveUpload } = require("./uploads");
 
 /** An action's result that leaves the request to FireEdge. */
 const original = Symbol("original");
@@ -21,11 +22,12 @@ const replacements = {
   "post /auth/logout": logOut,
   "post /vm/save/:id": saveAsTemplate,
   "get /vm/:id/logs": readVmLog,
-  "get /vm/:id/guacamole/:type": (request, caller) =>
+  "get /vm/:id/guacamole/:type": (request, caller, response) =>
     // A connection file for a desktop client contains only what the caller can read.
-    request.query.download ? original : issueConsoleToken(request, caller),
-  "post /image/upload": (request, _caller, response) =>
-    admitUpload(request, response).then(() => original),
+    request.query.download ? original : issueConsoleToken(request, caller, response),
+  "post /image/upload": receiveUpload,
+  "get /hostpool/admininfo": listHosts,
+  "get /cluster/admininfo/:id": readCluster,
   "post /marketapp/vmimport/:id": importApp,
   "post /marketapp/export/:id": exportApp,
   "get /marketapp/download/:id": downloadApp,
@@ -39,6 +41,9 @@ const replacements = {
 /** A route that requires a login in every version of FireEdge. */
 const loginRoute = "post /vm/save/:id";
 
+/** Error codes of a call that oned didn't answer. */
+const outageCodes = ["ABORT_ERR", "ECONNREFUSED", "ECONNRESET"];
+
 function respond(response, status, data) {
   response.status(status).json({ id: status, message: STATUS_CODES[status], data });
 }
@@ -48,13 +53,8 @@ function reportFailure(route, error, response) {
   if (!isRefusal) process.stdout.write(`${route} failed: ${error.message}\n`);
   // A client must not take half a download for the whole file.
   if (response.headersSent) response.destroy();
-  else {
-    respond(
-      response,
-      isRefusal ? error.status : 500,
-      isRefusal ? error.message : "See the log of FireEdge.",
-    );
-  }
+  else if (isRefusal) respond(response, error.status, error.message);
+  else respond(response, outageCodes.includes(error.code) ? 503 : 500, "See the log of FireEdge.");
 }
 
 /** Rejects a parameter that would leave the directory of a file that a route reads. */
@@ -83,7 +83,7 @@ async function handle(route, request, response, caller, next) {
   if (/ \/(host|cluster)/.test(route)) correctOutageStatus(response);
   const action = replacements[route];
   if (action === undefined) return next();
-  const user = caller ?? findCaller(request.headers);
+  const user = caller ?? findCaller(request.headers, request.query);
   if (user === undefined) throw new Refusal(401, "Log in first.");
   const data = await action(request, user, response);
   if (data === original) next();

@@ -36,16 +36,24 @@ function setLoginCheck(check) {
   checkLogin = check;
 }
 
-/** Returns the user whose current session these HTTP headers carry, or undefined. */
-function findCaller(headers) {
+function parseCookies(headers) {
   const pairs = (headers.cookie ?? "").split(";").map((pair) => pair.trim().split(/=(.*)/s, 2));
-  const cookies = Object.fromEntries(
-    pairs.map(([name, value = ""]) => [name, querystring.unescape(value)]),
-  );
+  return Object.fromEntries(pairs.map(([name, value = ""]) => [name, querystring.unescape(value)]));
+}
+
+/**
+ * Returns the user whose current session a request carries, or undefined. For downloads and events, OpenNebula 7.0
+ * passes the session in the query.
+ */
+function findCaller(headers, { token } = {}) {
+  const request = {
+    headers: typeof token === "string" ? { ...headers, authorization: `Bearer ${token}` } : headers,
+    cookies: parseCookies(headers),
+  };
   const ignore = { status: () => ignore, json: () => ignore, locals: {} };
   let caller;
-  runCheck(checkLogin, { headers, cookies }, ignore, (found) => (caller = found));
+  runCheck(checkLogin, request, ignore, (found) => (caller = found));
   return caller;
 }
 
-module.exports = { callers, findCaller, replaceSessions, runCheck, setLoginCheck };
+module.exports = { callers, findCaller, parseCookies, replaceSessions, runCheck, setLoginCheck };

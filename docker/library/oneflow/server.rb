@@ -56,6 +56,44 @@ module Oneflow
     end
   end
 
+  # Decides who may change a service. OneFlow scales and recovers a service as its owner for anyone who may use it.
+  module Access
+    class << self
+      # Returns oned's error unless the client may send the request. `path` follows the service's ID.
+      def find_refusal(client, id, path, request)
+        refusal = check_manage(client, 'document', id)
+        refusal unless refusal && vm_action?(path, request) && manages_vms?(client, id, path[%r{\A/role/([^/]+)/}, 1])
+      end
+
+      private
+
+      # A chmod that changes nothing needs MANAGE.
+      def check_manage(client, kind, id)
+        result = client.call("#{kind}.chmod", id.to_i, *[-1] * 9)
+        result if OpenNebula.is_error?(result)
+      end
+
+      # These requests change only the VMs' scheduled actions, as the caller.
+      def vm_action?(path, request)
+        return path.match?(%r{\A/(role/[^/]+/action|(role/[^/]+/)?sched_action/\d+)\z}) unless path == '/action'
+
+        action = JSON.parse(request.body.read).dig('action', 'perform')
+        request.body.rewind
+        # On a service, `release` deploys the roles that are on hold.
+        action != 'release' && OpenNebula::Role::SCHEDULE_ACTIONS.include?(action)
+      end
+
+      # OneFlow would report success even if oned refused every VM.
+      def manages_vms?(client, id, role_name)
+        service = OpenNebula::Service.new_with_id(id.to_i, client)
+        return false if OpenNebula.is_error?(service.info)
+
+        roles = role_name ? service.roles.slice(role_name) : service.roles
+        roles.values.flat_map(&:nodes_ids).none? { |vm| check_manage(client, 'vm', vm) }
+      end
+    end
+  end
+
   # The server adds the rest, and starts its threads while it loads.
   class ::ServiceLCM
     prepend Events
@@ -70,11 +108,10 @@ load Oneflow::SERVER
 if defined?(Sinatra)
   OpenNebula::ServiceTemplate.prepend(Oneflow::Templates)
 
-  # OneFlow scales and recovers a service as its owner for anyone who may use it. A chmod that changes nothing needs MANAGE.
-  before %r{/service/([^/]+)(?:/.*)?} do |id|
+  before %r{/service/([^/]+)(/.*)?} do |id, path|
     next if request.get? || request.head?
 
-    result = settings.cloud_auth.client(@username).call('document.chmod', id.to_i, *[-1] * 9)
-    halt one_error_to_http(result.errno), result.message if OpenNebula.is_error?(result)
+    refusal = Oneflow::Access.find_refusal(settings.cloud_auth.client(@username), id, path.to_s, request)
+    halt one_error_to_http(refusal.errno), refusal.message if refusal
   end
 end

@@ -3,6 +3,7 @@ import { callAsOneadmin, callOned, type RpcValue } from "../../../image/support/
 import { lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
 import { eventually } from "../../../support/image/docker";
+import { execInPod } from "../../../support/kubernetes/kubectl";
 
 /** alice owns the objects. bob is in another group, and carol is in alice's. */
 export const userIds = { alice: 2, bob: 3, carol: 4 } as const;
@@ -11,6 +12,8 @@ export const password = "Password-of-tenants";
 
 export const ports = { fireedge: 2616, oneflow: 2474, onegate: 5030 } as const;
 export type Server = keyof typeof ports;
+
+type Origins = Readonly<Partial<Record<Server, string>>>;
 
 export const role = { name: "web", type: "vm", template_id: 0, cardinality: 1, cooldown: 0 };
 export const serviceTemplate = { name: "service", deployment: "straight", roles: [role] };
@@ -46,7 +49,10 @@ export class TenantCloud {
   /** The VM whose token each user sends to OneGate. */
   readonly gateVms = new Map<User, number>();
 
-  private constructor(readonly frontEnd: TestFrontEnd) {}
+  private constructor(
+    readonly frontEnd: TestFrontEnd,
+    private readonly origins: Origins = {},
+  ) {}
 
   static async deploy(): Promise<TenantCloud> {
     const flow = "/etc/one/oneflow-server.conf";
@@ -64,6 +70,19 @@ export class TenantCloud {
     return this.frontEnd.address ?? "";
   }
 
+  getOrigin(server: Server): string {
+    return this.origins[server] ?? `http://${this.address}:${ports[server]}`;
+  }
+
+  /** Returns the same cloud as its tenants reach it through other servers. They must log in there. */
+  through(origins: Origins): TenantCloud {
+    return new TenantCloud(this.frontEnd, origins);
+  }
+
+  runIn(container: string, script: string, input?: string): Promise<string> {
+    return execInPod(this.frontEnd.getContainerRef(container), script, input);
+  }
+
   /** Creates the users, and logs them in to Sunstone. */
   async populate(): Promise<void> {
     await this.frontEnd.run(setUp);
@@ -71,7 +90,7 @@ export class TenantCloud {
   }
 
   async logIn(user: User): Promise<void> {
-    const response = await fetch(`http://${this.address}:2616/fireedge/api/auth`, {
+    const response = await fetch(`${this.getOrigin("fireedge")}/fireedge/api/auth`, {
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify({ user, token: password }),
@@ -149,7 +168,7 @@ export class TenantCloud {
       ...(isJson && { "content-type": "application/json" }),
     };
     const prefix = server === "fireedge" ? "/fireedge/api" : "";
-    const response = await fetch(`http://${this.address}:${ports[server]}${prefix}${path}`, {
+    const response = await fetch(`${this.getOrigin(server)}${prefix}${path}`, {
       method: method.toUpperCase(),
       headers,
       body: isJson ? JSON.stringify(body) : body,

@@ -1,4 +1,5 @@
 // What each route of FireEdge, OneFlow and OneGate does, apart from those that FireEdge passes on to oned unchanged.
+import { randomUUID } from "node:crypto";
 import type { RpcValue } from "../../../image/support/xmlRpc";
 import { role, type Server, serviceTemplate } from "./cloud";
 
@@ -21,6 +22,8 @@ export interface Route {
   readonly body?: object | string;
   /** A call that changes nothing, and that oned allows exactly the users who may use the route. Default: every user may. */
   readonly needs?: Call;
+  /** The method that the route calls as serveradmin, for the fields that every user gets. */
+  readonly readsAsServer?: string;
   /** It answers without a login. */
   readonly isPublic?: boolean;
   /** It fails for every user in this cloud, for the reason in the table. */
@@ -41,6 +44,9 @@ const administrate: Call = ["host.update", 0, "", 1];
 const each = (keys: string, route: Route) =>
   Object.fromEntries(keys.split(/;\s*/).map((key) => [key, route]));
 
+/** oned rejects a name that the owner already uses. */
+const createName = () => `copy-${randomUUID()}`;
+
 const schedule = { perform: "resume", params: { period: "3600", number: "1" } };
 const rename = { perform: "rename", params: { name: "renamed" } };
 const addRole = (name: string) => ({
@@ -55,7 +61,7 @@ const generalRoutes = {
   ...each(
     `get /sunstone/views; get /sunstone/config; get /sunstone/views/available; get /system/config; 
       get /system/profiles; get /system/default-labels; get /vmpool/accounting/filtered; get /vmpool/showback/filtered;
-      get /vmpool/info/paginated; get /hostpool/admininfo; get /tfa; delete /tfa`,
+      get /vmpool/info/paginated; get /tfa; delete /tfa`,
     {},
   ),
   "get /system/vmmconfig": { query: "?hypervisor=kvm" },
@@ -96,21 +102,22 @@ function buildFireEdgeRoutes(objects: Objects): Record<string, Route> {
   return {
     ...generalRoutes,
     "post /image/upload": { body: upload },
-    "get /cluster/admininfo/:id": { needs: use("cluster", 0) },
+    "get /cluster/admininfo/:id": { readsAsServer: "cluster.info" },
+    "get /hostpool/admininfo": { readsAsServer: "hostpool.info" },
     "post /host/flush/:id": { needs: administrate, body: {} },
     "post /vdc/create": { needs: administrate, body: { template: "NAME=vdc" } },
     "put /vdc/updateVdc/:id": { needs: administrate, body: { template: "A=b" } },
     "get /vm/:id/logs": { id: vm, needs: use("vm", vm) },
     "get /vm/:id/guacamole/:type": { id: vm, needs: use("vm", vm) },
-    "post /vm/save/:id": { id: vm, needs: manage("vm", vm), body: { name: "saved" } },
+    "post /vm/save/:id": { id: vm, needs: manage("vm", vm), body: { name: createName() } },
     "post /marketapp/vmimport/:id": {
       needs: use("template", 0),
-      body: { resource: "vm-template", associated: false, marketId: market, vmname: "imported" },
+      body: { resource: "vm-template", associated: false, marketId: market, vmname: createName() },
     },
     "post /marketapp/export/:id": {
       id: app,
       needs: use("marketapp", app),
-      body: { name: "exported", datastore: 1 },
+      body: { name: createName(), datastore: 1 },
     },
     "get /marketapp/download/:id": { id: app, needs: use("marketapp", app) },
     "get /service/:id?": { id: service, needs: use("document", service) },

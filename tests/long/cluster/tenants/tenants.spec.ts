@@ -2,31 +2,19 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { callAsOneadmin } from "../../../image/support/xmlRpc";
 import { eventually } from "../../../support/image/docker";
-import { execInPod, forceDeletePod } from "../../../support/kubernetes/kubectl";
+import { forceDeletePod } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { buildConsoleScript } from "../../../support/servers/sunstone";
 import { postXml } from "../../../support/util/httpClient";
 import { requireRealHosts } from "../faults/realCloud";
 import { ports, type Server, TenantCloud, type User, userIds } from "./cloud";
 import { type LoggedCall, OnedLog } from "./onedLog";
+import { callRoute, createObjects, listRoutes, small } from "./requests";
 import { type Objects, type Route, routeTables } from "./routeTable";
-
-/** Starts the installed FireEdge, and prints its API's routes instead of listening. */
-const routeLister = `const { Router } = require("module").createRequire(process.argv[1])("express");
-for (const method of ["all", "get", "post", "put", "patch", "delete"]) {
-  const register = Router[method];
-  Router[method] = function (path, ...handlers) {
-    if (handlers.length > 1) console.log("route", method, path);
-    return register.call(this, path, ...handlers);
-  };
-}
-require("net").Server.prototype.listen = () => process.exit(0);`;
 
 /** What serveradmin may read during a request: Sunstone's settings, a OneGate token's VM and key, and OneFlow's background work. */
 const serverAdminReads =
   /^one\.(system\.config|zonepool\.info|(vm|vn|user|document)\.info|documentpool\.info|vmpool\.(monitoring|infoextended))$/;
-
-const small = "CPU=0.01\nMEMORY=8\nGRAPHICS=[TYPE=VNC]\nCONTEXT=[TOKEN=YES]\n";
 
 describe("A front-end with tenants", function () {
   this.timeout(1_200_000);
@@ -40,36 +28,7 @@ describe("A front-end with tenants", function () {
     cloud = await TenantCloud.deploy();
     remains.add(() => cloud.frontEnd.remove());
     await cloud.populate();
-    const market = Number(await cloud.frontEnd.run("onemarket list -f NAME=own -l ID --no-header"));
-    await cloud.create("alice", "template.allocate", `NAME=small\n${small}`);
-    const image = await cloud.create(
-      "alice",
-      "image.allocate",
-      "NAME=disk\nTYPE=DATABLOCK\nSIZE=1",
-      1,
-    );
-    await cloud.waitFor("image", image, "STATE", /^1$/);
-    const app = await cloud.create(
-      "alice",
-      "marketapp.allocate",
-      `NAME=app\nTYPE=IMAGE\nORIGIN_ID=${image}`,
-      market,
-    );
-    await cloud.waitFor("marketapp", app, "STATE", /^1$/);
-    await callAsOneadmin(cloud.frontEnd, "marketapp.chmod", app, 1, 1, 0, 0, 0, 0, 0, 0, 0);
-    const vm = await cloud.create(
-      "alice",
-      "template.instantiate",
-      0,
-      "",
-      false,
-      `DISK=[IMAGE_ID=${image}]`,
-      false,
-    );
-    await cloud.waitFor("vm", vm, "LCM_STATE", /^3$/);
-    await cloud.create("alice", "vm.action", "poweroff-hard", vm);
-    await cloud.waitFor("vm", vm, "STATE", /^8$/);
-    objects = { vm, app, market, service: -1, serviceTemplate: -1, serviceVm: -1 };
+    objects = await createObjects(cloud);
     log = new OnedLog(cloud.frontEnd);
     remains.add(() => log.stop());
   });
@@ -86,24 +45,6 @@ describe("A front-end with tenants", function () {
     objects = { ...objects, service, serviceTemplate: template, serviceVm: vm };
   }
 
-  const runIn = (container: string, script: string, input?: string) =>
-    execInPod(cloud.frontEnd.getContainerRef(container), script, input);
-
-  async function listRoutes(server: Server): Promise<string[]> {
-    if (server !== "fireedge") {
-      const source = await runIn(server, `cat /usr/lib/one/${server}/${server}-server.rb`);
-      return [...source.matchAll(/^(get|post|put|patch|delete)[ (]+['"](.*?)['"]/gm)].map(
-        ([, method, path]) => `${method} ${path}`,
-      );
-    }
-    const output = await runIn(
-      server,
-      "cat >/tmp/list.js && node -r /tmp/list.js /usr/lib/one/fireedge/dist/index.js",
-      routeLister,
-    );
-    return [...new Set(output.match(/(?<=^route ).*/gm))];
-  }
-
   /** Returns the method of oned to which FireEdge passes a route on, if there is one. */
   async function createMethodFinder(): Promise<(key: string) => string | undefined> {
     const call = "<methodCall><methodName>system.listMethods</methodName><params/></methodCall>";
@@ -116,25 +57,6 @@ describe("A front-end with tenants", function () {
       const [, kind, action] = /^\w+ \/(\w+)\/(\w+)(\/:id\?)?$/.exec(key) ?? [];
       return methods.includes(`>one.${kind}.${action}<`) ? `one.${kind}.${action}` : undefined;
     };
-  }
-
-  function send(
-    user: User | undefined,
-    server: Server,
-    key: string,
-    { id = 0, query = "", body }: Route,
-  ) {
-    const [method = "", pattern = ""] = key.split(" ");
-    const values: Record<string, string | number> = {
-      id,
-      type: "vnc",
-      role: "web",
-      role_name: "web",
-    };
-    const path = pattern.replaceAll(/:(\w+)\??/g, (_, name: string) => String(values[name] ?? 99));
-    return cloud
-      .send(user, server, method, path + query, body)
-      .catch((error: unknown) => ({ status: 999, text: String(error) }));
   }
 
   /** Lists the calls that weren't made as one of the users. alice's service is updated in the background. */
@@ -164,8 +86,12 @@ describe("A front-end with tenants", function () {
         user === undefined
           ? route.isPublic === true
           : route.needs === undefined || (await cloud.isAllowed(user, ...route.needs));
-      const [{ status, text }, calls] = await log.record(() => send(user, server, key, route));
-      const problems = listForeignCalls(calls, user);
+      const [{ status, text }, calls] = await log.record(() =>
+        callRoute(cloud, user, server, key, route),
+      );
+      const problems = listForeignCalls(calls, user).filter(
+        (call) => call !== `one.${route.readsAsServer} as user 1`,
+      );
       if (status < 300 !== (isAllowed && !route.fails)) {
         problems.push(`status ${status}, ${text.slice(0, 200)}`);
       }
@@ -184,7 +110,7 @@ describe("A front-end with tenants", function () {
 
   it("gives each container only the files that the catalog declares", async () => {
     const list = (container: string) =>
-      runIn(
+      cloud.runIn(
         container,
         "find $(findmnt -rno TARGET | grep -Ev '^/(proc|sys|dev|$)') -maxdepth 2 ! -type d | sort -u",
       );
@@ -207,7 +133,7 @@ describe("A front-end with tenants", function () {
     for (const container of ["guacd", "oneflow", "onegate", "fireedge"]) {
       const search = `grep -rlsF ${cloud.frontEnd.password} /etc /run /tmp /var/lib/one /var/tmp /var/log /proc/[0-9]*/environ || true
         find / -xdev -type s 2>/dev/null || true; find /var/lib/one/datastores -mindepth 2 2>/dev/null || true`;
-      expect(await runIn(container, "bash", search), container).to.equal("");
+      expect(await cloud.runIn(container, "bash", search), container).to.equal("");
     }
   });
 
@@ -215,11 +141,11 @@ describe("A front-end with tenants", function () {
     const ssh =
       "ssh -F none -i /run/broker/key -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR";
     expect(
-      await runIn("fireedge", `${ssh} -s oneadmin@127.0.0.1 sftp </dev/null || echo refused`),
+      await cloud.runIn("fireedge", `${ssh} -s oneadmin@127.0.0.1 sftp </dev/null || echo refused`),
     ).to.equal("refused");
     for (const request of ["'cat .one/one_auth'", "'log 0; id'", "'log ../0'"]) {
       expect(
-        await runIn("fireedge", `${ssh} oneadmin@127.0.0.1 ${request} 2>&1 || true`),
+        await cloud.runIn("fireedge", `${ssh} oneadmin@127.0.0.1 ${request} 2>&1 || true`),
       ).to.contain("unknown request");
     }
   });
@@ -230,7 +156,7 @@ describe("A front-end with tenants", function () {
       cloud.gateVms.set("alice", objects.serviceVm);
       cloud.gateVms.set("bob", await startVm("bob", `${small}SERVICE_ID=${objects.service}`));
       const findMethod = await createMethodFinder();
-      const installed = await listRoutes(server);
+      const installed = await listRoutes(cloud, server);
       const known = Object.keys(routeTables[server](objects));
       expect(installed.length).to.be.above(8);
       expect(
@@ -262,6 +188,12 @@ describe("A front-end with tenants", function () {
     expect((await save("over")).text).to.contain("quota");
   });
 
+  it("answers more parallel actions than it runs at once", async () => {
+    const readLog = async () =>
+      (await cloud.send("alice", "fireedge", "get", `/vm/${objects.vm}/logs`)).status;
+    expect(new Set(await Promise.all(Array.from({ length: 20 }, readLog)))).to.have.keys([200]);
+  });
+
   it("doesn't let a session's token act as another user", async () => {
     const claims =
       /[\w-]+\.([\w-]+)\.[\w-]+/.exec(decodeURIComponent(cloud.getCookie("bob")))?.[1] ?? "";
@@ -281,6 +213,30 @@ describe("A front-end with tenants", function () {
     expect((await cloud.send("carol", "oneflow", "post", `${path}/scale`, scale)).status).to.equal(
       401,
     );
+  });
+
+  it("schedules actions for a user who may use a service and manage its VMs", async () => {
+    const post = async (path: string, perform: string) => {
+      const body = { action: { perform, params: {} } };
+      return (
+        await cloud.send("carol", "oneflow", "post", `/service/${objects.service}/${path}`, body)
+      ).status;
+    };
+    const schedule = async () => [
+      await post("action", "resume"),
+      await post("role/web/action", "resume"),
+    ];
+    await renewService();
+    await cloud.create("alice", "document.chmod", objects.service, 1, 1, 0, 1, 0, 0, 0, 0, 0);
+    expect(await schedule()).to.deep.equal([401, 401]);
+    await cloud.create("alice", "vm.chmod", objects.serviceVm, 1, 1, 0, 1, 1, 0, 0, 0, 0);
+    expect(await schedule()).to.deep.equal([204, 204]);
+    expect(await cloud.read("vm", objects.serviceVm, "ACTION")).to.equal("resume");
+    expect([
+      await post("action", "recover"),
+      await post("action", "release"),
+      await post("scale", "resume"),
+    ]).to.deep.equal([401, 401, 401]);
   });
 
   it("doesn't terminate another tenant's VM that an owner has written into a service", async () => {
@@ -321,7 +277,7 @@ describe("A front-end with tenants", function () {
         }
       ).data;
     const redeem = (token: string) =>
-      runIn("fireedge", buildConsoleScript(`guacamole?token=${token}`));
+      cloud.runIn("fireedge", buildConsoleScript(`guacamole?token=${token}`));
     await cloud.create("alice", "vm.chmod", vm, 1, 1, 0, 1, 0, 0, 0, 0, 0);
     const [own, shared] = [await issue("alice"), await issue("carol")];
     expect(await redeem(shared)).to.match(/^5\.ready/);
@@ -349,10 +305,12 @@ describe("A front-end with tenants", function () {
       timeout 120 sh -c 'while oneflow list | grep -q alice; do sleep 1; done'`,
     );
     const differences = [];
-    for (const key of (await listRoutes("fireedge")).filter((each) => !known.includes(each))) {
+    for (const key of (await listRoutes(cloud, "fireedge")).filter(
+      (each) => !known.includes(each),
+    )) {
       const id = key.includes(" /vm/") ? vm : 0;
       const [answers, calls] = await log.recordLegibly(() =>
-        Promise.all(users.map((user) => send(user, "fireedge", key, { id }))),
+        Promise.all(users.map((user) => callRoute(cloud, user, "fireedge", key, { id }))),
       );
       const problems = listForeignCalls(calls, ...users);
       for (const [index, { status }] of answers.entries()) {
@@ -375,7 +333,7 @@ describe("A front-end with tenants", function () {
     expect(await cloud.frontEnd.readLog("oned")).to.match(
       new RegExp(`\\[VM ${vm}\\].*New LCM state is RUNNING`),
     );
-    const readKey = () => runIn("fireedge", "cat /var/lib/one/.one/fireedge_key");
+    const readKey = () => cloud.runIn("fireedge", "cat /var/lib/one/.one/fireedge_key");
     const key = await readKey();
     const { uid } = (await cloud.frontEnd.getPod()).metadata;
     await forceDeletePod(cloud.frontEnd.getContainerRef("oned"));

@@ -61,8 +61,9 @@ describe("the front-end pod", () => {
         exec: { command: ["/usr/local/bin/healthy", daemon] },
         failureThreshold: 2_147_483_647,
       });
-      expect(container.env).to.deep.equal([{ name: "OPENNEBULA_ON_FAILURE", value: "warn" }]);
-      expect(getPodContainer(defaultPod, daemon)).not.to.have.property("env");
+      const variable = { name: "OPENNEBULA_ON_FAILURE", value: "warn" };
+      expect(container.env).to.deep.include(variable);
+      expect(getPodContainer(defaultPod, daemon).env ?? []).not.to.deep.include(variable);
     }
   });
 
