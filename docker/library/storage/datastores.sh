@@ -117,8 +117,10 @@ check_room() {
 copy_images() (
   shopt -s dotglob nullglob
   cd "$1" || exit
-  { rsync -aHS --delete -- * "$DATASTORES/" && sync -f "$DATASTORES"; } ||
+  { rsync -aHS --delete -- * "$DATASTORES/" && sync -f "$DATASTORES"; } || {
+    reject_forced_owner "$DATASTORES" storage.datastores
     stop "failed to copy images and disks to the storage.datastores volume, for the reason above. All of them are still on the data volume."
+  }
   local different
   different=$(rsync -rlHcn --delete --out-format=%n -- * "$DATASTORES/") ||
     stop "failed to verify the copied images and disks, for the reason above. All of them are still on the data volume."

@@ -6,6 +6,7 @@ load identity/credentials runtime/replicas storage/lock storage/reserve
 # Files of OpenNebula's packages whose folders a pod mounts volumes at.
 readonly PRISTINE=/usr/share/opennebula-kubernetes
 readonly VOLUME=/data
+readonly FORCED_OWNER_HINT="On storage that forces one owner, set that owner to 9869: uid and gid of an EFS StorageClass or SMB mount, or anonuid and anongid of an NFS export with all_squash."
 
 # require_oneadmin: files that another user creates would keep the next start from using the volume
 require_oneadmin() {
@@ -16,12 +17,14 @@ require_oneadmin() {
 # make_home: sshd and ssh refuse keys if a folder above them has another owner or is writable for others
 make_home() {
   mkdir -p "$VOLUME/home" "$VOLUME/log" 2>/dev/null ||
-    stop "$VOLUME isn't writable. Mount the data volume at that path, writable by user or group 9869 (fsGroup: 9869)."
-  [[ -O $VOLUME/home && -O $VOLUME/log ]] || report_other_owner
+    stop "$VOLUME isn't writable. Mount the data volume at that path, writable by user or group 9869 (fsGroup: 9869). $FORCED_OWNER_HINT"
+  [[ -O $VOLUME/home && -O $VOLUME/log ]] ||
+    stop_on_data_volume "$VOLUME/home or $VOLUME/log is owned by another user. Change the owner of both directories to 9869:9869 (chown -R). $FORCED_OWNER_HINT"
   wait_for_room "$VOLUME/home"
   hold_volume "$VOLUME/home"
   # Files that exist belong to the user.
-  rsync -a --ignore-existing "$PRISTINE/home/" "$VOLUME/home/"
+  rsync -a --ignore-existing "$PRISTINE/home/" "$VOLUME/home/" ||
+    stop_on_data_volume "failed to copy oneadmin's home directory to the data volume, for the reason above."
   mkdir -p "$VOLUME/home/"{backups,vms}
   chmod u=rwx,g=rx,o= "$VOLUME/home" "$VOLUME/log"
   # With fsGroup, Kubernetes may have made them writable for the group.
@@ -29,16 +32,23 @@ make_home() {
   find "$VOLUME/home/.one" "$VOLUME/home/.ssh" -type f -exec chmod go= {} +
 }
 
-# report_other_owner: some file servers assign their own owner to every file, and ignore chown
-report_other_owner() {
-  local probe owner=9869
-  if probe=$(mktemp -p "$VOLUME" 2>/dev/null); then
-    owner=$(stat -c %u "$probe")
-    rm -f "$probe"
-  fi
-  [[ $owner == 9869 ]] ||
-    stop "the data volume gives every new file the owner $owner instead of 9869, as EFS access points, SMB shares and NFS exports with all_squash do. Use a block StorageClass, or set the volume's UID and GID to 9869."
-  stop "$VOLUME/home or $VOLUME/log is owned by another user. Change the owner of both directories to 9869:9869 (chown -R)."
+# reject_forced_owner DIRECTORY NAME: some file servers assign one owner to every file, so chown can't help there
+reject_forced_owner() {
+  local probe owner group
+  probe=$(mktemp -p "$1" 2>/dev/null) || return 0
+  group=$(id -g)
+  chgrp "$group" "$probe" 2>/dev/null || true
+  owner=$(stat -c %u:%g "$probe")
+  rm -f "$probe"
+  [[ $owner == "$EUID:$group" ]] ||
+    stop "the $2 volume gives every new file the owner $owner instead of 9869:9869. $FORCED_OWNER_HINT"
+}
+
+# stop_on_data_volume MESSAGE: reports a forced owner instead of MESSAGE, if that is the cause
+stop_on_data_volume() {
+  reject_forced_owner "$VOLUME" data
+  reject_forced_owner "$VOLUME/home" data
+  stop "$1"
 }
 
 make_run() {

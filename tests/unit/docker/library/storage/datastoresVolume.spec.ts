@@ -51,6 +51,14 @@ describe("The shared datastores volume", () => {
     expect(lines, stderr).to.deep.equal(["./1/image old", "2"]);
   });
 
+  it("is blamed for a failed copy only if it forces an owner", async () => {
+    const failing = "images; rsync() { return 23; }; export -f rsync";
+    const forced =
+      'stat() { [[ $2 == %u:%g ]] && echo 50000:50000 || command stat "$@"; }; export -f stat';
+    expect((await run(`${failing}; ${forced}; pod 0`)).stderr).to.contain("the owner 50000:50000");
+    expect((await run(`${failing}; pod 0`)).stderr).to.contain("failed to copy");
+  });
+
   it("isn't treated as complete by other pods while the first pod is copying", async () => {
     const { lines, stderr } = await run(`images
       echo aaaa >/tmp/own; mkdir -p /tmp/datastores/1 /tmp/home-0/.opennebula-kubernetes
