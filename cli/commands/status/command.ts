@@ -19,7 +19,8 @@ import { print } from "../../lib/terminal/output";
 import { formatJson } from "../../lib/util/json";
 import { withTimeoutFallback } from "../../lib/util/timeouts";
 import { readProject } from "../../lib/yaml/project";
-import { type Health, LocationCache, readHealth } from "./health";
+import { type Health, readHealth } from "./health";
+import { LocationCache } from "./locationCache";
 import { readStackStatus } from "./status";
 import { formatStatusTable } from "./table";
 

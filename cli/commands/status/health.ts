@@ -1,29 +1,10 @@
 // The first lines of `status`. They need only the API server, so they appear before Pulumi and the program have run.
-import { createHash } from "node:crypto";
-import { mkdirSync, readFileSync } from "node:fs";
-import { homedir } from "node:os";
-import { dirname, join } from "node:path";
-import {
-  collectProviderSettings,
-  formatKubeContext,
-  type KubeContext,
-  resolveKubeContext,
-} from "../../../components/kubeClient";
-import { packageName } from "../../../components/util";
+import { formatKubeContext, type KubeContext } from "../../../components/kubeClient";
 import { readStatefulSetReplicas } from "../../lib/frontend/replicas";
-import { KubeApi, toObjectRef } from "../../lib/kubernetes/client";
+import { type KubeApi, toObjectRef } from "../../lib/kubernetes/client";
 import { getObjectKey } from "../../lib/kubernetes/objects";
-import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import { toSingleLine } from "../../lib/terminal/output";
-import { writeFileAtomically } from "../../lib/util/atomicWrite";
-import { tryOrUndefined } from "../../lib/util/errors";
-import {
-  asObject,
-  getObjects,
-  getString,
-  type JsonObject,
-  tryParseJson,
-} from "../../lib/util/json";
+import { getString, type JsonObject } from "../../lib/util/json";
 
 /** The health of a stack's front-ends. */
 export interface Health {
@@ -66,46 +47,4 @@ async function describeHealth(api: KubeApi, statefulSet: JsonObject): Promise<st
     ...outages,
   ];
   return `Health of ${namespace}/${name}: ${toSingleLine(parts.join("; "))}\n`;
-}
-
-/** Remembers where `status` last found a stack's front-ends. The file holds no credentials. */
-export class LocationCache {
-  private readonly file: string;
-
-  constructor(
-    private readonly stack: string,
-    private readonly execOptions: ExecOptions,
-  ) {
-    const { cwd, env } = execOptions;
-    const root = env["XDG_CACHE_HOME"] || join(env["HOME"] ?? homedir(), ".cache");
-    const key = JSON.stringify([cwd, stack, env["PULUMI_BACKEND_URL"]]);
-    this.file = join(root, packageName, `${createHash("sha256").update(key).digest("hex")}.json`);
-  }
-
-  /** Reads the health at the remembered location. Returns undefined unless the same front-ends are still there. */
-  async readHealth(): Promise<Health | undefined> {
-    const cached = asObject(
-      tryParseJson(tryOrUndefined(() => readFileSync(this.file, "utf8")) ?? ""),
-    );
-    const cwd = getString(cached, "directory");
-    const statefulSets = getObjects(cached, "location", "frontEnds");
-    if (cwd === undefined || statefulSets.length === 0) return undefined;
-    const settings = collectProviderSettings((name) => getString(cached, "settings", name));
-    const login = resolveKubeContext(settings, { cwd, env: this.execOptions.env });
-    if (formatKubeContext(login) !== getString(cached, "location", "cluster")) return undefined;
-    const api = await KubeApi.open(login);
-    const health = await readHealth(this.stack, { api, login }, statefulSets);
-    const isSame = JSON.stringify(health.location) === JSON.stringify(cached["location"]);
-    return isSame ? health : undefined;
-  }
-
-  /** Remembers a location, unless its kubeconfig is given inline. A failure only slows down the next run. */
-  save({ settings = {}, files = [], environment }: KubeContext, { location }: Health): void {
-    const isInline = settings.kubeconfig !== undefined && files.length === 0;
-    const cached = isInline ? {} : { settings, directory: environment?.cwd, location };
-    tryOrUndefined(() => {
-      mkdirSync(dirname(this.file), { recursive: true, mode: 0o700 });
-      writeFileAtomically(this.file, JSON.stringify(cached));
-    });
-  }
 }
