@@ -27,7 +27,13 @@ import { checkShowbackCosts, resolveShowback } from "./showback";
 import { resolveStorage } from "./storage";
 import { checkSunstone, resolvePublicUrl } from "./sunstone";
 import { checkPublicNames, resolveTls } from "./tls";
-import { componentNameRule, dnsDomainRule, Problems, validateSchema } from "./validation";
+import {
+  componentNameRule,
+  dnsDomainRule,
+  Problems,
+  replaceUnknownInputs,
+  validateSchema,
+} from "./validation";
 import { buildVmBackupCaFiles, resolveVmBackup } from "./vmBackup";
 import { resolveWorkloadArgs } from "./workload";
 
@@ -37,7 +43,7 @@ export type Settings = ReturnType<typeof resolveArguments>;
 /** Validates the inputs and applies defaults. Throws a `ValidationError` that lists all problems. */
 export function resolveSettings(name: string, rawArgs: OpenNebulaArgs): Settings {
   const problems = new Problems();
-  const args = validateSchema(problems, rawArgs);
+  const args = validateSchema(problems, replaceUnknownInputs(problems, name, rawArgs));
   problems.throwIfAny(name, args);
 
   problems.check("name", name, componentNameRule);

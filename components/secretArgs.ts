@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { OpenNebulaArgs } from "./args";
 import type { Hypervisor } from "./hypervisors";
+import { isUnknown } from "./pulumiInternals";
 import { validateSchema, isDeferred, mapInput, Problems, secretInputPaths } from "./validation";
 
 /**
@@ -20,9 +21,13 @@ export function markSecretArgs(rawArgs: OpenNebulaArgs): OpenNebulaArgs {
     ...(hypervisors && {
       hypervisors: mapInput(hypervisors, (list) => list.map(withSecretPowerControl)),
     }),
-    ...(login?.ldap && {
-      login: { ...login, ldap: login.ldap.map((directory) => withSecret(directory, ["password"])) },
-    }),
+    ...(login?.ldap &&
+      !isUnknown(login) && {
+        login: {
+          ...login,
+          ldap: login.ldap.map((directory) => withSecret(directory, ["password"])),
+        },
+      }),
   };
 }
 
@@ -43,7 +48,7 @@ function withSecretIfFlagged<T extends { readonly secret?: boolean }>(
 /** Returns a copy of an object with the value at the path, if any, marked as secret. */
 function withSecret<T extends object>(object: T, [key = "", ...rest]: readonly string[]): T {
   const value: unknown = Reflect.get(object, key);
-  if (value === undefined) return object;
+  if (value === undefined || isUnknown(object)) return object;
   const isNested = rest.length > 0 && typeof value === "object" && value !== null;
   return {
     ...object,

@@ -68,10 +68,22 @@ export function createUnknownString(): pulumi.Output<string> {
   return pulumi.output({ unknown }).apply((holder) => String(holder.unknown));
 }
 
+/** Returns true for the value of an Output that is unknown in a preview. */
+export function isUnknown(value: unknown): boolean {
+  return typeof value === "object" && value !== null && "__pulumiUnknown" in value;
+}
+
+/** Transforms an input like `apply`, but also if all or part of its value is unknown. */
+export function applyWithUnknowns(input: unknown, transform: (value: unknown) => unknown): unknown {
+  const output: { apply(callback: typeof transform, runWithUnknowns: true): unknown } =
+    pulumi.output(input);
+  return output.apply(transform, true);
+}
+
 /** Returns true if acyclic data contains an unknown value. Unlike `pulumi.containsUnknowns`, the CLI can use this. */
 export function containsUnknowns(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
-  return "__pulumiUnknown" in value || Object.values(value).some(containsUnknowns);
+  return isUnknown(value) || Object.values(value).some(containsUnknowns);
 }
 
 /** Awaits a string input. Unlike `apply`, this also settles in a preview, with undefined if the value is unknown. */

@@ -7,3 +7,4 @@ export { shell } from "./shell";
 export { compareVersions, isAtLeast, isNewerThanTested, newestTestedVersion } from "./versions";
 export { normalizeName, findNearestName } from "./suggestions";
 export { findUnknownConfigKeys } from "./configKeys";
+export { type OfflineContext, offlineContextKey, placeholderPrefix } from "./offline";

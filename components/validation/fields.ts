@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { CodedError } from "../util";
 import { checkWhenKnown, isDeferred } from "./inputs";
+import { isPlaceholder } from "./placeholders";
 import {
   formatViolation,
   type InputRule,
@@ -28,16 +29,17 @@ export function checkInput(
     isSecret = secretInputPaths.includes(property),
     mayBeEmpty = false,
   } = typeof ruleOrOptions === "function" ? { rule: ruleOrOptions } : ruleOrOptions;
+  const convert = (text: string): string => (isPlaceholder(text) ? text : normalize(text));
   if (!isDeferred(input)) {
     problems.check(property, input, rule, isSecret);
-    const text = rule(input) === undefined ? normalize(input) : input;
+    const text = rule(input) === undefined ? convert(input) : input;
     return isSecret ? pulumi.secret(text) : text;
   }
   const output: pulumi.Output<unknown> = pulumi.output(isSecret ? pulumi.secret(input) : input);
-  if (!mayBeEmpty) return checkDeferredInput(property, output, rule).apply(normalize);
+  if (!mayBeEmpty) return checkDeferredInput(property, output, rule).apply(convert);
   const orEmpty = output.apply((value) => value ?? "");
   const ruleUnlessEmpty: Rule<string> = (text) => (text === "" ? undefined : rule(text));
-  return checkDeferredInput(property, orEmpty, ruleUnlessEmpty).apply(normalize);
+  return checkDeferredInput(property, orEmpty, ruleUnlessEmpty).apply(convert);
 }
 
 /** Validates a string Output when it resolves. The returned Output fails if the value violates the rule. */
@@ -47,6 +49,7 @@ export function checkDeferredInput(
   rule: Rule<string>,
 ): pulumi.Output<string> {
   return pulumi.all([output, pulumi.isSecret(output)]).apply(([value, isSecret]) => {
+    if (typeof value === "string" && isPlaceholder(value)) return value;
     // An Output from another language or from untyped code can resolve to any type.
     const violation = typeof value === "string" ? rule(value) : "must be a string.";
     if (typeof value === "string" && violation === undefined) return value;

@@ -11,3 +11,4 @@ export * from "./rules/quantity";
 export { createCidrMatcher } from "./rules/cidrRanges";
 export { checkResolved, validateSchema } from "./typeCheck";
 export { timeZoneRule } from "./rules/timeZone";
+export { replaceUnknownInputs } from "./unknownInputs";

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { markAsRunError } from "../util";
 import { valueAt } from "./hooks";
+import { isPlaceholder } from "./placeholders";
 
 /** What is wrong with a value and how to fix it. Completes a sentence that starts with the value. */
 export type Violation = string;
@@ -54,9 +55,25 @@ export class ValidationError extends pulumi.InputPropertiesError {
 /** Collects the problems of a component's inputs, so that the user sees all of them at once. */
 export class Problems {
   private readonly problems: Problem[] = [];
+  private readonly unknownPaths: string[] = [];
 
   /** @param hidesValues whether the checked values are secret and must not appear in messages */
   constructor(private readonly hidesValues = false) {}
+
+  /** Discards later problems that may follow from the value assumed for an unknown input. */
+  markUnknown(propertyPath: string): void {
+    this.unknownPaths.push(propertyPath);
+  }
+
+  private isUncertain(propertyPath: string, violation: Violation, code: ProblemCode): boolean {
+    if (code === "UnknownProperty") return false;
+    const isCrossField = code === "Required" || code === "Conflict";
+    const isAffectedBy = (path: string): boolean =>
+      isCrossField ||
+      `${propertyPath} ${violation}`.includes(path) ||
+      `${path}.`.startsWith(`${propertyPath}.`);
+    return isPlaceholder(violation) || this.unknownPaths.some(isAffectedBy);
+  }
 
   /** Adds a problem whose message includes the value, unless the values are secret. */
   add(
@@ -65,6 +82,9 @@ export class Problems {
     violation: Violation,
     code: ProblemCode = "Invalid",
   ): void {
+    if (this.isUncertain(propertyPath, violation, code) || [value].flat().some(isPlaceholder)) {
+      return;
+    }
     const message = this.hidesValues
       ? formatSecretViolation(propertyPath, violation)
       : formatViolation(propertyPath, value, violation);
@@ -73,7 +93,7 @@ export class Problems {
 
   /** Adds an `Invalid` problem if the value violates the rule. A secret value is never shown. */
   check<T>(propertyPath: string, value: T, rule: Rule<T>, isSecret = false): void {
-    const violation = rule(value);
+    const violation = isPlaceholder(value) ? undefined : rule(value);
     if (violation === undefined) return;
     if (!isSecret) this.add(propertyPath, value, violation);
     else {
@@ -84,6 +104,7 @@ export class Problems {
 
   /** Adds a problem that has no single offending value, such as a missing property. */
   addWithoutValue(propertyPath: string, violation: Violation, code: ProblemCode = "Invalid"): void {
+    if (this.isUncertain(propertyPath, violation, code)) return;
     this.problems.push({ code, propertyPath, message: `${propertyPath}: ${violation}` });
   }
 

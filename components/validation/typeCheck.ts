@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { isUnknown } from "../pulumiInternals";
 import { findNearestName, isObject } from "../util";
 import { describeMissingInput, joinPath, suggestProperty } from "./hints";
 import { checkWhenKnown, isDeferred } from "./inputs";
@@ -118,7 +119,7 @@ function isDecimalFraction(object: object, key: string): boolean {
 }
 
 function checkValue(problems: Problems, path: string, value: unknown, spec: TypeSpec): unknown {
-  if (value === undefined) return value;
+  if (value === undefined || isUnknown(value)) return value;
   if (value === null) {
     problems.addWithoutValue(path, "must not be null. Set a value or remove it.", "Required");
     return value;
