@@ -49,6 +49,7 @@ async function main(): Promise<void> {
   const entryPoints = [
     "./cli/run.ts",
     "./cli/lib/evaluate/runtime/nodeRunner.ts",
+    "./cli/lib/evaluate/runtime/originPreload.ts",
     "./components/yaml/index.ts",
   ];
   await build({ ...common, entryPoints, format: "cjs", plugins: [externals] });

@@ -45,6 +45,7 @@ describe("npm package", () => {
         "cli/rootCommand.js",
         "cli/lib/util/compileCache.js",
         "cli/lib/evaluate/runtime/nodeRunner.js",
+        "cli/lib/evaluate/runtime/originPreload.js",
         "cli/lib/evaluate/runtime/stackTracePreload.js",
         "cli/lib/temporary/program.js",
         "cli/commands/drill/program.js",

@@ -2,18 +2,22 @@ import {
   criticalFindingsHeading,
   failoverHeading,
   formatFieldChanges,
+  formatNoChanges,
   formatResourceDiffs,
   formatSectionTitle,
   sortSteps,
   summarizePreview,
+  uncomparedHeading,
 } from "../../lib/plan/format";
 import { type EnginePreview, getVerdict, type StackPlan } from "../../lib/plan/plan";
+import { formatUncompared } from "../../lib/plan/unknowns";
 import { toSingleLine } from "../../lib/terminal/output";
 import { formatJson } from "../../lib/util/json";
 
 export function renderPlanText(plans: readonly StackPlan[]): string {
   const texts = plans.map((plan) => [
     formatPlan(plan),
+    formatSection(uncomparedHeading, "?", formatUncompared(plan.uncompared)),
     formatSection(failoverHeading, "-", plan.outlook),
     formatSection(criticalFindingsHeading, "!", plan.dangers),
     plan.twin === undefined ? "" : `\nUpgrade test on a clone: ${plan.twin}\n`,
@@ -40,7 +44,7 @@ function formatPreview(plan: StackPlan): string {
 
 function formatPlan(plan: StackPlan): string {
   if (plan.steps.length === 0 && plan.sections.length === 0) {
-    return `Stack ${plan.stack}: no changes.\n`;
+    return `Stack ${plan.stack}: ${formatNoChanges(plan)}.\n`;
   }
   const sections = plan.sections.flatMap(({ frontEnd, items }) => [
     `${formatSectionTitle(plan, frontEnd)}:`,
@@ -57,6 +61,7 @@ export function renderPlanJson(plans: readonly StackPlan[]): string {
     stack: plan.stack,
     ...serializePlan(plan),
     engine: plan.engine && serializePreview(plan.engine),
+    uncompared: plan.uncompared,
     twin: plan.twin,
     outlook: plan.outlook,
     dangers: plan.dangers,

@@ -1,8 +1,10 @@
 import { existsSync, openSync } from "node:fs";
+import { createRequire } from "node:module";
 import { devNull } from "node:os";
 import * as path from "node:path";
+import { type OfflineContext, offlineContextKey, packageName } from "../../../components/util";
 import { warn } from "../terminal/output";
-import { getErrorMessage, UsageError } from "../util/errors";
+import { getErrorMessage, tryOrUndefined, UsageError } from "../util/errors";
 import { collectStrings, type Json, mapObject, type JsonObject } from "../util/json";
 import { readProject, type Project } from "../yaml/project";
 import type { ConfigType } from "./configValidation";
@@ -11,6 +13,7 @@ import { runWithMonitorServer } from "./monitor";
 import { ProgramRecord } from "./monitor/mockMonitor";
 import { checkSdkVersion } from "./monitor/sdk";
 import { listImageBuilds, type ImageBuild } from "./resources/imageBuilds";
+import { unknownPlaceholderPattern } from "./resources/origins";
 import { type Placeholder, findPlaceholders } from "./resources/outputs";
 import type { Registration } from "./resources/registration";
 import { maskSecrets, markSecret, redactSecrets, collectConfigSecrets } from "./resources/secrets";
@@ -33,6 +36,10 @@ export interface EvaluationOptions {
   readonly key?: string;
   /** Settings that Pulumi has decrypted, by namespaced key. Default: encrypted settings become placeholders. */
   readonly decrypted?: Readonly<Record<string, string>>;
+  /** The deployed values of the front-ends' unknown inputs. Default: those inputs become placeholders. */
+  readonly deployed?: OfflineContext["deployed"];
+  /** Live Services by "NAMESPACE/NAME". Default: their addresses are unknown. */
+  readonly services?: ProgramLaunch["services"];
   /** File descriptor for the program's standard output. Default: 2. */
   readonly output?: number;
   /** Discard the program's output, for callers that run the program again. Default: false. */
@@ -54,6 +61,8 @@ export interface Evaluation {
   readonly warnings: readonly string[];
   /** The stack imports ESC environments, whose values are missing here. */
   readonly hasEnvironment: boolean;
+  /** What the program reads from outside the stack, with the arguments, which may contain secrets. */
+  readonly externalSources?: ReadonlyMap<string, ReadonlySet<string>>;
   /** Placeholders in manifests and outputs for values that only a deployment creates. */
   readonly placeholders: readonly Placeholder[];
 }
@@ -101,12 +110,23 @@ async function evaluateWithConfig(
     secretKeys: config.secretKeys,
     withSecrets,
     key,
+    services: options.services,
     traces,
     cwd: existsSync(folder) ? folder : project.directory,
     program: program === undefined ? entry : path.resolve(program),
   };
   const output = quiet ? openSync(devNull, "w") : (options.output ?? 2);
-  const result = await runner(launch, output);
+  const context = { key, deployed: options.deployed, needsOutputs: hasEarlierComponent(launch) };
+  const run = (environment: OfflineContext["environment"]) => {
+    const setting = { [offlineContextKey.join(":")]: JSON.stringify({ ...context, environment }) };
+    return runner({ ...launch, config: { ...launch.config, ...setting } }, output);
+  };
+  let result = await run(config.hasEnvironment ? "required" : undefined);
+  // The program may fail only because an optional setting, which an ESC environment provides, appears to be unset.
+  if (!hasSucceeded(result) && (result.findings?.missingSettings.size ?? 0) > 0) {
+    const retried = await run("all");
+    if (hasSucceeded(retried)) result = retried;
+  }
   const { findings = new ProgramRecord() } = result;
   findings.warnings.push(...checkSdkVersion(project, path.resolve(launch.cwd, launch.program)));
   for (const text of collectConfigSecrets(config.values, config.secretKeys)) {
@@ -114,6 +134,18 @@ async function evaluateWithConfig(
   }
   checkResult(quiet ? { ...result, errorOutput: "" } : result, findings, traces);
   return buildEvaluation(launch, config, findings);
+}
+
+function hasSucceeded({ code, findings }: ProgramResult): boolean {
+  return code === 0 && (findings?.errors.length ?? 0) === 0;
+}
+
+/** Returns true if a program loads a release of this package that rejects unknown values outside of Outputs. */
+function hasEarlierComponent({ cwd }: ProgramLaunch): boolean {
+  const load = createRequire(path.resolve(cwd, "program.js"));
+  const manifest = tryOrUndefined(() => load.resolve(`${packageName}/package.json`));
+  const feature = "../components/validation/unknownInputs.ts";
+  return manifest !== undefined && !existsSync(path.join(manifest, feature));
 }
 
 function parseStackName(qualified: string): string {
@@ -149,6 +181,17 @@ function checkResult(
   throw new UsageError("ProgramFailed", redactSecrets(message, findings.secrets));
 }
 
+function listExternalSources(config: StackConfig, findings: ProgramRecord) {
+  const sources = new Map(findings.externalSources);
+  if (config.hasEnvironment) {
+    sources.set("ESC environments", new Set([JSON.stringify(config.environment)]));
+  }
+  for (const key of [...config.missingSettings, ...findings.missingSettings]) {
+    sources.set(`setting ${key}`, new Set());
+  }
+  return new Map([...sources].map(([name, args]) => [redactSecrets(name, findings.secrets), args]));
+}
+
 function buildEvaluation(
   { project, stack, cwd }: ProgramLaunch,
   config: StackConfig,
@@ -173,6 +216,7 @@ function buildEvaluation(
     files,
     outputs: Object.fromEntries(Object.entries(outputs).sort(([a], [b]) => (a < b ? -1 : 1))),
     hasEnvironment: config.hasEnvironment,
+    externalSources: listExternalSources(config, findings),
     warnings: warnings.map((text) => redactSecrets(text, findings.secrets)),
     placeholders: filterUsedPlaceholders(findings.placeholders, [...texts.values()]),
   };
@@ -207,5 +251,8 @@ function filterUsedPlaceholders(
   const found = new Map(
     all.filter(({ text }) => used.has(text)).map((placeholder) => [placeholder.text, placeholder]),
   );
+  for (const [text, label = ""] of [...used].join(" ").matchAll(unknownPlaceholderPattern)) {
+    found.set(text, { text, meaning: `a value of ${label}` });
+  }
   return [...found.values()].sort((a, b) => (a.text < b.text ? -1 : 1));
 }

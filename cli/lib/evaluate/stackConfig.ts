@@ -22,6 +22,10 @@ export interface StackConfig {
   readonly secretKeys: readonly string[];
   /** The stack imports ESC environments, which only the engine can open. */
   readonly hasEnvironment: boolean;
+  /** The `environment` section of the stack configuration file. */
+  readonly environment: Json | undefined;
+  /** Keys of the settings that have a placeholder, because only an ESC environment can provide them. */
+  readonly missingSettings: readonly string[];
   readonly warnings: readonly string[];
 }
 
@@ -98,6 +102,8 @@ export function readStackConfig(
   return {
     ...buildConfig(settings, declared),
     hasEnvironment,
+    environment: content["environment"],
+    missingSettings: [...unresolved.keys()].map((name) => qualifyKey(project, name)),
     warnings: hasEnvironment ? [formatEnvironmentWarning(stack, [...unresolved.keys()])] : [],
   };
 }

@@ -11,6 +11,14 @@ export const failoverHeading = "VM failover after removing the hypervisors";
 /** The heading of the critical findings that exist before the change. */
 export const criticalFindingsHeading = "Existing critical findings (fix these first)";
 
+/** The heading of the inputs and sources whose values an offline evaluation doesn't know. */
+export const uncomparedHeading = "Not compared, because the values are unknown offline";
+
+/** Describes a plan without steps. */
+export function formatNoChanges({ uncompared }: StackPlan): string {
+  return uncompared === undefined ? "no changes" : "no changes in the known values";
+}
+
 const signs = { create: "+", update: "~", replace: "±", delete: "-", rename: "→" } as const;
 
 export function formatSectionTitle({ stack }: StackPlan, frontEnd: string | undefined): string {

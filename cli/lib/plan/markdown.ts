@@ -4,9 +4,12 @@ import {
   criticalFindingsHeading,
   summarizePreview,
   failoverHeading,
+  formatNoChanges,
   formatResourceDiffs,
+  uncomparedHeading,
 } from "./format";
 import { type StackPlan, getVerdict } from "./plan";
+import { formatUncompared } from "./unknowns";
 
 /** Returns the hidden first line that identifies the comment for a scope (project, program and stacks). */
 export function getCommentMarker(scope = ""): string {
@@ -40,7 +43,10 @@ export function renderPlanMarkdown(
   limit: CommentLimit = { bytes: 65_000 },
   scope = "",
 ): string {
-  const head = `${getCommentMarker(scope)}\n### OpenNebula: ${headings[getVerdict(plans)]}\n\n`;
+  const verdict = getVerdict(plans);
+  const isPartial = verdict === "nothing" && plans.some(({ uncompared }) => uncompared);
+  const heading = isPartial ? "No changes in the known values" : headings[verdict];
+  const head = `${getCommentMarker(scope)}\n### OpenNebula: ${heading}\n\n`;
   const rest = limit.rest === undefined ? "" : ` See ${limit.rest} for the full plan.`;
   const note = `_The plan is truncated._${rest}\n`;
   const sections = [...plans.flatMap(buildSections), ...plans.flatMap(buildDiffSections)];
@@ -82,6 +88,11 @@ function buildSections(plan: StackPlan): Section[] {
     ),
     buildSection(cloneTitle, cloneResult, "destructive"),
     ...buildItemSections(plan),
+    buildSection(
+      `**${uncomparedHeading}**\n\n`,
+      formatBullets("", formatUncompared(plan.uncompared)),
+      "item",
+    ),
     ...buildPreviewSections(plan),
     buildSection(`**${failoverHeading}**\n\n`, formatBullets("", outlook), "item"),
   ];
@@ -109,7 +120,9 @@ function formatBullets(sign: string, texts: readonly string[]): string[] {
 
 function buildItemSections(plan: StackPlan): Section[] {
   if (plan.steps.length === 0 && plan.sections.length === 0) {
-    return [buildSection("", [`Stack ${formatCode(plan.stack)}: no changes.\n`], "item")];
+    return [
+      buildSection("", [`Stack ${formatCode(plan.stack)}: ${formatNoChanges(plan)}.\n`], "item"),
+    ];
   }
   return plan.sections.map(({ frontEnd, items }) => ({
     title: `**${escapeMarkdown(formatSectionTitle(plan, frontEnd))}**\n\n`,

@@ -22,6 +22,12 @@ import { imageBuildRule, placeholderRule, describeStep, preflightPodRule } from 
 import { restartRule, versionChangeRule } from "./rules/restart";
 import { storageRule } from "./rules/storage";
 import { tlsRule } from "./rules/tls";
+import {
+  describeOriginChanges,
+  describeSourceChanges,
+  findUncompared,
+  type Uncompared,
+} from "./unknowns";
 
 /** The planned changes of one front-end, or of the program's other resources. */
 export interface PlanSection {
@@ -35,6 +41,8 @@ export interface StackPlan {
   readonly stack: string;
   readonly sections: readonly PlanSection[];
   readonly steps: readonly PlanStep[];
+  /** What the comparison couldn't know; undefined if it knew everything. */
+  readonly uncompared?: Uncompared;
   /** Pulumi's preview of the same change; undefined if no preview was run. */
   readonly engine?: EnginePreview;
   /** The result of testing the upgrade on a clone; undefined if it wasn't tested. */
@@ -84,37 +92,46 @@ const updateRules: readonly PlanRule[] = [
 
 export function computePlan(before: StackSnapshot, after: StackSnapshot): StackPlan {
   const steps = computeSteps(before, after);
-  const sections = buildPlanSections(before, after, steps, describeRejections);
-  return { stack: after.stack, sections, steps };
+  const sections = buildPlanSections(before, after, steps, (change) => {
+    // If a guard rejects a front-end's update, only the rejection is listed.
+    const rejections = describeRejections(change);
+    if (rejections.length > 0) return rejections;
+    return describeFrontEnd(change, describeOriginChanges(before, after, change.steps));
+  });
+  const uncompared = findUncompared(after);
+  return { stack: after.stack, sections, steps, ...(uncompared && { uncompared }) };
 }
 
-/** Describes the steps between two snapshots. If a guard rejects a front-end's update, only the rejection is listed. */
+/** Describes the steps between two snapshots. */
 export function buildPlanSections(
   before: StackSnapshot,
   after: StackSnapshot,
   steps: readonly PlanStep[],
-  findRejections: (change: FrontEndChange) => PlanItem[] = () => [],
+  describe: PlanRule = describeFrontEnd,
 ): PlanSection[] {
   const { frontEnds, others } = groupByFrontEnd(before, after, steps);
-  const sections = frontEnds.map((change) => {
-    const rejections = findRejections(change);
-    const items = rejections.length > 0 ? rejections : describeFrontEnd(change);
-    return { frontEnd: change.name, items: sortItems(items) };
-  });
+  const sections = frontEnds.map((change) => ({
+    frontEnd: change.name,
+    items: sortItems(describe(change)),
+  }));
   const rest = sortItems([
     describeProtected(others),
     ...others.filter(({ operation }) => operation !== "rename").map(describeStep),
     describeRenames(others),
     describeEncryptedConfig(before, after),
+    describeSourceChanges(before, after),
   ]);
   return rest.length === 0 ? sections : [...sections, { frontEnd: undefined, items: rest }];
 }
 
-function describeFrontEnd(change: FrontEndChange): ReturnType<PlanRule> {
+function describeFrontEnd(
+  change: FrontEndChange,
+  caveats: readonly PlanItem[] = [],
+): ReturnType<PlanRule> {
   // Leave out renamed resources here, because the plan lists them separately.
   const steps = change.steps.filter(({ operation }) => operation !== "rename");
   const moved = describeNamespaceMove({ ...change, steps });
-  if (moved !== undefined) return [describeProtected(steps), moved];
+  if (moved !== undefined) return [describeProtected(steps), moved, ...caveats];
   const rules = change.existed && change.exists ? updateRules : lifecycleRules;
   const ruleItems = rules.flatMap((rule) => rule({ ...change, steps }));
   const items = [...ruleItems, describeRetention(change), describeRenames(change.steps)].filter(
@@ -123,7 +140,12 @@ function describeFrontEnd(change: FrontEndChange): ReturnType<PlanRule> {
   const explained = new Set(items.flatMap(({ steps }) => steps));
   const rest = change.steps.filter((step) => !explained.has(step) && step.type !== componentType);
   const merged = mergeRestartItems(items);
-  const all = [describeProtected(steps), ...merged, ...describeRemainingSteps(change, rest)];
+  const all = [
+    describeProtected(steps),
+    ...merged,
+    ...describeRemainingSteps(change, rest),
+    ...caveats,
+  ];
   return all.some((item) => item instanceof Object) ? all : [describeNoEffect(change)];
 }
 

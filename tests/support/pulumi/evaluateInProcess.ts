@@ -11,6 +11,7 @@ import {
 } from "../../../cli/lib/evaluate/evaluation";
 import { runInProcess } from "../../../cli/lib/evaluate/monitor/inProcess";
 import { MockMonitor } from "../../../cli/lib/evaluate/monitor/mockMonitor";
+import { trackOrigins } from "../../../cli/lib/evaluate/monitor/originTracking";
 import { type StackSnapshot, createSnapshot } from "../../../cli/lib/plan/compare/snapshot";
 import * as ownPackage from "../../../index";
 import { projectRoot } from "../projectFiles";
@@ -28,7 +29,8 @@ export function createInProcessRunner(program?: () => unknown): ProgramRunner {
     try {
       const { errors } = await withIsolatedSdkState(() => {
         pulumi.runtime.setAllConfig({ ...config }, [...secretKeys]);
-        return runUntilSettled(() => runInProcess(load, pulumi, monitor));
+        const undo = trackOrigins(createRequire(__filename), launch.project.directory);
+        return runUntilSettled(() => runInProcess(load, pulumi, monitor)).finally(undo);
       });
       monitor.errors.push(...errors);
       return { code: errors.length, errorOutput: "", findings: monitor };

@@ -3,8 +3,10 @@ import { CallResponse, InvokeResponse } from "@pulumi/pulumi/proto/provider_pb";
 import * as resource from "@pulumi/pulumi/proto/resource_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { Struct, Value } from "google-protobuf/google/protobuf/struct_pb";
+import { getInputType } from "../../../../components/validation";
 import { getErrorMessage } from "../../util/errors";
-import type { JsonObject } from "../../util/json";
+import { asObject, getStrings, isObject, type JsonObject, replaceDeep } from "../../util/json";
+import { isOutputValue } from "../resources/registration";
 import type { ComponentPlugin } from "./componentPlugin";
 import type { MockMonitor } from "./mockMonitor";
 import { fromStruct, toResourceRequest, toStruct } from "./protocol";
@@ -40,7 +42,9 @@ export function createMonitorHandlers(
       const { urn, id, state } = !message.getRemote()
         ? monitor.register(request)
         : plugin.canConstruct(request)
-          ? await monitor.recordFailure(plugin.construct(message, transformed))
+          ? await monitor.recordFailure(
+              plugin.construct(message, nameUnknownStrings(monitor, transformed)),
+            )
           : monitor.registerRemoteComponent(request);
       const response = new resource.RegisterResourceResponse().setUrn(urn).setId(id ?? "");
       return response.setObject(toStateStruct(transformed.getProperties(), request.inputs, state));
@@ -65,6 +69,19 @@ export function createMonitorHandlers(
   };
 }
 
+/** Gives a front-end's unknown string inputs their placeholders, for SDKs that send only the dependencies. */
+function nameUnknownStrings(monitor: MockMonitor, request: resource.TransformRequest) {
+  const inputs = replaceDeep(fromStruct(request.getProperties()), (part, path) => {
+    if (!isObject(part) || !isOutputValue(part) || "value" in part) return undefined;
+    const input = path.filter((key) => /\D/.test(key)).join(".");
+    if (getInputType(input)?.type !== "string") return part;
+    const placeholder = monitor.createPlaceholderFor(getStrings(part, "dependencies"), input);
+    monitor.placeholders.push(placeholder);
+    return { ...part, value: placeholder.text };
+  });
+  return request.setProperties(toStruct(asObject(inputs)));
+}
+
 function createLookupHandlers(monitor: MockMonitor) {
   return {
     supportsFeature: createUnaryHandler((message: resource.SupportsFeatureRequest) => {
@@ -73,11 +90,15 @@ function createLookupHandlers(monitor: MockMonitor) {
     }),
     invoke: createUnaryHandler(async (message: resource.ResourceInvokeRequest) => {
       const result = await monitor.invoke(message.getTok(), fromStruct(message.getArgs()));
-      return new InvokeResponseClass().setReturn(toStruct(result));
+      // Earlier SDKs have no way to receive an unknown result.
+      const response: object & { setUnknown?: (isUnknown: boolean) => unknown } =
+        new InvokeResponseClass().setReturn(toStruct(result ?? {}));
+      response.setUnknown?.(result === undefined);
+      return response;
     }),
     call: createUnaryHandler(async (message: resource.ResourceCallRequest) => {
       const result = await monitor.invoke(message.getTok(), fromStruct(message.getArgs()));
-      return new CallResponse().setReturn(toStruct(result));
+      return new CallResponse().setReturn(toStruct(result ?? {}));
     }),
     readResource: createUnaryHandler((message: resource.ReadResourceRequest) => {
       const inputs = fromStruct(message.getProperties());

@@ -1,3 +1,4 @@
+import { componentType } from "../../../../components/util";
 import { getKind } from "../../kubernetes/objects";
 import { getErrorMessage } from "../../util/errors";
 import {
@@ -7,11 +8,18 @@ import {
   type JsonObject,
   mapObject,
   replaceDeep,
+  sortKeysDeep,
 } from "../../util/json";
 import { loadAll } from "../../yaml/jsYaml";
 import type { Project } from "../../yaml/project";
 import { renderManifest, type Manifest } from "../manifest";
-import { buildMockResponse, hasMockOutputs, type Placeholder } from "../resources/outputs";
+import { offlineFunctions, originUrnPrefix, stackReferenceType } from "../resources/origins";
+import {
+  addLiveAddresses,
+  buildMockResponse,
+  hasMockOutputs,
+  type Placeholder,
+} from "../resources/outputs";
 import {
   buildResourceUrn,
   getProviderUrn,
@@ -44,6 +52,8 @@ export interface EvaluationContext {
   readonly withSecrets: boolean;
   /** HMAC key that makes generated names and values comparable between two evaluations. Default: not comparable. */
   readonly key?: string | undefined;
+  /** Live Services by "NAMESPACE/NAME". The program receives their addresses instead of placeholders. */
+  readonly services?: Readonly<Record<string, JsonObject>> | undefined;
 }
 
 /** The resources, outputs, warnings and errors recorded from a program. */
@@ -51,6 +61,10 @@ export class ProgramRecord {
   readonly registrations = new Map<string, Registration>();
   readonly manifests = new Map<string, Manifest>();
   readonly placeholders: Placeholder[] = [];
+  /** The arguments with which the program reads each source outside the stack, by the source's description. */
+  readonly externalSources = new Map<string, Set<string>>();
+  /** Keys of the settings that the program reads, and that only an ESC environment can provide. */
+  readonly missingSettings = new Set<string>();
   readonly secrets = new Set<string>();
   readonly warnings: string[] = [];
   /** Error messages, root cause first. */
@@ -77,7 +91,7 @@ export class MockMonitor extends ProgramRecord {
       return;
     }
     this.stackOutputs = mapObject(outputs, (value, name) =>
-      this.replaceUnknowns(value, ["output", name], ""),
+      this.replaceUnknowns(value, createPlaceholder("output", name), `a value of output ${name}`),
     );
   }
 
@@ -89,21 +103,32 @@ export class MockMonitor extends ProgramRecord {
     return { ...this.register(request), state: {} };
   }
 
-  async invoke(token: string, inputs: JsonObject): Promise<JsonObject> {
-    if (token === "kubernetes:yaml:decode") {
+  /** Calls a function. Returns undefined if the result is unknown. */
+  async invoke(token: string, inputs: JsonObject): Promise<JsonObject | undefined> {
+    if (token === offlineFunctions.readSetting) {
+      this.missingSettings.add(getString(inputs, "key") ?? "");
+      return {};
+    }
+    if (token === offlineFunctions.decodeYaml) {
       return { result: loadAll(getString(inputs, "text") ?? "") as Json };
     }
-    if (token === "tls:index/getPublicKey:getPublicKey") {
+    if (token === offlineFunctions.getPublicKey) {
       return this.recordFailure(invokeGetPublicKey(inputs));
     }
-    if (token === "pulumi:pulumi:getResource") {
+    if (token === offlineFunctions.getResource) {
       const urn = getString(inputs, "urn") ?? "";
       return { urn, id: "", state: this.registrations.get(urn)?.state ?? {} };
     }
     this.warnings.push(
-      `The program calls ${token}, which requires a provider, so the result is empty.`,
+      `The program calls ${token}, which requires a provider, so the result is unknown.`,
     );
-    return {};
+    this.recordSource(`function ${token}`, inputs);
+    return undefined;
+  }
+
+  private recordSource(name: string, args: Json): void {
+    const known = this.externalSources.get(name) ?? new Set();
+    this.externalSources.set(name, known.add(JSON.stringify(sortKeysDeep(args))));
   }
 
   /**
@@ -117,6 +142,10 @@ export class MockMonitor extends ProgramRecord {
       ? (this.findDeclaredState(lookup.type, name, namespace) ?? { metadata: { name, namespace } })
       : {};
     const urn = this.buildUrn(lookup);
+    if (lookup.type === stackReferenceType) this.recordSource(`stack ${id}`, id);
+    else if (!urn.includes(componentType)) {
+      this.recordSource(`existing ${getResourceClass(lookup.type)} ${lookup.name}`, id);
+    }
     const state = { ...lookup.inputs, ...known };
     const rest = { provider: "", custom: true, sources: {}, secretOutputs: [], aliases: [] };
     this.registrations.set(urn, { ...lookup, ...rest, urn, existing: true, inputs: {}, state });
@@ -139,7 +168,8 @@ export class MockMonitor extends ProgramRecord {
     const unwrapped = { ...received, inputs: unwrapOutputValues(received.inputs) };
     this.recordSecrets(unwrapped.inputs);
     const urn = this.buildUrn(unwrapped);
-    const inputs = unwrapped.custom ? this.resolveInputs(unwrapped) : unwrapped.inputs;
+    const hasComparedInputs = unwrapped.custom || unwrapped.type === componentType;
+    const inputs = hasComparedInputs ? this.resolveInputs(unwrapped) : unwrapped.inputs;
     const request = { ...unwrapped, inputs, urn, existing: false, state: inputs };
     const resource = { ...request, changesInPlace: this.changesInPlace(request) };
     this.registrations.set(urn, resource);
@@ -147,7 +177,8 @@ export class MockMonitor extends ProgramRecord {
     const { key } = this.context;
     const identity = key === undefined ? undefined : computeIdentityHash(resource, key);
     const manifest = this.render(resource, identity);
-    const { id, state, placeholders } = buildMockResponse(request, manifest, identity);
+    const { id, state: mocked, placeholders } = buildMockResponse(request, manifest, identity);
+    const state = addLiveAddresses(mocked, this.context.services?.[id]);
     this.registrations.set(urn, { ...resource, state });
     this.placeholders.push(...placeholders);
     return { urn, id, state };
@@ -200,18 +231,31 @@ export class MockMonitor extends ProgramRecord {
     // Return inputs without unknown values as they are, because copying every input would be slow.
     if (!JSON.stringify(inputs).includes(unknownValue)) return inputs;
     return mapObject(inputs, (value, key) => {
-      const unresolved = (sources[key] ?? [])
-        .flatMap((urn) => this.registrations.get(urn) ?? [])
-        .filter((owner) => owner.custom && !hasMockOutputs(owner));
-      const names = unresolved.map(({ name }) => name).sort();
-      const owners = unresolved.map(({ type, name }) => `${getResourceClass(type)} ${name}`).sort();
-      return this.replaceUnknowns(value, names.length > 0 ? names : [key], owners.join(" or "));
+      const { text, meaning } = this.createPlaceholderFor(sources[key] ?? [], key);
+      return this.replaceUnknowns(value, text, meaning);
     });
   }
 
-  private replaceUnknowns(value: Json, names: readonly string[], owners: string): Json {
-    const text = createPlaceholder(...names);
-    const meaning = `a value of ${owners || names.join(" ")}`;
+  /** Returns the placeholder of an unknown input, given the URNs of the resources that the input depends on. */
+  createPlaceholderFor(urns: readonly string[], input: string): Placeholder {
+    const labels = urns.flatMap((urn) =>
+      urn.startsWith(originUrnPrefix) ? urn.slice(originUrnPrefix.length) : [],
+    );
+    const unresolved = urns
+      .flatMap((urn) => this.registrations.get(urn) ?? [])
+      .filter((owner) => owner.custom && !hasMockOutputs(owner));
+    const names = unresolved
+      .map(({ name }) => name)
+      .sort()
+      .concat(labels.sort());
+    const owners = unresolved.map(({ type, name }) => `${getResourceClass(type)} ${name}`).sort();
+    return {
+      text: createPlaceholder(...(names.length > 0 ? names : [input])),
+      meaning: `a value of ${owners.join(" or ") || input}`,
+    };
+  }
+
+  private replaceUnknowns(value: Json, text: string, meaning: string): Json {
     return replaceDeep(value, (part) => {
       if (part !== unknownValue) return undefined;
       this.placeholders.push({ text, meaning });

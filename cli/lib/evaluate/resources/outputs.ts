@@ -6,10 +6,13 @@ import {
   getArray,
   getObject,
   getString,
+  isObject,
+  pick,
   type Json,
   type JsonObject,
 } from "../../util/json";
 import { type Manifest } from "../manifest";
+import { createUnknownPlaceholder } from "./origins";
 import { getResourceClass, type ResourceRequest } from "./registration";
 import {
   isSecret,
@@ -96,12 +99,29 @@ function buildKubernetesResponse(
     state: {
       ...request.inputs,
       metadata,
+      ...buildClusterIp(request),
       ...(hasLoadBalancerStatus(manifest.content)
         ? { status: { loadBalancer: { ingress: status } } }
         : {}),
     },
     placeholders,
   };
+}
+
+// Without a placeholder, the cluster IP of a program's own Service would count as unset.
+function buildClusterIp({ name, parent, inputs }: ResourceRequest): JsonObject {
+  const { spec = null } = inputs;
+  const isOwnService = getKind(inputs) === "Service" && !parent.includes(componentType);
+  if (!isOwnService || !isObject(spec) || isSecret(spec)) return {};
+  return { spec: { clusterIP: createUnknownPlaceholder(`${name}-clusterIP`), ...spec } };
+}
+
+/** Adds the addresses that the cluster has assigned to a live Service to the Service's mocked state. */
+export function addLiveAddresses(state: JsonObject, live: JsonObject | undefined): JsonObject {
+  if (live === undefined || getKind(state) !== "Service") return state;
+  const spec = { ...getObject(state, "spec"), ...pick(getObject(live, "spec"), ["clusterIP"]) };
+  const hasAddress = getArray(live, "status", "loadBalancer", "ingress").length > 0;
+  return { ...state, spec, ...(hasAddress && pick(live, ["status"])) };
 }
 
 function hasLoadBalancerStatus(object: JsonObject): boolean {

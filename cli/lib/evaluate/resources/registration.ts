@@ -142,6 +142,6 @@ function unwrap(value: Json): Json {
   });
 }
 
-function isOutputValue(value: Json): boolean {
+export function isOutputValue(value: Json): boolean {
   return getValue(value, signatureKey) === signatures.outputValue;
 }

@@ -1,3 +1,4 @@
+import { placeholderPrefix } from "../../../../components/util";
 import {
   someDeep,
   isObject,
@@ -9,8 +10,7 @@ import {
 } from "../../util/json";
 import { signatureKey, signatures } from "./registration";
 
-/** Prefix of every placeholder. The image's `prepare` command rejects secrets that start with it. */
-export const placeholderPrefix = "placeholder-for-";
+export { placeholderPrefix };
 
 export const placeholderPattern = /placeholder-for-[A-Za-z0-9_.-]+/g;
 

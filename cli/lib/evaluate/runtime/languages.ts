@@ -151,10 +151,15 @@ function buildNodeCommand(
   }
   checkTypeScriptVersion(program);
   const { tsconfig } = project;
+  const preloads = ["stackTracePreload.js", "originPreload.js"].map(
+    (file) => `--require=${path.join(runtimeDir, file)}`,
+  );
   return {
     file: process.execPath,
-    args: [...options, `--require=${path.join(runtimeDir, "stackTracePreload.js")}`, ...sdkRunner],
+    args: [...options, ...preloads, ...sdkRunner],
     env: {
+      // A preload initializes the SDK before the runner has read its arguments.
+      PULUMI_NODEJS_ENGINE: address,
       PULUMI_NODEJS_TYPESCRIPT: "true",
       // Type checking takes seconds and is left to `tsc`.
       PULUMI_NODEJS_TRANSPILE_ONLY: "true",

@@ -1,12 +1,68 @@
 """Runs a Pulumi program in Python against the mock monitor at PULUMI_MONITOR."""
 
 import asyncio
+import inspect
 import logging
 import os
+import re
 import runpy
 import sys
 
 import pulumi
+from pulumi.resource import DependencyResource
+
+# Keep in sync with originUrnPrefix in ../resources/origins.ts.
+ORIGIN_URN_PREFIX = "urn:pulumi:offline::offline::offline:index:Origin::"
+
+
+def track_origin(owner, method):
+    """Makes a method that selects part of an unknown Output record the name of that part as a dependency."""
+    select = getattr(owner, method)
+
+    def select_with_origin(self, name):
+        result = select(self, name)
+        if not isinstance(name, (str, int)):
+            return result
+
+        async def list_dependencies():
+            resources = await result.resources()
+            if await result.is_known():
+                return resources
+            return resources | {DependencyResource(f"{ORIGIN_URN_PREFIX}{name}")}
+
+        return pulumi.Output(
+            list_dependencies(), result.future(True), result.is_known(), result.is_secret()
+        )
+
+    setattr(owner, method, select_with_origin)
+
+
+def invoke_with_placeholders(token, props, opts=None, typ=None, *args, **kwargs):
+    """Calls a provider function. If the result is unknown, its string fields are placeholders instead of None."""
+    result = invoke(token, props, opts, typ, *args, **kwargs)
+    if result.value or typ is None:
+        return result
+    fields = {}
+    for name in inspect.signature(typ).parameters:
+        label = re.sub(r"[^\w.-]+", "-", f"function.{token.split(':')[-1]}.{name}")
+        placeholder = f"placeholder-for-{label}.unknown"
+        # A generated result class checks the type of each field.
+        for candidate in (placeholder, [placeholder]):
+            try:
+                typ(**{name: candidate})
+            except TypeError:
+                continue
+            fields[name] = candidate
+            break
+    result.value = typ(**fields)
+    return result
+
+
+for selector in ("get_output", "require_output"):
+    track_origin(pulumi.StackReference, selector)
+for selector in ("__getattr__", "__getitem__"):
+    track_origin(pulumi.Output, selector)
+invoke, pulumi.runtime.invoke = pulumi.runtime.invoke, invoke_with_placeholders
 
 folder, program = sys.argv[1:3]
 sys.argv = [program]

@@ -30,7 +30,9 @@ function findClusterChanges(inputs: JsonObject, changes: readonly FieldChange[])
   return [
     ...select(identifier, "activeCluster").filter(isUpdate),
     ...select("renderYamlToDirectory"),
-    ...select("kubeconfig", "context", "cluster").filter(({ after }) => hasPlaceholder(after)),
+    ...select("kubeconfig", "context", "cluster").filter(({ before, after }) =>
+      hasPlaceholder([before, after]),
+    ),
   ].map(({ path }) => path);
 }
 

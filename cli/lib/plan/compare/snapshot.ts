@@ -64,6 +64,8 @@ export interface StackSnapshot {
   readonly resources: readonly SnapshotResource[];
   /** Fingerprints of the ciphertexts in the stack configuration file, by path. */
   readonly encrypted: Readonly<Record<string, string>>;
+  /** For each source outside the stack that the program reads, a fingerprint of the arguments. */
+  readonly externalSources?: Readonly<Record<string, string>>;
   /** The version of this package that the program uses, if known. */
   readonly release?: string;
   /** The inputs that earlier, interrupted updates have already changed, by front-end name. */
@@ -110,7 +112,29 @@ export function createSnapshot(
     const isNamed = getName(resource.inputs) !== undefined;
     return { ...convert(resource), generatedName: isNamed ? undefined : names.get(resource.urn) };
   });
-  return { project, stack, resources: converted, encrypted: hashCiphertexts(encrypted, key) };
+  return {
+    project,
+    stack,
+    resources: converted,
+    encrypted: hashCiphertexts(encrypted, key),
+    externalSources: hashExternalSources(evaluation, key),
+  };
+}
+
+function hashExternalSources({ externalSources, projectDir }: Evaluation, key: string) {
+  const hashes = [...(externalSources ?? [])].map(([name, args]) => {
+    const text = [...args]
+      .map((json) => omitDirectory(json, projectDir))
+      .sort()
+      .join();
+    return [name, createHmac("sha256", key).update(text).digest("hex")] as const;
+  });
+  return Object.fromEntries(hashes);
+}
+
+// Each side is checked out in a different directory, which must not count as a change.
+function omitDirectory(json: string, directory: string): string {
+  return json.replaceAll(JSON.stringify(directory).slice(1, -1), ".");
 }
 
 /** Returns a function that converts resources and hides their secrets. Parents and providers must come first. */
@@ -182,8 +206,7 @@ function getComparableInputs(
     ? findProviderCluster(asObject(revealSecrets(inputs)), directory)
     : undefined;
   const all = cluster ? { ...inputs, activeCluster: markSecret(cluster) } : inputs;
-  // Each side is checked out in a different directory, which must not count as a change.
-  const text = JSON.stringify(all).replaceAll(JSON.stringify(directory).slice(1, -1), ".");
+  const text = omitDirectory(JSON.stringify(all), directory);
   return mapObject(JSON.parse(text) as JsonObject, toReadableValue);
 }
 

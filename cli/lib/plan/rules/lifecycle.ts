@@ -1,6 +1,8 @@
 import { listUpdateRejections } from "../../../../components/updateGuards";
 import { componentType } from "../../../../components/util";
+import { hasPlaceholder } from "../../evaluate/resources/outputs";
 import { formatList, formatShortList } from "../../util/format";
+import { asObject, isObject, type Json, mapObject } from "../../util/json";
 import { isRenamed } from "../compare/identity";
 import type { PlanStep } from "../compare/step";
 import {
@@ -56,9 +58,25 @@ export function describeRejections(change: FrontEndChange): PlanItem[] {
   if (oldInputs === undefined || newInputs === undefined || !change.exists) return [];
   // Fake an output, so that the guards treat the base revision as deployed: only completed deployments have outputs.
   const oldOutputs = { imageReference: "deployed" };
-  return listUpdateRejections({ name: change.name, oldInputs, newInputs, oldOutputs })
+  return listUpdateRejections({
+    name: change.name,
+    oldInputs,
+    newInputs: asObject(markUnknown(oldInputs, newInputs)),
+    oldOutputs,
+  })
     .map((message) => `The update will fail without changing anything: ${message}`)
     .map((text) => createItem("UpdateRejected", text, change.steps, true));
+}
+
+/** Marks each new value as unknown if only a placeholder makes it differ, so that the guards don't judge it. */
+function markUnknown(before: Json | undefined, after: Json): Json {
+  if (isObject(after) && isObject(before)) {
+    return mapObject(after, (value, key) => markUnknown(before[key], value));
+  }
+  const isUnknown = [before, after].some(
+    (value) => typeof value === "string" && hasPlaceholder(value),
+  );
+  return isUnknown && before !== after ? { __pulumiUnknown: true } : after;
 }
 
 /** Describes protected resources that would be deleted or replaced, which fails the whole update. */

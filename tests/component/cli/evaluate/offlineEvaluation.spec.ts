@@ -146,10 +146,10 @@ describe("offline evaluation of a custom program", () => {
       createConfigMap({ arn, part: arn.part });
       return { arn };
     });
-    const data = "arn: placeholder-for-b\n  part: placeholder-for-b\n";
+    const data = "arn: placeholder-for-b-arn.unknown\n  part: placeholder-for-b-arn.part.unknown\n";
     expect(getManifestText(evaluation, /configmap/)).to.contain(data);
     expect(formatEvaluation(evaluation, ".")).to.contain(
-      "placeholder-for-b: a value of Bucket b\n",
+      "placeholder-for-b-arn.unknown: a value of b-arn\n",
     );
     expect(evaluation.outputs).to.deep.equal({ arn: "placeholder-for-output-arn" });
   });

@@ -1,0 +1,253 @@
+// Pulumi's protocol has one sentinel for all unknown values, so the monitor can't tell two of them apart. These patches
+// of the Node.js SDK give each unknown value its origin, and send it to the monitor as a placeholder. As in a preview,
+// `apply` callbacks never run on unknown values.
+import type * as pulumi from "@pulumi/pulumi";
+import {
+  componentType,
+  type OfflineContext,
+  offlineContextKey,
+  placeholderPrefix,
+} from "../../../../components/util";
+import { offlineFunctions, stackReferenceType } from "../resources/origins";
+import { getResourceClass } from "../resources/registration";
+import { UnknownValues } from "./unknownValue";
+
+type Callback = (value: unknown) => unknown;
+type Resolver = (value: unknown, isKnown: boolean, ...rest: unknown[]) => void;
+
+/** An Output, with the parameters that the SDK omits from its type declarations. */
+interface Output {
+  apply: (this: Output, callback: Callback, runWithUnknowns?: boolean) => Output;
+  promise(withUnknowns: true): Promise<unknown>;
+}
+
+interface Resource {
+  readonly __name: string;
+  readonly __pulumiType: string;
+  readonly __parentResource?: Resource;
+  readonly id?: Output;
+}
+
+interface StackReference extends Record<
+  "getOutput" | "requireOutput",
+  (this: StackReference, name: unknown) => Output
+> {
+  readonly outputs: Output;
+  readOutputValue: (this: StackReference, caller: string, name: string) => Promise<unknown>;
+}
+
+const promiseFunctions = ["invoke", "invokeSingle"] as const;
+const outputFunctions = ["invokeOutput", "invokeSingleOutput", "call", "callSingle"] as const;
+type FunctionName = (typeof promiseFunctions | typeof outputFunctions)[number];
+
+interface Sdk {
+  readonly Output: { readonly prototype: Output; isInstance(value: unknown): value is Output };
+  readonly StackReference: { readonly prototype: StackReference };
+  readonly Config: typeof pulumi.Config;
+  readonly runtime: Record<FunctionName, (token: string, ...rest: unknown[]) => unknown> & {
+    getConfig(key: string): string | undefined;
+  };
+  readonly unknown: unknown;
+  interpolate: (literals: readonly string[], ...values: unknown[]) => Output;
+  output(value: unknown): Output;
+  secret(value: unknown): Output;
+  containsUnknowns(value: unknown): boolean;
+  getProject(): string;
+}
+
+interface Rpc {
+  transferProperties: (resource: Resource, ...rest: unknown[]) => Record<string, Resolver>;
+  serializeResourceProperties: (label: string, inputs: unknown, options: unknown) => unknown;
+}
+
+/** Makes the SDK that `load` resolves track the origins of unknown values. Returns a function that undoes this. */
+export function trackOrigins(load: (name: string) => unknown, projectDir: string): () => void {
+  const sdk = load("@pulumi/pulumi") as Sdk;
+  const [namespace, name] = offlineContextKey;
+  const context = new sdk.Config(namespace).getObject<OfflineContext>(name) ?? {};
+  const tracker = new OriginTracker(sdk, context, new UnknownValues(context.key, projectDir));
+  tracker.patchOutputs();
+  tracker.patchResources(load("@pulumi/pulumi/runtime/rpc") as Rpc);
+  tracker.patchStackReferences();
+  tracker.patchFunctions();
+  if (context.environment !== undefined) tracker.patchConfig();
+  return () => {
+    for (const undo of tracker.undoSteps) undo();
+  };
+}
+
+class OriginTracker {
+  readonly undoSteps: (() => void)[] = [];
+
+  constructor(
+    private readonly sdk: Sdk,
+    private readonly context: OfflineContext,
+    private readonly values: UnknownValues,
+  ) {}
+
+  patchOutputs(): void {
+    const { sdk, values } = this;
+    const run = this.runCallback.bind(this);
+    this.patch(sdk.Output.prototype, "apply", (apply) => {
+      return function (callback, runWithUnknowns = false) {
+        return apply.call(this, (value) => run(callback, value, runWithUnknowns), true);
+      };
+    });
+    this.patch(sdk, "interpolate", () => (literals, ...parts) => {
+      const join = (resolved: unknown): unknown => {
+        const text = String.raw({ raw: literals }, ...[resolved].flat());
+        if (!sdk.containsUnknowns(resolved)) return text;
+        const isComplete = !sdk.containsUnknowns(this.toPlaceholders(resolved));
+        return values.derive(resolved, literals, isComplete ? text : undefined) ?? sdk.unknown;
+      };
+      return sdk.output(parts).apply(join, true);
+    });
+  }
+
+  private runCallback(callback: Callback, value: unknown, runWithUnknowns: boolean): unknown {
+    const { sdk, values } = this;
+    if (!runWithUnknowns) {
+      if (!sdk.containsUnknowns(value)) return callback(value);
+      return values.derive(value, callback) ?? sdk.unknown;
+    }
+    const result = callback(value);
+    if (result !== sdk.unknown || values.getPlaceholder(value) === undefined) return result;
+    // For `output.property`, the SDK skips an unknown value. Repeat the access on a view that appears to be known.
+    const get = (_: object, name: string): unknown =>
+      name === "__pulumiUnknown" ? false : this.getProperty(value, name);
+    return callback(new Proxy({}, { get }));
+  }
+
+  private getProperty(value: unknown, name: string): unknown {
+    const member: unknown = Reflect.get(Object(value), name);
+    // A property can have the name of a method, such as `filter`.
+    if (this.values.getPlaceholder(member) !== undefined) return member;
+    return this.values.derive(value, name) ?? this.sdk.unknown;
+  }
+
+  patchResources(rpc: Rpc): void {
+    this.patch(rpc, "transferProperties", (transfer) => (resource, ...rest) => {
+      const resolvers = transfer(resource, ...rest);
+      if (belongsToFrontEnd(resource)) return resolvers;
+      for (const [name, resolve] of Object.entries(resolvers)) {
+        resolvers[name] = (value, isKnown, ...more) => {
+          resolve(isKnown ? value : this.createResourceOutput(resource, name), true, ...more);
+        };
+      }
+      return resolvers;
+    });
+    this.patch(
+      rpc,
+      "serializeResourceProperties",
+      (serialize) => (label, inputs, options) =>
+        serialize(label, this.toPlaceholders(inputs), options),
+    );
+  }
+
+  private async createResourceOutput(resource: Resource, name: string): Promise<unknown> {
+    const { __name: owner, __pulumiType: type } = resource;
+    const id = await resource.id?.promise(true);
+    if (type === stackReferenceType) return this.values.create(`stack.${String(id)}`, id);
+    // The ID identifies a resource that the program reads. The placeholder of a new resource's ID adds nothing.
+    const isNew = typeof id === "string" && id.startsWith(placeholderPrefix);
+    return this.values.create(`${owner}-${name}`, [type, isNew ? "" : id]);
+  }
+
+  patchStackReferences(): void {
+    const { prototype } = this.sdk.StackReference;
+    const select = ({ outputs }: StackReference, name: unknown): Output =>
+      this.sdk.output([outputs, name]).apply((resolved) => {
+        const [all, key] = [resolved].flat();
+        return this.getProperty(all, String(key));
+      }, true);
+    for (const method of ["getOutput", "requireOutput"] as const) {
+      this.patch(prototype, method, () => {
+        return function (name) {
+          return select(this, name);
+        };
+      });
+    }
+    if (this.context.needsOutputs === true) return;
+    this.patch(prototype, "readOutputValue", () => {
+      return async function (_, name) {
+        return [await select(this, name).promise(true), false];
+      };
+    });
+  }
+
+  patchFunctions(): void {
+    const { sdk, values } = this;
+    const { invoke } = sdk.runtime;
+    const implemented: readonly string[] = Object.values(offlineFunctions);
+    const getResult = async (token: string, args: unknown): Promise<unknown> => {
+      // The monitor records the call.
+      await invoke(token, this.toPlaceholders(args));
+      const resolved = await sdk.output(args).promise(true);
+      return values.create(`function.${getResourceClass(token)}`, [token, resolved]);
+    };
+    const plain: readonly FunctionName[] = this.context.needsOutputs ? [] : promiseFunctions;
+    for (const name of [...plain, ...outputFunctions]) {
+      this.patch(sdk.runtime, name, (original) => (token, args, ...rest) => {
+        if (implemented.includes(token)) return original(token, args, ...rest);
+        const result = getResult(token, args);
+        return plain.includes(name) ? result : sdk.output(result);
+      });
+    }
+  }
+
+  patchConfig(): void {
+    type Getter = (this: pulumi.Config, key: string, options?: unknown) => unknown;
+    const getters = this.sdk.Config.prototype as unknown as Record<string, Getter>;
+    const read = this.readMissingSetting.bind(this);
+    const isGetter = (name: string) =>
+      /^(get|require)(Secret)?(Boolean|Number|Object)?$/.test(name);
+    for (const getter of Object.getOwnPropertyNames(getters).filter(isGetter)) {
+      this.patch(getters, getter, (original) => {
+        return function (key, options) {
+          return read(getter, this.name, key) ?? original.call(this, key, options);
+        };
+      });
+    }
+  }
+
+  /** Returns the unknown value of a setting that an ESC environment provides, or undefined to let the SDK read it. */
+  private readMissingSetting(getter: string, namespace: string, name: string): unknown {
+    const { sdk, context } = this;
+    const key = `${namespace}:${name}`;
+    const isOptional = getter.startsWith("get");
+    // Provider SDKs probe all of their optional settings.
+    if (isOptional && namespace !== sdk.getProject()) return undefined;
+    if (sdk.runtime.getConfig(key) !== undefined) return undefined;
+    sdk.runtime.invoke(offlineFunctions.readSetting, { key });
+    if (isOptional && context.environment !== "all") return undefined;
+    const value = this.values.create(`setting.${key}`, key);
+    if (getter.includes("Secret")) return sdk.secret(value);
+    if (context.needsOutputs === true) return undefined;
+    return /^(get|require)$/.test(getter) ? this.values.getPlaceholder(value) : value;
+  }
+
+  /** Replaces each unknown value that has an origin with its placeholder, also inside Outputs and promises. */
+  private toPlaceholders(value: unknown): unknown {
+    if (typeof value !== "object" || value === null) return value;
+    const placeholder = this.values.getPlaceholder(value);
+    if (placeholder !== undefined) return placeholder;
+    const convert = (part: unknown): unknown => this.toPlaceholders(part);
+    if (this.sdk.Output.isInstance(value)) return value.apply(convert, true);
+    if (value instanceof Promise) return value.then(convert);
+    if (Array.isArray(value)) return value.map(convert);
+    if (Object.getPrototypeOf(value) !== Object.prototype) return value;
+    return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, convert(part)]));
+  }
+
+  private patch<T, K extends keyof T>(target: T, name: K, wrap: (original: T[K]) => T[K]): void {
+    const original = target[name];
+    target[name] = wrap(original);
+    this.undoSteps.push(() => {
+      target[name] = original;
+    });
+  }
+}
+
+function belongsToFrontEnd({ __pulumiType: type, __parentResource: parent }: Resource): boolean {
+  return type === componentType || (parent !== undefined && belongsToFrontEnd(parent));
+}
