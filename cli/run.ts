@@ -18,8 +18,8 @@ export function run(args: readonly string[]): void {
     execOptions: { cwd: process.cwd(), env: process.env },
     pulumi,
     // Import the evaluator lazily, because it loads the Pulumi SDK, which is slow and which few commands need.
-    evaluate: async (options) =>
-      (await import("./lib/pulumi/desiredState.js")).evaluateDesiredState(options),
+    evaluate: async (options, values) =>
+      (await import("./lib/pulumi/desiredState.js")).evaluateDesiredState(options, values),
     log: (text) => {
       warn(`${text}\n`);
     },

@@ -15,7 +15,8 @@ import {
   stackOption,
 } from "../../lib/pulumi/options";
 import { readPlanTotals } from "../../lib/pulumi/state/history";
-import { print } from "../../lib/terminal/output";
+import { print, toSingleLine } from "../../lib/terminal/output";
+import { formatShortList } from "../../lib/util/format";
 import { formatJson } from "../../lib/util/json";
 import { withTimeoutFallback } from "../../lib/util/timeouts";
 import { readProject } from "../../lib/yaml/project";
@@ -49,20 +50,27 @@ export async function runStatus(
   if (early !== undefined) printEarly(early.text);
 
   const options = await resolveStackOptions(parsed, context);
-  const { stack, backend, cluster } = await openStack(options, context);
-  if (options.json) return { text: formatJson(await readStackStatus(cluster.api, stack)), code: 0 };
+  const { stack, backend, cluster, values } = await openStack(options, context);
+  const readStatus = () =>
+    readStackStatus(cluster.api, stack, (services) =>
+      context.evaluate({ ...options, quiet: true }, { ...values, services }),
+    );
+  if (options.json) return { text: formatJson(await readStatus()), code: 0 };
   const health = await readHealth(options.stack, cluster, listFrontEndStatefulSets(stack));
   if (!isDeepStrictEqual(early, health)) printEarly(health.text);
   new LocationCache(options.stack, { cwd: options.cwd, env }).save(cluster.login, health);
 
   const record = backend.then((opened) => opened && readPlanTotals(opened)).catch(() => undefined);
-  const result = await readStackStatus(cluster.api, stack);
+  const result = await readStatus();
   const plans = await record;
   const accuracy =
     plans === undefined
       ? ""
       : `\nPlan accuracy: ${plans.matched} of ${plans.planned} changes predicted by \`up\` matched.\n`;
-  return { text: formatStatusTable(result, Date.now()) + accuracy, code: 0 };
+  const uncompared = result.uncompared
+    ? `\nNot compared, because their cluster, namespace or name is unknown: ${toSingleLine(formatShortList(result.uncompared))}.\n`
+    : "";
+  return { text: formatStatusTable(result, Date.now()) + uncompared + accuracy, code: 0 };
 }
 
 /** Reads the health where the last run found the front-ends. */

@@ -60,8 +60,18 @@ async function detectObjectDrift(context: DriftContext, pair: ObjectPair): Promi
   if (live === undefined) return { object, fields: [missingObjectMessage] };
   const updated = applyIgnoreChanges(declared, omitServerFields(live), resource.ignored);
   const changes = await listChanges(context.api, updated, live);
-  const drifted = changes.filter((change) => isRealDrift(context, change));
+  // A list item with an unknown key can't be matched with its live counterpart, which then appears to be removed.
+  const unmatched = changes.flatMap(({ path }) =>
+    hasPlaceholder(path) ? getParentPath(path) : [],
+  );
+  const drifted = changes.filter(
+    (change) => isRealDrift(context, change) && !unmatched.includes(getParentPath(change.path)),
+  );
   return { object, fields: drifted.map(formatFieldChange) };
+}
+
+function getParentPath(path: string): string {
+  return path.replace(/\[[^[]*\]$/, "");
 }
 
 /** Returns the changes of a dry-run apply or, if the dry run is rejected, the differences in the declared fields. */
@@ -76,7 +86,9 @@ async function listChanges(api: KubeApi, declared: JsonObject, live: JsonObject)
     const result = await api.dryRunApply(applied, manager);
     return diffFields(omitServerFields(live), omitServerFields(result));
   } catch (error) {
-    if (!(error instanceof ApiError) || ![403, 422].includes(error.code)) throw error;
+    // The API server answers with 400 or 500 if a placeholder stands for a number, a list or a map.
+    const rejections = hasPlaceholder(applied) ? [400, 403, 422, 500] : [403, 422];
+    if (!(error instanceof ApiError) || !rejections.includes(error.code)) throw error;
     const compared = omitServerFields(asObject(pickDeclared(live, applied)));
     return diffFields(compared, omitServerFields(applied)).filter(differsInValue);
   }
@@ -134,7 +146,14 @@ function isRealDrift({ built, hasUnknowns }: DriftContext, change: FieldChange):
   const { path, before, after } = change;
   // Ignore placeholders, and the rollout hash, which depends on the StatefulSet's UID and so is unknown offline.
   if (hasPlaceholder(after) || path.includes("[OPENNEBULA_ROLLOUT]")) return false;
-  if (hasUnknowns && /\[OPENNEBULA_[A-Z_]*DIGEST\]/.test(path)) return false;
+  if (hasUnknowns && isChecksum(change)) return false;
   const isBuilt = typeof after === "string" && built.includes(after) && typeof before === "string";
   return !isBuilt || parseImageReference(before).path !== parseImageReference(after).path;
+}
+
+/** Returns true for a checksum of other content, which may include unknown values. */
+function isChecksum({ path, before, after }: FieldChange): boolean {
+  if (/\[OPENNEBULA_[A-Z_]*DIGEST\]/.test(path)) return true;
+  const isHash = (value: unknown) => typeof value === "string" && /^[0-9a-f]{16,}$/.test(value);
+  return /annotations.*(checksum|digest|hash)/i.test(path) && isHash(before) && isHash(after);
 }

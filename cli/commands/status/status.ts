@@ -2,6 +2,7 @@ import type { LastBackup } from "../../../components/backup";
 import { getPodName } from "../../../components/kubernetes";
 import type { Replica } from "../../../components/replicas";
 import { hasErrorCode } from "../../../components/util";
+import { hasPlaceholder } from "../../lib/evaluate/resources/outputs";
 import { type HypervisorStatus, readHypervisorStatus } from "../../lib/frontend/hypervisors";
 import { parseBackupResult, type JobStatus, getJobStatus } from "../../lib/frontend/jobs";
 import { readStatefulSetReplicas } from "../../lib/frontend/replicas";
@@ -13,7 +14,7 @@ import {
   getDeployedRelease,
 } from "../../lib/kubernetes/frontEnd";
 import { getKind, getNamespace, getObjectKey, getReplicas } from "../../lib/kubernetes/objects";
-import type { DesiredState } from "../../lib/pulumi/desiredState";
+import type { DeployedValues, DesiredState } from "../../lib/pulumi/desiredState";
 import { type LiveStack, readLiveStack, type ObjectPair } from "../../lib/pulumi/liveStack";
 import type { JsonObject } from "../../lib/util/json";
 import {
@@ -69,18 +70,55 @@ export interface StackStatus {
   readonly frontEnds: readonly FrontEndStatus[];
   /** Drift between the cluster and the desired state. */
   readonly differences: readonly ObjectDrift[];
+  /** Objects that may be in another cluster, or whose name or namespace is unknown, if there are any. */
+  readonly uncompared?: readonly string[];
 }
 
+/** Evaluates the program again, with the addresses of these live Services. */
+type Reevaluation = (services: DeployedValues["services"]) => Promise<DesiredState>;
+
 /** Reads the status of a stack from the cluster, without modifying anything. */
-export async function readStackStatus(api: KubeApi, stack: DesiredState): Promise<StackStatus> {
+export async function readStackStatus(
+  api: KubeApi,
+  stack: DesiredState,
+  reevaluate?: Reevaluation,
+): Promise<StackStatus> {
   const live = await readLiveStack(api, stack.resources);
-  const statefulSets = live.pairs.filter(({ declared }) => isFrontEnd(declared));
-  const built = stack.images.map(({ name }) => name);
+  const statefulSets = live.pairs.filter(
+    (pair) => isFrontEnd(pair.declared) && !mayExistElsewhere(pair),
+  );
   const [frontEnds, differences] = await Promise.all([
     Promise.all(statefulSets.map((pair) => readFrontEndStatus(api, pair, live))),
-    detectDrift(api, omitFinishedPods(live), built),
+    readDrift(api, stack, live, reevaluate),
   ]);
-  return { frontEnds, differences };
+  const lost = live.pairs.filter(mayExistElsewhere);
+  const uncompared = lost.map(({ declared, resource }) => `${getKind(declared)} ${resource.name}`);
+  return { frontEnds, differences, ...(lost.length > 0 && { uncompared }) };
+}
+
+async function readDrift(
+  api: KubeApi,
+  { images }: DesiredState,
+  live: LiveStack,
+  reevaluate?: Reevaluation,
+): Promise<ObjectDrift[]> {
+  const pairs = live.pairs.filter((pair) => !mayExistElsewhere(pair));
+  const built = images.map(({ name }) => name);
+  const drift = await detectDrift(api, omitFinishedPods({ ...live, pairs }), built);
+  const services = pairs.flatMap(({ live: object = {} }) => {
+    const { namespace, name } = getObjectKey(object);
+    return getKind(object) === "Service" ? [[`${namespace}/${name}`, object] as const] : [];
+  });
+  if (drift.length === 0 || services.length === 0 || reevaluate === undefined) return drift;
+  // The program may only appear to differ, because it has run without the addresses that the cluster assigned.
+  const exact = await reevaluate(Object.fromEntries(services));
+  return readDrift(api, exact, await readLiveStack(api, exact.resources));
+}
+
+/** Returns true if an object wasn't found, but its name, namespace or cluster isn't known to be the one searched. */
+function mayExistElsewhere({ resource, declared, live }: ObjectPair): boolean {
+  const isUnknown = resource.hasOtherKubeconfig === true || hasPlaceholder(getObjectKey(declared));
+  return live === undefined && isUnknown;
 }
 
 async function readFrontEndStatus(

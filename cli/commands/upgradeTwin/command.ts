@@ -47,7 +47,7 @@ are simulated. The clone has no network access, and the front-end itself isn't m
 type Results = Readonly<Record<string, UpgradeTestResult>>;
 
 export const runTwin = createStackCommand(spec, async (options, context) => {
-  const { stack, backend, cluster } = await openStack(options, context);
+  const { stack, backend, cluster } = await openStack(options, context, { isNextUpdate: true });
   const { api } = cluster;
   if (options.delete) return { text: await deleteClones(api, stack), code: 0 };
   const targets = (await listUpgradeTargets(api, stack, options["from-restore"])).map((target) => ({

@@ -69,8 +69,8 @@ async function locateInStack(
     if (hasErrorCode(error, "ProjectNotFound")) return addHint("ProjectNotFound", error);
     throw error;
   });
-  const evaluate: CommandContext["evaluate"] = (request) =>
-    context.evaluate(request).catch((error: unknown) => addHint("EvaluationFailed", error));
+  const evaluate: CommandContext["evaluate"] = (...request) =>
+    context.evaluate(...request).catch((error: unknown) => addHint("EvaluationFailed", error));
   const { stack, cluster } = await openStack({ ...options, quiet: true }, { ...context, evaluate });
   const statefulSet = selectFrontEnd(listFrontEndStatefulSets(stack), parsed["front-end"]);
   return { ...getObjectKey(statefulSet), cluster, stack: { name: options.stack, desired: stack } };

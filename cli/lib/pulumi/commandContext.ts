@@ -1,7 +1,7 @@
 import { getErrorMessage, UsageError } from "../util/errors";
 import type { ExecOptions, PulumiCli } from "./cli/runner";
 import type { StackOptions } from "./defaultStack";
-import type { DesiredState } from "./desiredState";
+import type { DeployedValues, DesiredState } from "./desiredState";
 
 /** The output and exit code of a CLI command. */
 export interface CommandResult {
@@ -13,7 +13,7 @@ export interface CommandResult {
 export interface CommandContext {
   readonly execOptions: ExecOptions;
   readonly pulumi: PulumiCli;
-  readonly evaluate: (options: StackOptions) => Promise<DesiredState>;
+  readonly evaluate: (options: StackOptions, values?: DeployedValues) => Promise<DesiredState>;
   /** Prints a progress message to stderr, separately from the command's result. */
   readonly log: (text: string) => void;
 }

@@ -15,6 +15,7 @@ import { getObject, getObjects, getString } from "../util/json";
 import { readProject } from "../yaml/project";
 import { PulumiUnavailableError, type ExecOptions } from "./cli/runner";
 import type { CommandContext } from "./commandContext";
+import { readDeployedValues } from "./deployedValues";
 import type { DesiredState } from "./desiredState";
 import type { StackOptions } from "./options";
 import { type Backend, findBackend, readProviderSettings } from "./state/backend";
@@ -30,16 +31,27 @@ export interface ClusterConnection {
   readonly version: string;
 }
 
-/** Evaluates a stack's program, finds its backend, and connects to its cluster. */
-export async function openStack(options: StackOptions, context: CommandContext) {
+/**
+ * Evaluates a stack's program, finds its backend, and connects to its cluster. Unknown inputs get their values of the
+ * last update, unless the caller tests the next update.
+ */
+export async function openStack(
+  options: StackOptions,
+  context: CommandContext,
+  { isNextUpdate = false } = {},
+) {
   const backend = findStackBackend(options, context);
   // Defer backend errors, so that errors in the stack configuration are reported first.
   backend.catch(() => undefined);
   const lastKnown = findLastCluster(backend);
-  const stack = await context.evaluate(options);
-  const cluster = await openCluster(options, stack, backend, context);
+  const offline = await context.evaluate(options);
+  const cluster = await openCluster(options, offline, backend, context);
   await checkStackCluster(await lastKnown, backend, cluster);
-  return { stack, backend, cluster };
+  if (isNextUpdate) return { stack: offline, backend, cluster };
+  // `openCluster` has reported the backend's error if the stack can't do without a backend.
+  const values = await readDeployedValues(offline, await backend.catch(() => undefined));
+  const stack = values ? await context.evaluate({ ...options, quiet: true }, values) : offline;
+  return { stack, backend, cluster, values };
 }
 
 /** Finds the backend of a stack. Throws `PulumiUnavailableError` if Pulumi isn't installed. */

@@ -1,6 +1,6 @@
 import { type ProviderSettings, collectProviderSettings } from "../../../components/kubeClient";
 import { componentType } from "../../../components/util";
-import { type Evaluation, evaluateProgram } from "../evaluate/evaluation";
+import { type Evaluation, type EvaluationOptions, evaluateProgram } from "../evaluate/evaluation";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { hasPlaceholder } from "../evaluate/resources/outputs";
 import { getProviderUrn, type Registration } from "../evaluate/resources/registration";
@@ -23,6 +23,8 @@ export interface DesiredResource {
   readonly isUnnamed: boolean;
   /** The paths in the resource option `ignoreChanges`. */
   readonly ignored: readonly string[];
+  /** True if the resource's provider selects its cluster differently from that of the first front-end. */
+  readonly hasOtherKubeconfig?: boolean;
   /** The resource's URN. Undefined only in test fixtures. */
   readonly urn?: string;
 }
@@ -46,14 +48,22 @@ export interface DesiredState {
   readonly frontEnds?: Readonly<Record<string, JsonObject>>;
   /** Sunstone URLs by front-end name. An address that the cluster assigns is a placeholder. */
   readonly sunstones?: Readonly<Record<string, string>>;
+  /** True if the stack imports ESC environments. */
+  readonly hasEnvironment?: boolean;
   /** All resources that the program registered, in order. */
   readonly registrations?: readonly Registration[];
 }
 
+/** Values that an offline evaluation can't compute, but that Pulumi or the cluster has. */
+export type DeployedValues = Pick<EvaluationOptions, "decrypted" | "deployed" | "services">;
+
 /** Evaluates the stack's program offline, without side effects. */
-export async function evaluateDesiredState(options: StackOptions): Promise<DesiredState> {
+export async function evaluateDesiredState(
+  options: StackOptions,
+  values?: DeployedValues,
+): Promise<DesiredState> {
   const { stack, cwd, program, quiet = false } = options;
-  return toDesiredState(await evaluateProgram({ cwd, stack, program, quiet }));
+  return toDesiredState(await evaluateProgram({ cwd, stack, program, quiet, ...values }));
 }
 
 /** Extracts the Kubernetes objects and front-ends from an evaluation. */
@@ -64,19 +74,29 @@ export function toDesiredState(evaluation: Evaluation): DesiredState {
     .filter(({ type }) => type.startsWith("kubernetes:"))
     .sort((a, b) => (a.urn < b.urn ? -1 : 1));
   const frontEnds = evaluation.resources.filter(({ type }) => type === componentType);
+  const inputsByUrn = new Map(evaluation.resources.map(({ urn, inputs }) => [urn, inputs]));
+  const getCluster = (provider = ""): string => {
+    const inputs = inputsByUrn.get(getProviderUrn({ provider })) ?? evaluation.defaultProvider;
+    return JSON.stringify(["kubeconfig", "context", "cluster"].map((name) => inputs[name]));
+  };
+  const cluster = getCluster(
+    evaluation.resources.find(({ inputs }) => isFrontEnd(inputs))?.provider,
+  );
   return {
     provider: getDefaultProviderSettings(evaluation),
     explicitProvider: findExplicitProvider(evaluation.resources),
-    resources: resources.map(({ type, name, urn, existing, lifecycle }) => {
+    resources: resources.map(({ type, name, urn, existing, lifecycle, provider }) => {
       const object = objects.get(urn);
       const isUnnamed = object !== undefined && isAutoName(getName(object) ?? "", name);
       const ignored = lifecycle?.ignoreChanges ?? [];
-      return { type, name, existing, object, isUnnamed, ignored, urn };
+      const hasOtherKubeconfig = getCluster(provider) !== cluster;
+      return { type, name, existing, object, isUnnamed, ignored, hasOtherKubeconfig, urn };
     }),
     images,
     frontEnds: Object.fromEntries(
       frontEnds.map(({ name, inputs }) => [name, asObject(maskSecrets(inputs, "secret"))]),
     ),
+    hasEnvironment: evaluation.hasEnvironment,
     registrations: evaluation.resources,
     sunstones: Object.fromEntries(
       frontEnds.flatMap(({ name, outputs = null }) => {

@@ -135,6 +135,26 @@ describe("drift detection", () => {
     ]);
   });
 
+  it("ignores the checksum of files with unknown values, but not the known files", async () => {
+    const build = (digit: string, address: string, other: string): JsonObject =>
+      buildKubeObject("ConfigMap", "hosts", {
+        metadata: { annotations: { "opennebula-kubernetes/checksum": digit.repeat(16) } },
+        data: { address, other },
+      });
+    const declared = build("b", "one.load-balancer.invalid", "new");
+    expect(await listDrift([build("a", "192.0.2.1", "old")], declared)).to.deep.equal([
+      "ConfigMap hosts: data.other: old → new",
+    ]);
+  });
+
+  it("ignores an unknown list, and a list item with an unknown key", async () => {
+    rejectPatches(500, "expected list");
+    for (const ports of ["placeholder-for-a", [{ name: "placeholder-for-a", port: 1 }]]) {
+      const declared = buildKubeObject("Service", "one", { spec: { ports } });
+      expect(await listDrift([buildService(1)], declared)).to.deep.equal([]);
+    }
+  });
+
   it("matches a built image to its digest only in the same repository", async () => {
     const built = "r.example.net/opennebula:7.4.0-0a1b2c3d";
     const digest = `sha256:${"a".repeat(64)}`;
