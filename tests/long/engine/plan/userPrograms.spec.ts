@@ -1,0 +1,167 @@
+import { chmodSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "chai";
+import {
+  getArray,
+  getObjects,
+  getString,
+  getValue,
+  tryParseJson,
+} from "../../../../cli/lib/util/json";
+import { PackedProject } from "../../../support/engine/packedProject";
+import { pythonCommands } from "../../../support/engine/routes";
+import {
+  infraProgram,
+  pythonProgram,
+  stackReferenceProgram,
+  type UserProgram,
+  userPrograms,
+} from "../../../support/engine/userPrograms";
+import { getTestImage } from "../../../support/image/testImage";
+import { kubectl, removeNamespace } from "../../../support/kubernetes/kubectl";
+import { useTools } from "../../../support/mocha/tools";
+import { projectRoot } from "../../../support/projectFiles";
+import { readManualCommands } from "../../../support/util/manualCommands";
+import { runForOutput } from "../../../support/util/runCommand";
+
+const namespace = "user-programs";
+const variables = { PULUMI_NODEJS_TRANSPILE_ONLY: "true", PULUMI_PYTHON_CMD: "python-with-pulumi" };
+
+describe("`status` is clean after `up`, and `diff` matches the engine's preview, for a program with", () => {
+  let project: PackedProject;
+
+  const run = (command: string, ...args: string[]): Promise<string> =>
+    runForOutput(command, args, {
+      cwd: project.path,
+      env: { ...project.env, ...variables },
+      seconds: 900,
+    });
+  const runCli = async (...args: string[]) =>
+    tryParseJson(await run(process.execPath, ...project.cli.slice(1), ...args));
+
+  async function commit(): Promise<void> {
+    await run("git", "add", "--all");
+    await run(
+      "git",
+      "-c",
+      "user.name=A",
+      "-c",
+      "user.email=a@example.net",
+      "commit",
+      "--allow-empty",
+      "-m",
+      "Change",
+    );
+  }
+
+  function writeProgram({ files }: UserProgram, color: string): void {
+    for (const [name, text] of Object.entries(files)) {
+      project.write(name, text.replaceAll("COLOR", color));
+    }
+  }
+
+  async function checkProgram(program: UserProgram): Promise<void> {
+    writeProgram(program, "blue");
+    await commit();
+    await project.succeed(["pulumi", "up", "--yes", "--skip-preview"], variables);
+    const status = await runCli("status", "--json");
+    expect(getValue(status, "differences")).to.deep.equal([]);
+    expect(getValue(status, "uncompared")).to.equal(undefined);
+
+    writeProgram(program, "green");
+    const result = await runCli(
+      "diff",
+      "--base=main",
+      "--engine",
+      "--format=json",
+      "--fail-on=never",
+    );
+    const [plan] = getObjects(result, "stacks");
+    expect(getArray(plan, "resources")).not.to.be.empty;
+    expect(
+      getValue(plan, "engine", "disagreements"),
+      getString(plan, "engine", "missing"),
+    ).to.deep.equal([]);
+    const unknown = getObjects(plan, "uncompared", "inputs").map((entry) => entry["input"]);
+    expect(unknown).to.deep.equal(program.unknown ?? []);
+  }
+
+  before(async () => {
+    const { version, reference } = await getTestImage();
+    const storage = { size: "1Gi", retain: false };
+    const args = { version, namespace, createNamespace: false, image: { reference }, storage };
+    const kubeconfig = await kubectl(["config", "view", "--minify", "--flatten"]);
+    await kubectl(["create", "namespace", namespace]);
+    const data = ["--from-literal=blue=blue", "--from-literal=green=green"];
+    await kubectl(["create", "configmap", "site", "--namespace", namespace, ...data]);
+    project = await PackedProject.create("");
+    project.write("site.json", JSON.stringify({ args, kubeconfig }));
+    project.write(".gitignore", ".pulumi\ncache\ninfra\nnode_modules\nvenv\n*.tgz\n");
+    project.write(
+      "infra/Pulumi.yaml",
+      "name: infra\nruntime: { name: nodejs, options: { typescript: false } }\nmain: index.js\n",
+    );
+    project.write("infra/package.json", "{}");
+    project.write("infra/index.js", infraProgram);
+    await run("pulumi", "--cwd=infra", "stack", "init", "test");
+    await project.succeed(["pulumi", "--cwd=infra", "up", "--yes", "--skip-preview"]);
+    await run("git", "init", "--initial-branch=main");
+    await commit();
+    await run("git", "tag", "empty");
+  });
+
+  beforeEach(() => run("git", "reset", "--hard", "empty"));
+
+  after(() => removeNamespace(namespace));
+
+  for (const [title, program] of Object.entries(userPrograms)) {
+    it(title, () => checkProgram(program));
+  }
+
+  describe("Python", () => {
+    useTools(...pythonCommands);
+
+    it("and a StackReference", async () => {
+      project.write("venv/bin/python", '#!/bin/sh\nexec python-with-pulumi "$@"\n');
+      chmodSync(project.resolve("venv/bin/python"), 0o755);
+      await checkProgram(pythonProgram);
+    });
+  });
+
+  describe("pnpm", () => {
+    it("and the manual's commands", async () => {
+      const archive = readdirSync(project.path).find((file) => file.endsWith(".tgz")) ?? "";
+      const packages = ["@pulumi/pulumi", "@pulumi/kubernetes", "typescript"].map((name) => {
+        const manifest = readFileSync(
+          join(projectRoot, "node_modules", name, "package.json"),
+          "utf8",
+        );
+        return `${name}@${getString(tryParseJson(manifest), "version") ?? ""}`;
+      });
+      rmSync(project.resolve("node_modules"), { recursive: true });
+      await run(
+        "npx",
+        "--yes",
+        "pnpm@10",
+        "add",
+        "--ignore-scripts",
+        "--store-dir=cache/pnpm",
+        `./${archive}`,
+        ...packages,
+      );
+      await checkProgram(stackReferenceProgram);
+
+      const preview = readManualCommands("guides/pull-requests.md", "Preview a change locally");
+      const { code, output } = await project.run(["sh", "-c", preview]);
+      expect(code, output).to.equal(3);
+      expect(output).to.contain("The front-end restarts because `hostname` changes.");
+      await project.succeed(
+        ["sh", "-c", readManualCommands("guides/pull-requests.md", "Other CI systems")],
+        { BASE: "main" },
+      );
+      expect(readFileSync(project.resolve("plan.md"), "utf8")).to.contain(
+        "`namespace` of front-end one",
+      );
+    });
+  });
+});
