@@ -56,7 +56,7 @@ async function measureRound(remains: Cleanup) {
   const restart = await measureRestart(migration);
   await migration.succeed("back", "--yes");
   const many = await cutOver(20);
-  const copy = migration.measureBetween("Copying the images", "Stopping OpenNebula");
+  const copy = migration.measureBetween("Copying the images", "Testing that");
   await migration.succeed("back", "--yes");
   const restic = await measureRestic(directory);
   await source.run("onevm create --name first --cpu 1 --memory 64 --hold");

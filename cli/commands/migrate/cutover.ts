@@ -1,42 +1,41 @@
 // Moves the cloud to the new front-end. Each step reads the present state first, so the command can be killed anywhere.
 import { CodedError } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
-import { createEntrypointRunner } from "../../lib/frontend/entrypoint";
-import { findCommandPod } from "../../lib/kubernetes/frontEnd";
 import { getReplicas } from "../../lib/kubernetes/objects";
+import type { Log } from "../../lib/kubernetes/streams";
 import type { CommandResult } from "../../lib/pulumi/commandContext";
 import { UsageError } from "../../lib/util/errors";
-import { formatCount, formatShortList } from "../../lib/util/format";
-import { formatJson, getObjects, getString, getStrings } from "../../lib/util/json";
-import { pollUntil, withHeartbeat } from "../../lib/util/timeouts";
-import { buildNfsVolume } from "./datastores";
-import { copyDatastores, seedDatastores } from "./images";
+import { formatShortList } from "../../lib/util/format";
+import { getObjects, getString, type JsonObject } from "../../lib/util/json";
+import { pollUntil } from "../../lib/util/timeouts";
+import { createContext, type MigrationContext } from "./context";
+import type { Destination } from "./destination";
+import { checkDatastores, pullDatastores, seedDatastores } from "./images";
 import { parseInventory } from "./inventory";
+import { appendState, formatCommand } from "./outcome";
+import { checkReceiver, isMigrationId, readVolume } from "./ownership";
 import { type Plan, planMigration } from "./plan";
-import { call, type Program, sanitize } from "./program";
-import { type MigrationRecord, writeRecord } from "./record";
+import { call, callWithInput, type Program } from "./program";
+import type { MigrationRecord } from "./record";
 import { formatReport, isBlocking } from "./report";
-import { readServer } from "./server";
-import { confirm, prepareStaging, requireInspection, runCommand, type Session } from "./session";
-import { openSource, type Source } from "./source";
-import { buildNamespace, removeStaging, stageBackup } from "./staging";
+import { captureError, isFenced, readServer, readZone, type Server, type Zone } from "./server";
+import { requireInspection, type Session } from "./session";
+import { verifyCutover } from "./verification";
+
+type LiveFrontEnd = Awaited<ReturnType<Destination["read"]>>;
 
 /** Restores a backup of the running source in an isolated clone, and compares the objects. */
 export async function rehearse(session: Session): Promise<CommandResult> {
   const record = requireInspection(session);
-  if (record.state !== "inspected") {
-    throw new UsageError(
-      "MigrationInProgress",
-      "The cutover has begun. Run `migrate cutover` to finish it.",
-    );
+  const { openSource, stage, runCommand, log } = createContext(session);
+  const { servers } = await readZone(await openSource(record.source), record.servers);
+  if (servers.some(isFenced)) {
+    const message = "The cutover has begun. Run `migrate cutover` to finish it.";
+    throw new UsageError("MigrationInProgress", message);
   }
-  const [server] = (await openSource(record.source, session.execOptions)).listServers(
-    record.servers,
-  );
-  const staging = await prepareStaging(session, record);
-  session.log(`Taking a backup of ${server.place}, which keeps running.`);
-  await stageBackup(staging, server, record.id, "running");
-  await runCommand(session, ["twin", "--from-restore"]);
+  log(`Taking a backup of ${servers[0].place}, which keeps running.`);
+  await stage(servers[0], "running");
+  await runCommand("twin", "--from-restore");
   return {
     text: `The rehearsal has finished. Next, run ${commandName} migrate cutover.\n`,
     code: 0,
@@ -44,116 +43,190 @@ export async function rehearse(session: Session): Promise<CommandResult> {
 }
 
 export async function cutOver(session: Session): Promise<CommandResult> {
-  const { destination, backend, cluster, log } = session;
-  const record = requireInspection(session);
-  const source = await openSource(record.source, session.execOptions);
-  const live = await destination.read();
-  const isDeployed = live?.id === record.id;
-  if (live?.hold !== undefined && record.state !== "inspected") {
-    throw new UsageError(
-      "MigrationInProgress",
-      "The rollback has begun. Run `migrate back` to finish it.",
-    );
-  }
-  if (record.state === "moved" && !isDeployed) {
-    throw new UsageError(
-      "AlreadyMoved",
-      `The source's data is outdated, because this stack has taken over since. Run ${commandName} up.`,
-    );
-  }
-  if (live !== undefined && !isDeployed && live.id?.startsWith("migration-") !== true) {
-    throw new UsageError(
-      "StackInUse",
-      `Front-end ${destination.name} runs another cloud. Choose another \`name\` or \`namespace\`.`,
-    );
-  }
-  if (!isDeployed || !(await destination.waitForRestore(record.id, true))) {
-    await transfer(session, record, source, isDeployed);
-  }
-  await writeRecord(backend, { ...record, state: "moved" });
-  await source.scale(0);
-  log("The new front-end is starting. Deploying the rest, and enrolling the hosts.");
-  await runCommand(session, ["up", "--yes"]);
-  await removeStaging(cluster.api, record.staging);
-  return verify(session);
+  return new Cutover(createContext(session), requireInspection(session)).run();
 }
 
-async function transfer(
-  session: Session,
-  record: MigrationRecord,
-  source: Source,
-  isDeployed: boolean,
-): Promise<void> {
-  const { destination, log } = session;
-  const servers = source.listServers(record.servers);
-  const [primary] = servers;
-  const isStopping = (await readStates(servers, record)).some(({ fence }) => fence !== undefined);
-  const plan = await readPlan(primary, record, isStopping);
-  if (getReplicas(session.statefulSet) !== 1) {
-    throw new UsageError(
-      "TooManyReplicas",
-      "A migration starts with one replica. Raise `replicas` after the cutover.",
+/** One run of `migrate cutover`. */
+export class Cutover {
+  /** The state of the source, for the message of a failure. Undefined while the cloud may belong to another front-end. */
+  private sourceState: "running" | "stopped" | undefined;
+
+  constructor(
+    private readonly context: MigrationContext,
+    private readonly record: MigrationRecord,
+  ) {}
+
+  async run(): Promise<CommandResult> {
+    try {
+      await this.move();
+    } catch (error) {
+      throw this.sourceState === undefined ? error : appendState(error, await this.describeState());
+    }
+    await this.context.removeStaging();
+    return verifyCutover(this.context);
+  }
+
+  private async move(): Promise<void> {
+    const { context, record } = this;
+    const { destination } = context;
+    const source = await context.openSource(record.source);
+    const live = await destination.read();
+    // After the move, the source may be scaled to zero or deleted.
+    const zone = await readZone(source, record.servers).catch(captureError);
+    const servers = zone instanceof Error ? [] : zone.servers;
+    await this.checkOwner(live, servers);
+    const isStopped = zone instanceof Error ? record.state !== "inspected" : servers.some(isFenced);
+    this.sourceState = isStopped ? "stopped" : "running";
+    const isDeployed = live?.id === record.id;
+    if (isDeployed && (await destination.waitForRestore(record.id, true))) {
+      if (!servers.every(isFenced)) throw this.createOutdatedError();
+      this.sourceState = "stopped";
+    } else {
+      if (zone instanceof Error) throw zone;
+      await this.transfer(zone, isDeployed);
+    }
+    await Promise.all(servers.map((server) => call(server, "note", "moved", "yes")));
+    await context.writeState("moved");
+    await source.scale(0);
+    context.log("The new front-end is starting. Deploying the rest, and enrolling the hosts.");
+    await context.runCommand("up", "--yes");
+  }
+
+  /** Throws if the source or the front-end belongs to another migration or to a rollback. */
+  private async checkOwner(live: LiveFrontEnd, servers: readonly Server[]): Promise<void> {
+    const { id } = this.record;
+    for (const { fence = id, successor, place } of servers) {
+      checkReceiver(successor);
+      if (fence === id) continue;
+      const message = `Another migration has stopped ${place}. Use its stack configuration file, or run \`migrate back\` in its stack.`;
+      throw new UsageError("MigrationInProgress", message);
+    }
+    if (live?.id !== id && servers.some(isFenced)) throw createMovedError();
+    if (live === undefined) return;
+    const volume = live.program && (await readVolume(live.program));
+    if (live.id === id) {
+      if (live.hold === undefined && volume?.isHandedBack !== true) return;
+      const message =
+        "This migration's rollback has begun. Run `migrate back` to finish it, and then `migrate inspect`.";
+      throw new UsageError("MigrationInProgress", message);
+    }
+    const isReturned =
+      volume?.isHandedBack === true &&
+      (volume.receiver !== undefined || servers.every(({ cloud }) => cloud === volume.cloud));
+    if (isMigrationId(live.id) && (volume === undefined || isReturned)) return;
+    const message = `Front-end ${this.context.destination.name} has another cloud. Choose another \`name\` or \`namespace\`.`;
+    throw new UsageError("StackInUse", message);
+  }
+
+  private createOutdatedError(): UsageError {
+    const message = `The front-end already has the data of this migration, but ${this.record.source} isn't fenced any more. To keep the source's data, run \`migrate back --discard-changes\`, and then \`migrate inspect\`.`;
+    return new UsageError("NotInspected", message);
+  }
+
+  private async transfer({ servers, errors: [error] }: Zone, isDeployed: boolean): Promise<void> {
+    const { context, record } = this;
+    const { destination, log } = context;
+    const [primary] = servers;
+    if (error !== undefined) {
+      throw appendState(
+        error,
+        "Every Raft server must be fenced. Remove a failed server with `onezone server-del`, and run `migrate inspect` again.",
+      );
+    }
+    if (servers.some((each) => each.hasMoved || (isFenced(each) && record.state === "moved"))) {
+      throw createMovedError();
+    }
+    if (getReplicas(context.statefulSet) !== 1) {
+      const message = "A migration starts with one replica. Raise `replicas` after the cutover.";
+      throw new UsageError("TooManyReplicas", message);
+    }
+    const plan = servers.some(isFenced) ? undefined : await readPlan(primary, record);
+    const places = servers.map(({ place }) => place).join(", ");
+    await context.confirm(`Stop OpenNebula on ${places}, and start it in ${context.clusterName}?`);
+    if (plan !== undefined) await this.prepare(primary, plan, isDeployed);
+    const { mounted } = await readVolume(destination.restore);
+    await context.writeState("stopping");
+    if (plan !== undefined) await waitUntilIdle(primary, log);
+    log(`Stopping OpenNebula on ${places}.`);
+    this.sourceState = "stopped";
+    const newest = await stopServers(servers, record);
+    log(`Copying the database of ${newest.place}, and the latest images.`);
+    const ids = await this.listCopied(primary, mounted);
+    const datastores = await pullDatastores(ids, [primary, destination.restore], "stopped", log);
+    await callWithInput(
+      { fence: record.id, member: primary.member, datastores },
+      destination.restore,
+      "seal",
     );
+    await context.stage(newest, "stopped");
+    await call(destination.restore, "proceed");
+    await destination.waitForRestore(record.id, false);
   }
-  const places = servers.map(({ place }) => place).join(", ");
-  await confirm(session, `Stop OpenNebula on ${places}, and start it in ${session.cluster.name}?`);
-  const staging = await prepareStaging(session, record);
-  if (!isDeployed) {
-    await deploy(session, record, plan, () => stageBackup(staging, primary, record.id, "running"));
-  }
-  if (await destination.waitForRestore(record.id, true)) return;
-  const shared = plan.datastores.shared.map(({ id }) => String(id));
-  for (const id of shared) {
-    await call(primary, "mark", id, record.id);
-    await call(destination.restore, "claim", id, record.id);
-  }
-  const listCopied = async (): Promise<string[]> =>
-    (await readServer(primary)).datastores.filter((id) => !shared.includes(id));
-  const copyImages = async (state: "running" | "stopped"): Promise<void> => {
-    await copyDatastores(
-      await listCopied(),
-      (id) => [
-        [primary, "serve", id],
-        [destination.restore, "pull", id, state],
-      ],
-      log,
-    );
-  };
-  if (!isStopping) {
+
+  /** Deploys the front-end, copies the images, and proves that oned starts with the database, all while the source runs. */
+  private async prepare(server: Server, plan: Plan, isDeployed: boolean): Promise<void> {
+    const { context, record } = this;
+    const { destination, log } = context;
+    const pod = destination.restore;
+    const shared = plan.datastores.shared.map(({ id }) => String(id));
+    const copied = await this.listCopied(server, shared);
+    if (!isDeployed) {
+      log(`Deploying ${destination.name}, while ${record.source} runs.`);
+      // The front-end's credentials come from this backup.
+      await context.stage(server, "running");
+      await context.deploy(plan);
+      if (await destination.waitForRestore(record.id, true)) throw this.createOutdatedError();
+    }
+    await call(server, "mark", record.id, ...shared);
+    for (const id of shared) await call(pod, "claim", id, record.id);
+    const copyImages = async () =>
+      pullDatastores(await this.listCopied(server, shared), [server, pod], "running", log);
     log("Copying the images while the source runs.");
-    await seedDatastores(await listCopied(), primary, destination.restore, log);
-    await copyImages("running");
+    await seedDatastores(copied, server, pod, log);
+    await copyImages();
+    log("Testing that the new front-end starts with the source's database.");
+    await context.stage(server, "running");
+    await callWithInput(listProxyVariables(await destination.read()), pod, "trial");
     // A long copy leaves much to catch up on, and time for the configuration to change.
-    await copyImages("running");
-    await readPlan(primary, record, false);
-    await waitUntilIdle(primary, log);
-    await writeRecord(session.backend, { ...record, state: "stopping" });
+    await copyImages();
+    await readPlan(server, record);
   }
-  log(`Stopping OpenNebula on ${places}.`);
-  const newest = await stopServers(servers, record);
-  log(`Copying the database of ${newest.place}, and the latest images.`);
-  await copyImages("stopped");
-  await stageBackup(staging, newest, record.id, "stopped");
-  await call(destination.restore, "proceed");
-  await destination.waitForRestore(record.id, false);
+
+  private async listCopied(server: Program, shared: readonly string[]): Promise<string[]> {
+    return (await checkDatastores(server, this.record)).filter((id) => !shared.includes(id));
+  }
+
+  private async describeState(): Promise<string> {
+    if (this.sourceState === "running") return "Nothing was stopped.";
+    const [cutover, back] = [
+      formatCommand(this.context, "cutover"),
+      formatCommand(this.context, "back"),
+    ];
+    // The failure may be that of the cluster's API.
+    const live = await this.context.destination.read().catch(() => undefined);
+    if (live?.isReady === true) {
+      return `The new front-end is running. To finish, run:\n  ${cutover}`;
+    }
+    return `Both front-ends are down, and the VMs keep running. To end the outage, fix the cause and run:\n  ${cutover}\nAlternatively, start the source again:\n  ${back}`;
+  }
 }
 
-/** Reads every server, so that an unreachable one blocks the cutover before another has stopped. */
-async function readStates(servers: readonly Program[], { id }: MigrationRecord) {
-  const states = await Promise.all(servers.map(readServer));
-  const taken = states.find(({ fence }) => fence !== undefined && fence !== id);
-  if (taken === undefined) return states;
-  throw new UsageError(
-    "MigrationInProgress",
-    `Another migration has stopped ${taken.server.place}. Run \`migrate back\` in its stack.`,
-  );
+function createMovedError(): UsageError {
+  const message = `The source's data may be outdated, because this stack has taken over since. Run ${commandName} up with the front-end's volume or a backup, or \`migrate back --discard-changes\`.`;
+  return new UsageError("AlreadyMoved", message);
 }
 
-async function readPlan(
-  server: Program,
-  record: MigrationRecord,
-  isStopping: boolean,
-): Promise<Plan> {
+/** Returns the variables with which the oned container reaches the internet. */
+function listProxyVariables(live: LiveFrontEnd): JsonObject {
+  const containers = getObjects(live?.statefulSet, "spec", "template", "spec", "containers");
+  const variables = getObjects(
+    containers.find(({ name }) => name === "oned"),
+    "env",
+  ).map((variable) => [getString(variable, "name") ?? "", variable["value"] ?? ""] as const);
+  return Object.fromEntries(variables.filter(([name]) => /^(https?|no)_proxy$/i.test(name)));
+}
+
+async function readPlan(server: Program, record: MigrationRecord): Promise<Plan> {
   const plan = planMigration(parseInventory(await call(server, "inspect")), record);
   const blocking = plan.findings.filter(isBlocking);
   if (blocking.length === 0 && plan.digest === record.digest) return plan;
@@ -161,48 +234,11 @@ async function readPlan(
     blocking.length > 0
       ? formatReport(blocking)
       : "The source's configuration, hosts or credentials have changed since the inspection. ";
-  const steps = isStopping
-    ? "Run `migrate back`, then `migrate inspect`."
-    : "Nothing was stopped. Run `migrate inspect` again.";
-  throw new CodedError("MigrationBlocked", cause + steps);
-}
-
-/** Deploys everything up to the pod, which then waits. The credentials come from a backup of the running source. */
-async function deploy(
-  session: Session,
-  record: MigrationRecord,
-  { datastores }: Plan,
-  stage: () => Promise<void>,
-): Promise<void> {
-  const { destination, cluster, log } = session;
-  const { name, namespace } = destination;
-  log(`Deploying ${name}, while ${record.source} runs.`);
-  await stage();
-  const volumes = datastores.shared.flatMap((datastore) => buildNfsVolume(datastore, namespace));
-  const hasNamespace = await cluster.api.find({
-    apiVersion: "v1",
-    kind: "Namespace",
-    name: namespace,
-  });
-  if (volumes.length > 0 && hasNamespace === undefined) {
-    await cluster.api.apply(buildNamespace(namespace));
-  }
-  for (const object of volumes) await cluster.api.apply(object);
-  if ((await destination.read())?.hold !== undefined) await destination.release();
-  // This update ends with an error, because its pod doesn't start. `--exclude` would corrupt the state, through the later reads.
-  const output: string[] = [];
-  const update = runCommand(session, ["up", "--yes"], (line) => output.push(line));
-  await withHeartbeat(update, (seconds) => {
-    log(`Still deploying, after ${seconds} s.`);
-  }).catch(async (error: unknown) => {
-    if ((await destination.read())?.id === record.id) return;
-    log(output.join("\n"));
-    throw error;
-  });
+  throw new CodedError("MigrationBlocked", `${cause}Run \`migrate inspect\` again.`);
 }
 
 // oned would lose the result of a driver's operation that it doesn't live to see.
-async function waitUntilIdle(server: Program, log: Session["log"]): Promise<void> {
+async function waitUntilIdle(server: Program, log: Log): Promise<void> {
   let reported = "";
   const isIdle = await pollUntil(600, 2000, async () => {
     const { busy } = await readServer(server);
@@ -214,63 +250,19 @@ async function waitUntilIdle(server: Program, log: Session["log"]): Promise<void
   if (isIdle) return;
   throw new CodedError(
     "MigrationBlocked",
-    `OpenNebula is still working on ${reported}. Nothing was stopped. Let that finish, or use \`onevm recover\`, and run this command again.`,
+    `OpenNebula is still working on ${reported}. Let that finish, or use \`onevm recover\`, and run this command again.`,
   );
 }
 
 /** Stops and fences all servers, and returns the one with the latest data. */
-async function stopServers(
-  servers: readonly [Program, ...Program[]],
-  record: MigrationRecord,
-): Promise<Program> {
-  await Promise.all(servers.map((server) => call(server, "stop", record.id)));
-  const states = await readStates(servers, record);
-  const alive = states.find(({ isRunning, fence }) => isRunning || fence === undefined);
+async function stopServers(servers: Zone["servers"], { id }: MigrationRecord): Promise<Program> {
+  await Promise.all(servers.map((server) => call(server, "stop", id)));
+  const states = await Promise.all(servers.map(readServer));
+  const alive = states.find(({ isRunning, fence }) => isRunning || fence !== id);
   if (alive !== undefined) {
-    throw new CodedError(
-      "MigrationFailed",
-      `OpenNebula still runs on ${alive.server.place}. Stop whatever restarts it, and run this command again.`,
-    );
+    const message = `OpenNebula still runs on ${alive.place}, or another migration has fenced it. Stop whatever controls that server.`;
+    throw new CodedError("MigrationFailed", message);
   }
   // A leader acknowledges a write after it has applied it, so the longest applied log has every acknowledged write.
-  return states.sort((a, b) => b.applied - a.applied)[0]?.server ?? servers[0];
-}
-
-async function verify({
-  cluster: { api },
-  statefulSet,
-  destination,
-  options,
-  log,
-}: Session): Promise<CommandResult> {
-  log("Verifying the images, hosts and VMs.");
-  const run = createEntrypointRunner(api, {
-    name: destination.name,
-    pod: await findCommandPod(api, statefulSet),
-  });
-  const result = await run(["migration", "verify"]);
-  const failures = getStrings(result, "failures");
-  // Without a transparent proxy, running VMs have the source's OneGate URL.
-  const staleUrls = "stale-onegate-url";
-  if (getObjects(await run(["check"]), "findings").some(({ id }) => id === staleUrls)) {
-    const failed = getObjects(await run(["check", "--repair", staleUrls]), "failed");
-    failures.push(
-      ...failed.map((each) => `VMs keep the old OneGate URL: ${getString(each, "reason") ?? ""}`),
-    );
-  }
-  const code = failures.length === 0 ? 0 : 1;
-  if (options.json) return { text: formatJson({ ok: code === 0, ...result, failures }), code };
-  const counts = [
-    formatCount(Number(result["files"]), "image file"),
-    formatCount(Number(result["hosts"]), "host"),
-    formatCount(Number(result["vms"]), "VM"),
-  ];
-  const summary =
-    code === 0
-      ? `The cloud has moved. Verified: ${counts.join(", ")}. \`${commandName} login\` shows the new address.`
-      : "The new front-end is running, but the verification failed. Fix the cause and run this command again, or run `migrate back`.";
-  return {
-    text: `${[...failures.map((failure) => `Failed: ${sanitize(failure, 600)}`), summary].join("\n")}\n`,
-    code,
-  };
+  return states.sort((a, b) => b.applied - a.applied)[0] ?? servers[0];
 }

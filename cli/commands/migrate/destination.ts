@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { restoreContainerName } from "../../../components/backup";
 import type { KubeApi, ObjectRef } from "../../lib/kubernetes/client";
+import { isTerminating } from "../../lib/kubernetes/objects";
 import {
   diagnosePod,
   getContainerStatuses,
@@ -11,11 +12,11 @@ import type { Log } from "../../lib/kubernetes/streams";
 import { UsageError } from "../../lib/util/errors";
 import { getObject, getObjects, getString, getValue, type JsonObject } from "../../lib/util/json";
 import { succeeds } from "../../lib/util/timeouts";
-import { openContainer, waitForPod } from "./pod";
+import { openFrontEnd, waitForPod } from "./pod";
 import { call, type Program } from "./program";
 
 /** Makes the `prepare` container wait instead of starting the front-end: see docker/library/migration/hold.sh. */
-const holdVariable = "OPENNEBULA_HANDED_BACK";
+export const holdVariable = "OPENNEBULA_HANDED_BACK";
 
 function readVariable(
   podSpec: JsonObject,
@@ -48,8 +49,8 @@ export class Destination {
     private readonly log: Log,
   ) {
     this.pod = { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace };
-    this.restore = openContainer(api, this.pod, restoreContainerName);
-    this.prepare = openContainer(api, this.pod, "prepare");
+    this.restore = openFrontEnd(api, this.pod, restoreContainerName);
+    this.prepare = openFrontEnd(api, this.pod, "prepare");
   }
 
   /** Returns the live StatefulSet, the migration that it restores, and the ID of its hold. Undefined if it isn't deployed. */
@@ -62,11 +63,19 @@ export class Destination {
       namespace,
     });
     const spec = getObject(statefulSet, "spec", "template", "spec");
+    const pod = (await this.api.find(this.pod)) ?? {};
+    const container = ["sshd", "prepare"].find((each) => isContainerRunning(pod, each));
     return (
       statefulSet && {
         statefulSet,
         id: getRestoreId(spec),
         hold: readVariable(spec, "prepare", holdVariable),
+        isReady: isReady(pod),
+        /** The command `migration` in a running container, once the pod has passed its restore. */
+        program:
+          container === undefined || isTerminating(pod)
+            ? undefined
+            : openFrontEnd(this.api, this.pod, container),
       }
     );
   }
@@ -93,7 +102,7 @@ export class Destination {
    * The variable belongs to our field manager, so `pulumi up` keeps it.
    */
   async hold(): Promise<{ readonly id: string; readonly hasData: boolean }> {
-    const id = (await this.read())?.hold ?? `back-${randomBytes(8).toString("hex")}`;
+    const id = (await this.read())?.hold ?? `rollback-${randomBytes(8).toString("hex")}`;
     await this.apply({
       template: {
         spec: { initContainers: [{ name: "prepare", env: [{ name: holdVariable, value: id }] }] },

@@ -1,13 +1,111 @@
+import { randomBytes } from "node:crypto";
 import { Transform } from "node:stream";
 import { CodedError } from "../../../components/util";
 import type { Log } from "../../lib/kubernetes/streams";
-import { type Action, connect, type Program } from "./program";
+import {
+  getArray,
+  getObject,
+  getObjects,
+  getString,
+  getStrings,
+  type JsonObject,
+} from "../../lib/util/json";
+import { toCount } from "./inventory";
+import { rejectProblems } from "./outcome";
+import { readVolume } from "./ownership";
+import type { Choices } from "./plan";
+import { type Action, call, callWithInput, connect, type Program } from "./program";
+import type { Server } from "./server";
 
 const concurrency = 4;
 const progressSeconds = 10;
 
+/** Returns the datastores that have a directory on a server, and a message for each missing file that its database requires. */
+export async function readDatastores(server: Program, choices: Choices | undefined) {
+  const report = await call(server, "datastores");
+  const isAccepted = (file: JsonObject): boolean =>
+    file["isDangling"] === true &&
+    choices?.accepted.includes(`datastore:${toCount(file["datastore"])}`) === true;
+  return {
+    ids: getArray(report, "ids").map((id) => String(toCount(id))),
+    missing: getObjects(report, "missing")
+      .filter((file) => !isAccepted(file))
+      .map(
+        (file) =>
+          `${getString(file, "path") ?? ""} of ${getString(file, "owner") ?? ""} is missing.`,
+      ),
+  };
+}
+
+/** Returns the datastores that have a directory on a server. Throws if a required file is missing. */
+export async function checkDatastores(server: Program, choices: Choices): Promise<string[]> {
+  const { ids, missing } = await readDatastores(server, choices);
+  rejectProblems(
+    `${server.place} lacks files that its database lists. Mount their storage. If a file is lost, delete its image or VM, or create an empty file in its place.`,
+    missing,
+  );
+  return ids;
+}
+
+/** Copies datastores to the waiting pod. Returns the server's files from before the copy. */
+export async function pullDatastores(
+  ids: readonly string[],
+  [server, pod]: readonly [Program, Program],
+  state: "running" | "stopped",
+  log: Log,
+): Promise<JsonObject> {
+  const datastores = await call(server, "files", ...ids);
+  // An empty directory may be a mount point without its storage.
+  const hasFiles = (id: string) =>
+    Object.keys(getObject(datastores, id, "files")).some((path) => !path.startsWith("."));
+  await copyDatastores(
+    ids,
+    (id) => [
+      [server, "serve", id],
+      [pod, "pull", id, state, hasFiles(id) ? "prune" : "keep"],
+    ],
+    log,
+  );
+  return datastores;
+}
+
+/** Returns the datastores that have files for a server. Throws if a copy would lose data, or wouldn't fit. */
+export async function compareDatastores(
+  pod: Program,
+  server: Server,
+  isFinal = false,
+): Promise<readonly string[]> {
+  const volume = await readVolume(pod);
+  const ids = [...volume.datastores, ...volume.mounted];
+  const marker = `migration-${randomBytes(8).toString("hex")}`;
+  const { fence = "", member } = server;
+  const datastores = await call(server, "files", ...ids);
+  await call(server, "mark", marker, ...ids);
+  const result = await callWithInput(
+    { fence, member, marker, isFinal, datastores },
+    pod,
+    "compare",
+  );
+  await call(server, "unmark", marker, ...ids);
+  rejectProblems(`The images can't be copied to ${server.place}:`, getStrings(result, "problems"));
+  return getStrings(result, "datastores");
+}
+
+/** Copies the files that have changed in the stopped pod to a server. */
+export async function pushDatastores(pod: Program, server: Server, log: Log): Promise<void> {
+  const ids = await compareDatastores(pod, server, true);
+  await copyDatastores(
+    ids,
+    (id) => [
+      [server, "serve", id, "writable"],
+      [pod, "push", id],
+    ],
+    log,
+  );
+}
+
 /** Copies datastores with rsync, a few at a time, and logs the progress. `buildActions` returns its server and its client. */
-export async function copyDatastores(
+async function copyDatastores(
   ids: readonly string[],
   buildActions: (id: string) => readonly [Action, Action],
   log: Log,
@@ -29,7 +127,7 @@ export async function copyDatastores(
   if (failure !== undefined) throw failure.reason;
 }
 
-/** Lets the pod copy datastores straight from the source, which is faster. Whatever that misses is left to `copyDatastores`. */
+/** Lets the pod copy datastores straight from the source, which is faster. Whatever that misses is left to `pullDatastores`. */
 export async function seedDatastores(
   ids: readonly string[],
   source: Program,

@@ -103,7 +103,7 @@ async function rejectUsedStack(
   if (record?.state === "stopping" || record?.state === "moved") {
     throw new UsageError(
       "StackInUse",
-      `${stack} has taken over ${record.source}. Use a new stack.`,
+      `${stack} has taken over ${record.source}. Use a new stack, or run \`migrate back\` first.`,
     );
   }
   if (record !== undefined) return;

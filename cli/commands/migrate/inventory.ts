@@ -14,18 +14,17 @@ export type Inventory = ReturnType<typeof parseInventory>;
 export type SourceFile = Inventory["files"][number];
 export type SourceHost = Inventory["hosts"][number];
 export type SourceDatastore = Inventory["datastores"][number];
-export type ServerState = ReturnType<typeof parseState>;
 
 function readText(object: Json, ...path: readonly string[]): string {
   return getString(object, ...path) ?? "";
 }
 
-function toCount(value: Json | undefined): number {
+export function toCount(value: Json | undefined): number {
   const number = typeof value === "number" || typeof value === "string" ? Number(value) : 0;
   return Number.isSafeInteger(number) && number > 0 ? number : 0;
 }
 
-function readVersion(report: JsonObject): string {
+export function readVersion(report: JsonObject): string {
   const version = readText(report, "version");
   if (/^\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(version)) return version;
   throw new CodedError("MigrationFailed", "The source didn't report an OpenNebula version.");
@@ -134,30 +133,5 @@ function parseDatastore(datastore: JsonObject) {
       type: readText(datastore, "mount", "fstype"),
       options: readText(datastore, "mount", "options"),
     },
-  };
-}
-
-export function parseState(report: JsonObject) {
-  return {
-    version: readVersion(report),
-    backend: readText(report, "backend"),
-    isRunning: report["isRunning"] === true,
-    /** ID of the migration that keeps oned from starting. */
-    fence: getString(report, "fence"),
-    /** ID of the last rollback whose data this server has. */
-    loaded: getString(report, "loaded"),
-    /** IDs of the rollbacks that have begun to replace the database. */
-    startedLoads: getStrings(report, "startedLoads"),
-    /** Index of the last Raft record in the database. */
-    applied: toCount(report["applied"]),
-    /** Whether the database is that of a new installation. */
-    isEmpty: report["isEmpty"] === true,
-    /** IDs of the datastores that have a directory. */
-    datastores: getArray(report, "datastores").map((id) => String(toCount(id))),
-    /** The VMs and images that a driver is working on. */
-    busy: [
-      ...getArray(report, "busyVms").map((id) => `VM ${toCount(id)}`),
-      ...getArray(report, "busyImages").map((id) => `image ${toCount(id)}`),
-    ],
   };
 }

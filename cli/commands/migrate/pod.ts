@@ -1,12 +1,16 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { CodedError } from "../../../components/util";
+import { CodedError, packageRoot } from "../../../components/util";
 import { entrypoint } from "../../lib/frontend/entrypoint";
+import { unknownCommandExitCode } from "../../lib/frontend/output";
 import type { KubeApi, ObjectRef } from "../../lib/kubernetes/client";
 import { isTerminating } from "../../lib/kubernetes/objects";
 import { diagnosePod, getStartBlocker } from "../../lib/kubernetes/pods";
 import type { Log } from "../../lib/kubernetes/streams";
+import { UsageError } from "../../lib/util/errors";
 import { getString, type JsonObject } from "../../lib/util/json";
-import type { Program } from "./program";
+import { type Program, sendScript } from "./program";
 
 /** Returns the image's command `migration` in a container. */
 export function openContainer(api: KubeApi, pod: ObjectRef, container: string): Program {
@@ -14,6 +18,40 @@ export function openContainer(api: KubeApi, pod: ObjectRef, container: string): 
     place: `pod ${pod.name}`,
     run: (args, streams) => api.run(pod, container, [entrypoint, "migration", ...args], streams),
   };
+}
+
+/** Returns this release's command `migration` in a container of the front-end, whose image may be that of an earlier release. */
+export function openFrontEnd(
+  api: Pick<KubeApi, "run">,
+  pod: ObjectRef,
+  container: string,
+): Program {
+  const run: Program["run"] = async (command, streams) => {
+    const code = await api.run(pod, container, command, streams);
+    if (code !== unknownCommandExitCode) return code;
+    const message = `Pod ${pod.name} runs an image of an earlier release, which can't migrate its data. Deploy an image of this release first.`;
+    throw new UsageError("ImageTooOld", message);
+  };
+  return sendScript({ place: `pod ${pod.name}`, run }, "bash -c", buildOverlay());
+}
+
+/** Builds a script that runs the role `migration` with the image's library, except for the directory of that name. */
+function buildOverlay(): string {
+  const library = join(packageRoot(), "docker/library");
+  const write = (target: string, file = target): string =>
+    `printf %s '${readFileSync(join(library, file), "utf8").replaceAll("'", "'\\''")}' >"$LIBRARY/${target}"`;
+  return `set -e
+image=/usr/local/lib/opennebula-kubernetes
+[[ -e $image/roles/migration ]] || exit ${unknownCommandExitCode}
+TMPDIR=$(mktemp -d -p /tmp)
+trap 'rm -rf "$TMPDIR"' EXIT
+export TMPDIR LIBRARY=$TMPDIR/library ROLE=migration HOME=/var/lib/one
+mkdir "$LIBRARY" && ln -s "$image"/* "$LIBRARY" && rm "$LIBRARY/migration" && mkdir "$LIBRARY/migration"
+${readdirSync(join(library, "migration"))
+  .map((name) => write(`migration/${name}`))
+  .join("\n")}
+${write("role", "roles/migration")}
+bash "$LIBRARY/role" "$@"`;
 }
 
 const blockedSeconds = 300;

@@ -28,8 +28,46 @@ export async function call(...action: Action): Promise<JsonObject> {
   });
   await runAction(action, undefined, stdout);
   if (bytes <= maxResultBytes) return parseJsonResult(Buffer.concat(chunks).toString()) ?? {};
-  const message = `${action[0].place} returned more than 64 MiB. Move unused files out of /etc/one and /var/lib/one/remotes.`;
+  const message = `${action[0].place} returned more than 64 MiB. Move unused files out of /etc/one, /var/lib/one/remotes and the datastores.`;
   throw new CodedError("MigrationFailed", message);
+}
+
+/** Runs an action that reads one line of JSON, and returns the JSON object that it prints. */
+export function callWithInput(
+  input: JsonObject,
+  program: Program,
+  action: string,
+): Promise<JsonObject> {
+  return call(withInput(program, `${JSON.stringify(input)}\n`), action);
+}
+
+/** Returns a program whose input starts with `text`. */
+function withInput({ place, run }: Program, text: string): Program {
+  return {
+    place,
+    run: (args, streams) => {
+      const stdin = new PassThrough();
+      stdin.write(text);
+      streams.stdin?.pipe(stdin);
+      return run(args, { ...streams, stdin });
+    },
+  };
+}
+
+/** Returns a program that sends its script ahead of each action's input, so that nothing is installed. `host` runs any command. */
+export function sendScript(
+  host: Program,
+  interpreter: "ruby -e" | "bash -c",
+  script: string,
+): Program {
+  const { place, run } = withInput(host, script);
+  const loader = [
+    "sh",
+    "-c",
+    `exec ${interpreter} "$(head -c "$0")" -- "$@"`,
+    String(Buffer.byteLength(script)),
+  ];
+  return { place, run: (args, streams) => run([...loader, ...args], streams) };
 }
 
 /** Runs two actions, each with the other's output as its input. `onProgress` gets their stderr. */

@@ -1,68 +1,96 @@
-// The state of a server with OpenNebula's packages, and whether `migrate back` may overwrite that server.
+// The servers of a source, and what each records about the owner of its cloud: see docker/caretaker/migration/state.rb.
 import { CodedError } from "../../../components/util";
-import { getDeployedRelease } from "../../lib/kubernetes/frontEnd";
-import { getObjects, type JsonObject } from "../../lib/util/json";
-import { parseState, type ServerState } from "./inventory";
-import { getSeries } from "./plan";
-import { call, type Program, sanitize } from "./program";
+import { getArray, getString, getStrings, type JsonObject } from "../../lib/util/json";
+import { readVersion, toCount } from "./inventory";
+import { call, type Program } from "./program";
+import type { Source } from "./source";
 
-type Server = ServerState & { readonly server: Program };
+/** A server's program, together with the server's current state. */
+export type Server = Program & ReturnType<typeof parseState>;
 
-/** The IDs with which this stack fences a server: that of its cutover, and that of its rollback. */
-interface Fences {
-  readonly migration: string | undefined;
-  readonly hold: string | undefined;
+/** The servers of a source that respond, the inspected one first, and an error for each of the others. */
+export interface Zone {
+  readonly servers: readonly [Server, ...Server[]];
+  readonly errors: readonly CodedError[];
 }
 
-/** Returns a server together with its current state. */
-export async function readServer(server: Program): Promise<Server> {
-  return { server, ...parseState(await call(server, "state")) };
+export function parseState(report: JsonObject) {
+  const load = getString(report, "load");
+  return {
+    version: readVersion(report),
+    backend: getString(report, "backend") ?? "",
+    isRunning: report["isRunning"] === true,
+    /** Equal for two addresses of one server. */
+    identity: getString(report, "identity"),
+    /** Digest of the cloud's encryption key. */
+    cloud: getString(report, "cloud"),
+    /** The Raft server ID, or -1. */
+    member: Number(report["member"] ?? -1),
+    /** ID of the cutover or rollback that keeps oned from starting. */
+    fence: getString(report, "fence"),
+    /** Whether the pod has taken over, so that this server's data is outdated. */
+    hasMoved: report["moved"] === "yes",
+    /** The other server to which the pod has handed the cloud. */
+    successor: getString(report, "successor"),
+    /** ID of the rollback that has begun to replace the database behind the present fence. */
+    load: load === "" ? undefined : load,
+    /** ID of the last rollback whose data this server has. */
+    loaded: getString(report, "loaded"),
+    /** IDs of all rollbacks that have begun to replace the database. */
+    startedLoads: getStrings(report, "startedLoads"),
+    /** Index of the last Raft record in the database. */
+    applied: toCount(report["applied"]),
+    /** Whether the database is that of a new installation. */
+    isEmpty: report["isEmpty"] === true,
+    /** The VMs and images that a driver is working on. */
+    busy: [
+      ...getArray(report, "busyVms").map((id) => `VM ${toCount(id)}`),
+      ...getArray(report, "busyImages").map((id) => `image ${toCount(id)}`),
+    ],
+  };
 }
 
-/** Throws if a server has data that isn't this stack's. Starts that server again if the rollback has stopped it. */
-export async function checkOwnership(servers: readonly Server[], fences: Fences): Promise<void> {
-  const used = servers.find((server) => !server.isEmpty && !hasOwnData(server, fences));
-  if (used === undefined) return;
-  if (fences.hold !== undefined && used.fence === fences.hold) await call(used.server, "start");
-  throw new CodedError(
-    "ServerInUse",
-    `${used.server.place} has a cloud that this migration hasn't stopped, and its data would be overwritten. Use --to with a new installation. ${describeFrontEnd(fences.hold)}`,
+export async function readServer({ place, run }: Program): Promise<Server> {
+  return { place, run, ...parseState(await call({ place, run }, "state")) };
+}
+
+export function isFenced({ fence }: Server): boolean {
+  return fence !== undefined;
+}
+
+/** A rejection handler that returns the error of a failed action. */
+export function captureError(error: unknown): CodedError {
+  if (error instanceof CodedError) return error;
+  throw error;
+}
+
+/**
+ * Reads the server that the user has named, and its Raft peers at `addresses`. An address replaces the user's name only if both lead
+ * to the same server, because that name may be a floating IP. Throws if no server responds.
+ */
+export async function readZone(source: Source, addresses: readonly string[]): Promise<Zone> {
+  if (addresses.length < 2) return { servers: [await readServer(source.server)], errors: [] };
+  const named = await readServer(source.server).catch(captureError);
+  if (!(named instanceof Error) && named.member < 0) return { servers: [named], errors: [] };
+  const results = await Promise.all(
+    addresses.map((address) => readServer(source.openPeer(address)).catch(captureError)),
   );
-}
-
-// The rollback's fence alone proves nothing: the server may have been used between its check and its stop.
-function hasOwnData(
-  { fence, loaded, startedLoads, isRunning }: ServerState,
-  { migration, hold }: Fences,
-): boolean {
-  if (fence !== undefined && fence === migration) return true;
-  if (hold === undefined) return false;
-  // An interrupted load into MySQL may have dropped the fence.
-  const isStopped = fence === undefined ? !isRunning : fence === hold;
-  return loaded === hold || (isStopped && startedLoads.includes(hold));
-}
-
-/** Throws unless the server can open the database of this front-end, or has already loaded it in the rollback `hold`. */
-export function checkCompatibility(
-  { server, version, backend, loaded }: Server,
-  statefulSet: JsonObject,
-  hold: string | undefined,
-): void {
-  if (hold !== undefined && loaded === hold) return;
-  const ownVersion = getDeployedRelease(statefulSet).version ?? "";
-  const variables = getObjects(statefulSet, "spec", "template", "spec", "containers").flatMap(
-    (container) => getObjects(container, "env"),
+  const peers = results.flatMap((result) => (result instanceof Error ? [] : [result]));
+  const errors = results.filter((result) => result instanceof Error);
+  const [first, ...others] = peers;
+  if (named instanceof Error) {
+    if (first === undefined) throw named;
+    return { servers: [first, ...others], errors };
+  }
+  const stranger = peers.find(
+    ({ cloud, member, identity }) =>
+      cloud !== named.cloud || (member === named.member && identity !== named.identity),
   );
-  const ownBackend = variables.some(
-    ({ name, value }) => name === "OPENNEBULA_DB_BACKEND" && value === "mysql",
-  )
-    ? "mysql"
-    : "sqlite";
-  if (getSeries(ownVersion) === getSeries(version) && ownBackend === backend) return;
-  const message = `${server.place} has OpenNebula ${version} with ${sanitize(backend)}, and can't open the data of ${ownVersion} with ${ownBackend}. Use --to with a matching installation, or --discard-changes. ${describeFrontEnd(hold)}`;
-  throw new CodedError("VersionMismatch", message);
-}
-
-function describeFrontEnd(hold: string | undefined): string {
-  return hold === undefined ? "Nothing was stopped." : "The front-end stays stopped until then.";
+  if (stranger !== undefined) {
+    const message = `The zone of ${named.place} lists ${stranger.place}, which isn't one of its Raft peers. Correct the zone's servers with \`onezone\`, or your SSH configuration.`;
+    throw new CodedError("MigrationBlocked", message);
+  }
+  return first !== undefined && peers.some(({ identity }) => identity === named.identity)
+    ? { servers: [first, ...others], errors }
+    : { servers: [named, ...peers], errors: errors.slice(1) };
 }

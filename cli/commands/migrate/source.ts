@@ -2,7 +2,6 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { PassThrough } from "node:stream";
 import { CodedError, packageRoot, shell } from "../../../components/util";
 import { type KubeApi, type ObjectRef, toObjectRef } from "../../lib/kubernetes/client";
 import { getLabel } from "../../lib/kubernetes/objects";
@@ -11,14 +10,14 @@ import { connectCluster } from "../../lib/pulumi/connection";
 import { tryOrUndefined, UsageError } from "../../lib/util/errors";
 import { getObjects } from "../../lib/util/json";
 import { pollUntil } from "../../lib/util/timeouts";
-import { type Program, sanitize } from "./program";
+import { type Program, sanitize, sendScript } from "./program";
 
 /** The front-end that a migration takes over, or hands the cloud back to. */
 export interface Source {
   /** The server that the user has named. */
   readonly server: Program;
-  /** Returns the servers with these addresses, or the named server if there are none. */
-  readonly listServers: (addresses: readonly string[]) => readonly [Program, ...Program[]];
+  /** Returns a Raft peer, with the same user and port. */
+  readonly openPeer: (address: string) => Program;
   /** Starts or removes the pod of a Helm release. Does nothing to a server. */
   readonly scale: (replicas: 0 | 1) => Promise<void>;
 }
@@ -39,12 +38,7 @@ export async function openSource(location: string, execOptions: ExecOptions): Pr
   const server = openServer(url, url.hostname, execOptions);
   return {
     server,
-    listServers: (addresses) => {
-      const [first = server, ...others] = addresses.map((each) =>
-        openServer(url, each, execOptions),
-      );
-      return [first, ...others];
-    },
+    openPeer: (address) => openServer(url, address, execOptions),
     scale: () => Promise.resolve(),
   };
 }
@@ -55,10 +49,9 @@ function openServer({ username, port }: URL, host: string, execOptions: ExecOpti
   }
   const options = [
     "-T",
-    ...["BatchMode=yes", "ServerAliveInterval=15", "ForwardAgent=no"].flatMap((each) => [
-      "-o",
-      each,
-    ]),
+    ...["BatchMode=yes", "ConnectTimeout=20", "ServerAliveInterval=15", "ForwardAgent=no"].flatMap(
+      (each) => ["-o", each],
+    ),
     ...(username === "" ? [] : ["-l", decodeURIComponent(username)]),
     ...(port === "" ? [] : ["-p", port]),
   ];
@@ -104,7 +97,7 @@ async function openRelease(url: URL, execOptions: ExecOptions): Promise<Source> 
     await api.apply({ apiVersion, kind, metadata: { name, namespace }, spec: { replicas } });
     if (replicas > 0) await waitForSupervisor(api, pod);
   };
-  return { server, listServers: () => [server], scale };
+  return { server, openPeer: () => server, scale };
 }
 
 // The chart's entrypoint writes the database's address into oned.conf before it starts supervisord.
@@ -120,24 +113,18 @@ async function waitForSupervisor(api: KubeApi, pod: ObjectRef): Promise<void> {
   );
 }
 
-const agentFiles =
-  "server database identity references files inventory services transfer hosts main".split(" ");
-
-/** Sends docker/caretaker/migration ahead of each action's input, so that nothing is installed on the source. */
+/** Returns the program in docker/caretaker/migration, as one script. */
 function withAgent(place: string, run: Program["run"]): Program {
-  const directory = join(packageRoot(), "docker/caretaker/migration");
-  const script = agentFiles
-    .map((file) => readFileSync(join(directory, `${file}.rb`), "utf8"))
-    .join("");
-  const bytes = Buffer.from(script.replaceAll(/^require_relative .*$/gm, ""));
-  const loader = ["sh", "-c", 'exec ruby -e "$(head -c "$0")" -- "$@"', String(bytes.length)];
-  return {
-    place,
-    run: (args, streams) => {
-      const stdin = new PassThrough();
-      stdin.write(bytes);
-      streams.stdin?.pipe(stdin);
-      return run([...loader, ...args], { ...streams, stdin });
-    },
+  const seen = new Set<string>();
+  const read = (name: string): string => {
+    if (seen.has(name)) return "";
+    seen.add(name);
+    const directory = name === "listing" ? "library" : "caretaker";
+    const text = readFileSync(
+      join(packageRoot(), "docker", directory, "migration", `${name}.rb`),
+      "utf8",
+    );
+    return text.replaceAll(/^require_relative '(\w+)'$/gm, (_, required: string) => read(required));
   };
+  return sendScript({ place, run }, "ruby -e", read("main"));
 }

@@ -5,8 +5,6 @@ module Migration
   # The old front-end's SQLite or MySQL database.
   module Database
     FILE = "#{Server::HOME}/one.db".freeze
-    # oned refuses to start with this schema version, whichever init system, chart or administrator starts it.
-    FENCE = 'moved-to-kubernetes'.freeze
 
     class << self
       def mysql?
@@ -56,27 +54,6 @@ module Migration
         read_value('SELECT SUM(data_length + index_length) FROM information_schema.tables WHERE table_schema = DATABASE();').to_i
       end
 
-      # Returns the ID of the migration that has fenced this database, or nil.
-      def read_fence
-        read_value("SELECT comment FROM local_db_versioning WHERE version = '#{FENCE}';")
-      end
-
-      # A running oned doesn't read the version again, so it can be fenced before it is stopped.
-      def fence(id)
-        query(format_fence(id)) unless read_fence
-      end
-
-      def format_fence(id)
-        raise Failure, "#{id} isn't the ID of a migration." unless id.match?(/\A[\w-]+\z/)
-
-        'INSERT INTO local_db_versioning (oid, version, timestamp, comment) ' \
-          "SELECT MAX(oid) + 1, '#{FENCE}', #{Time.now.to_i}, '#{id}' FROM local_db_versioning;"
-      end
-
-      def unfence
-        query("DELETE FROM local_db_versioning WHERE version = '#{FENCE}';")
-      end
-
       # Writes a consistent copy into a directory, under its name in a backup.
       def dump(directory)
         return query(".backup '#{directory}/database.sqlite'\n") unless mysql?
@@ -87,15 +64,12 @@ module Migration
         with_login { |login| Server.run('mysqldump', login, *options, name) }
       end
 
-      # Replaces the database with the copy in a directory, and runs `statements` on the result.
-      def load(directory, statements)
-        if mysql?
-          succeeded = with_login { |login| system('mysql', login, '--binary-mode', name, in: "#{directory}/database.sql") }
-          succeeded ? query(statements) : raise(Failure, 'mysql failed to load the database, for the reason above.')
-        else
-          Server.run('sqlite3', '-bail', "#{directory}/database.sqlite", input: statements)
-          query(".restore '#{directory}/database.sqlite'\n")
-        end
+      # Yields a stream that takes a MySQL dump.
+      def load(&block)
+        with_login { |login| IO.popen(['mysql', login, '--binary-mode', name], 'wb', &block) }
+        raise Errno::EPIPE unless Process.last_status.success?
+      rescue Errno::EPIPE
+        raise Failure, 'mysql failed to load the database, for the reason above.'
       end
 
       private

@@ -12,6 +12,7 @@ module Migration
     class << self
       # Must precede oned's start. Only our own script, which the old drivers then replace, can redirect a running transparent proxy.
       def restore_drivers
+        Services.protect_keys
         hosts = Database.list_bodies('host_pool', 'state <> 8').reject { |body| Inventory.read_field(body, 'IM_MAD') == 'dummy' }
         hosts.map { |body| Inventory.read_field(body, 'NAME') }.each_slice(AT_ONCE).flat_map do |names|
           names.map { |name| Thread.new { restore_host(name) } }.map(&:value).compact

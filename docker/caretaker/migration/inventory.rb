@@ -11,15 +11,7 @@ module Migration
   # What the old front-end has, as far as it matters for a migration. Reads only, and returns no credentials.
   module Inventory
     KEYS = %w[id_rsa id_ed25519 id_ecdsa].map { |name| "#{Server::HOME}/.ssh/#{name}" }.freeze
-    # VMs that a driver is working on: ACTIVE, but neither RUNNING, UNKNOWN nor in a failure state.
-    BUSY_VMS = 'state = 3 AND lcm_state NOT IN (3, 16, 36, 37, 38, 39, 40, 41, 42, 44, 46, 47, 48, 49, 50, 61)'.freeze
-    # Images in the states LOCKED, CLONE, DELETE, LOCKED_USED and LOCKED_USED_PERS.
-    BUSY_IMAGES = [4, 6, 7, 9, 10].map { |state| "body LIKE '%<STATE>#{state}</STATE><PREV_STATE>%'" }.join(' OR ').freeze
     WILD_VMS = "state <> 6 AND body LIKE '%<IMPORTED><![CDATA[YES]]>%'".freeze
-    # The objects that oned creates at its first start. It also imports the marketplaces' apps, so those don't count.
-    INITIAL_ROWS = { user_pool: 2, group_pool: 2, zone_pool: 1, cluster_pool: 1, datastore_pool: 3, secgroup_pool: 1, vdc_pool: 1,
-                     host_pool: 0, vm_pool: 0, vmgroup_pool: 0, image_pool: 0, template_pool: 0, network_pool: 0, vn_template_pool: 0,
-                     vrouter_pool: 0, document_pool: 0, hook_pool: 0 }.freeze
 
     class << self
       def describe
@@ -31,24 +23,6 @@ module Migration
           hosts: list_hosts, datastores: datastores, hooks: list_hooks, home: list_home, daemons: list_daemons, isPod: Identity.pod?,
           references: references.list_objects, outsideImages: list_outside_images(datastores), cronFiles: list_cron_files,
           hasCrontab: Server.query('crontab', '-l').match?(/^\s*[^#\s]/), **list_affected }
-      end
-
-      # What the cutover and the rollback decide by.
-      def describe_state
-        { fence: Database.read_fence, version: Server.read_version, backend: Database.mysql? ? 'mysql' : 'sqlite',
-          applied: Database.read_value("SELECT COALESCE(MAX(log_index), 0) FROM logdb WHERE applied = '1';").to_i,
-          isEmpty: INITIAL_ROWS.all? { |table, rows| Database.read_value("SELECT COUNT(*) FROM #{table};").to_i <= rows },
-          datastores: Database.list_ids('datastore_pool', '1 = 1').select { |id| File.directory?(Server.find_datastore_directory(id)) },
-          busyVms: Database.list_ids('vm_pool', BUSY_VMS), busyImages: Database.list_ids('image_pool', BUSY_IMAGES) }
-      end
-
-      # What the new front-end must have after its first start: see library/migration/verification.rb.
-      def describe_expectations
-        files = Database.list_bodies('image_pool').map { |body| read_field(body, 'SOURCE') }.select { |path| path.start_with?('/') && File.file?(path) }
-        { schema: Database.read_value('SELECT version FROM db_versioning ORDER BY oid DESC LIMIT 1;'), version: Server.read_version,
-          zone: Server.read_setting('FEDERATION/ZONE_ID').to_i, key: File.basename(find_key.to_s), files: files,
-          hosts: Database.list_ids('host_pool', 'state IN (1, 2)'),
-          vms: Database.query("SELECT oid, state, lcm_state FROM vm_pool WHERE state <> 6 AND NOT (#{WILD_VMS});").map { |row| row.map(&:to_i) } }
       end
 
       # An object's own fields precede its template, in which users can write any name.

@@ -1,6 +1,6 @@
 require 'fileutils'
 require 'json'
-require_relative 'database'
+require_relative 'fence'
 
 module Migration
   # Stops and starts the old front-end's daemons, under systemd or supervisord.
@@ -12,10 +12,20 @@ module Migration
     HOST_UNIT = /exporter/
     PROGRAMS = %w[oned fireedge oneflow onegate].freeze
     DAEMON = %r{\A(\S*/)?(oned|onemonitord|mm_sched)( |\z)|\A\S*(ruby|node)\S* /usr/lib/one/(one(hem|flow|gate|form|ks)|fireedge)/}
+    # The Helm chart's liveness probe runs `oneuser show`, and would restart the container in the middle of a copy.
+    PROBE = '/usr/local/bin/oneuser'.freeze
+    PROBE_SCRIPT = "#!/bin/sh\n# Passes the liveness probe while a migration has stopped oned.\n".freeze
 
     class << self
+      # Waits for the action of a killed command that still runs. The lock lasts until this process exits.
+      def lock
+        (@lock ||= File.open('/etc/one')).flock(File::LOCK_EX)
+      end
+
       def stop(id)
-        Server.run_as_oneadmin { Database.fence(id) }
+        lock
+        Server.run_as_oneadmin { Fence.create(id) }
+        suspend_probe if chart?
         units = systemd? ? record_units.values.flatten.uniq : []
         if units.any?
           Server.run('systemctl', 'disable', *units)
@@ -33,10 +43,15 @@ module Migration
         Server.run('systemctl', 'stop', *units)
       end
 
-      def start
+      # `fence` is the fence that the caller has seen, if any.
+      def start(fence = nil)
+        lock
         is_stopped = !running?('oned')
         Server.run_as_oneadmin do
-          Database.unfence
+          raise Failure, 'another command has fenced the server meanwhile.' unless [nil, fence].include?(Fence.read['fence'])
+
+          protect_keys
+          Fence.remove
           # A killed oned leaves this file, and the next one refuses to start.
           FileUtils.rm_f('/var/lock/one/one') if is_stopped
         end
@@ -48,6 +63,7 @@ module Migration
           Server.run('systemctl', 'start', *active) if active.any?
           FileUtils.rm_f(RECORD)
         else
+          File.delete(PROBE) if File.file?(PROBE) && File.read(PROBE) == PROBE_SCRIPT
           Server.query('supervisorctl', 'start', *PROGRAMS)
         end
       end
@@ -57,7 +73,20 @@ module Migration
         list_daemons(text).any?
       end
 
+      # The chart's fsGroup makes the files group-writable in each new pod, and ssh then rejects them.
+      def protect_keys
+        Server.run('chmod', '-R', 'go-rwx', "#{Server::HOME}/.ssh") if chart?
+      end
+
       private
+
+      def chart?
+        !systemd? && ENV.key?('KUBERNETES_SERVICE_HOST')
+      end
+
+      def suspend_probe
+        File.write(PROBE, PROBE_SCRIPT, perm: 0o755) unless File.exist?(PROBE)
+      end
 
       def systemd?
         File.directory?('/run/systemd/system')

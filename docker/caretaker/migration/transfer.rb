@@ -4,19 +4,16 @@ require 'tmpdir'
 require_relative 'inventory'
 
 module Migration
-  # Sends the old front-end's data, and receives it on the rollback. All of it runs as oneadmin.
+  # Sends the old front-end's data, and serves its datastores. All of it runs as oneadmin.
   module Transfer
     DIRECTORIES = %w[.one .ssh vms oneform oneks].freeze
-    # The state of a rollback: the zones from before it, and its ID once the database is loaded.
-    ZONES = "#{Server::HOME}/backups/migration-zones".freeze
-    LOADED = "#{Server::HOME}/backups/migration-loaded".freeze
 
     class << self
       # Prints a tar archive with the contents of a front-end backup.
-      def send_backup
+      def send_backup(expectations)
         in_scratch do |directory|
           Database.dump(directory)
-          File.write("#{directory}/expectations.json", JSON.generate(Inventory.describe_expectations))
+          File.write("#{directory}/expectations.json", JSON.generate(expectations))
           FileUtils.mkdir("#{directory}/home")
           sources = { 'etc' => '/etc/one', 'remotes-etc' => "#{Server::HOME}/remotes/etc" }.select { |_, path| File.directory?(path) }
           DIRECTORIES.each { |name| sources["home/#{name}"] = "#{Server::HOME}/#{name}" if File.directory?("#{Server::HOME}/#{name}") }
@@ -37,6 +34,7 @@ module Migration
                       'exclude from' => "#{directory}/excluded" }
           File.write("#{directory}/rsyncd.conf", "log file = /dev/null\n[datastore]\n#{options.map { |pair| "#{pair.join(' = ')}\n" }.join}")
           system('rsync', '--server', '--daemon', "--config=#{directory}/rsyncd.conf", '.') or raise Failure, 'rsync failed, for the reason above.'
+          Server.run('sync', '-f', path) if is_writable
         end
       end
 
@@ -46,36 +44,6 @@ module Migration
         { addresses: Socket.ip_address_list.select { |address| address.ipv4? && !address.ipv4_loopback? }.map(&:ip_address), paths: paths,
           hostKeys: Dir.glob('/etc/ssh/ssh_host_*_key.pub').map { |file| File.read(file).split.first(2).join(' ') }, key: File.read(Inventory.find_key) }
       end
-
-      # Creates a file that proves to the new front-end that its volume is this directory.
-      def mark_datastore(id, name)
-        FileUtils.touch("#{Server.find_datastore_directory(id)}/.#{File.basename(name)}")
-      end
-
-      def read_loaded
-        File.read(LOADED) if File.exist?(LOADED)
-      end
-
-      # Returns the IDs of the rollbacks that have begun to replace the database.
-      def list_started_loads
-        Dir.glob("#{ZONES}-*").map { |file| file.delete_prefix("#{ZONES}-") }
-      end
-
-      # Replaces the database and the keys with those in the tar archive on stdin. The database stays fenced.
-      def receive_backup(id)
-        in_scratch do |directory|
-          is_complete = system('tar', '-C', directory, '-xf', '-') && File.exist?("#{directory}/complete")
-          raise Failure, 'the transfer was interrupted. Run the command again.' unless is_complete
-
-          keep_former(id)
-          Server.run('rsync', '-rlpIK', '--exclude=authorized_keys*', '--exclude=/.ssh/front-end.conf', "#{directory}/home/", "#{Server::HOME}/")
-          authorize_own_key
-          Database.load(directory, File.read("#{ZONES}-#{id}") + Database.format_fence(id))
-          File.write(LOADED, id)
-        end
-      end
-
-      private
 
       def in_scratch(&block)
         File.umask(0o077)
@@ -88,31 +56,10 @@ module Migration
         raise Failure, "failed to copy #{from}: #{err.lines.first}" unless [0, 24, *(23 unless is_required)].include?(status.exitstatus)
       end
 
+      private
+
       def system_datastore?(id)
         Inventory.read_field(Database.list_bodies('datastore_pool', "oid = #{Integer(id)}").first.to_s, 'TYPE') == '1'
-      end
-
-      # The zones have this server's own endpoint and Raft peers, so they outlast the load. A second try must not save a half-loaded database.
-      def keep_former(id)
-        return if File.exist?("#{ZONES}-#{id}")
-
-        directory = "#{Server::HOME}/backups/before-#{id}"
-        FileUtils.mkdir_p(directory)
-        Database.dump(directory)
-        %w[.one .ssh].each { |name| copy("#{Server::HOME}/#{name}", "#{directory}/#{name}", is_required: true) }
-        text = Database.mysql? ? "CONVERT(X'%s' USING utf8mb4)" : "CAST(X'%s' AS TEXT)"
-        updates = Database.list_bodies('zone_pool').map do |body|
-          "UPDATE zone_pool SET body = #{format(text, body.unpack1('H*'))} WHERE oid = #{Integer(Inventory.read_field(body, 'ID'))};\n"
-        end
-        File.write("#{ZONES}.new", updates.join)
-        File.rename("#{ZONES}.new", "#{ZONES}-#{id}")
-      end
-
-      # Drivers log in to the front-end itself, and the key may have been rotated.
-      def authorize_own_key
-        file = "#{Server::HOME}/.ssh/authorized_keys"
-        key = File.read("#{Server::HOME}/.ssh/id_rsa.pub").strip
-        File.write(file, "\n#{key}\n", mode: 'a') unless File.exist?(file) && File.read(file).include?(key.split[1])
       end
     end
   end

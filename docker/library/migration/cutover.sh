@@ -7,6 +7,12 @@ is_cutover_backup() {
   [[ $(jq -r .migration "$SET/manifest.json") == stopped ]]
 }
 
+# disown_failed_cutover REQUEST: no oned has used what an earlier cutover left half restored, so that data must not block this cutover
+disown_failed_cutover() {
+  [[ -e $BEGUN && $(<"$BEGUN") == *" of migration-"* && ! $KEPT/database -nt $BEGUN && ! -s $BEFORE ]] || return 0
+  is_marked "$BEGUN" "$1" || mark_handed_back
+}
+
 # fetch_after_cutover: waits for a backup that was taken after the source had stopped. Meanwhile, `migrate` copies the images.
 fetch_after_cutover() {
   export OPENNEBULA_RESTORE_SNAPSHOT=latest

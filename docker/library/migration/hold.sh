@@ -21,6 +21,14 @@ is_handed_back() {
   [[ -e $HANDED_BACK && $(<"$HANDED_BACK") == "$(print_restore_request)" ]]
 }
 
+# mark_handed_back: the pod then doesn't start with its present database, and a restore may replace that database
+mark_handed_back() {
+  local request
+  mkdir -p "${HANDED_BACK%/*}"
+  request=$(print_restore_request)
+  must_write "$HANDED_BACK" <<<"$request"
+}
+
 # wait_for_flag SECONDS
 wait_for_flag() {
   local deadline=$((SECONDS + $1))
@@ -29,12 +37,7 @@ wait_for_flag() {
 
 # hold_if_handed_back: `migrate back` sets the variable, and the volume remembers it for a later deployment
 hold_if_handed_back() {
-  local request
-  if [[ -n ${OPENNEBULA_HANDED_BACK:-} ]]; then
-    mkdir -p "${HANDED_BACK%/*}"
-    request=$(print_restore_request)
-    must_write "$HANDED_BACK" <<<"$request"
-  fi
+  [[ -z ${OPENNEBULA_HANDED_BACK:-} ]] || mark_handed_back
   is_handed_back || return 0
   say "this front-end was handed back to another server, and stays stopped so that only one controls the hosts. To move again, run \`migrate inspect\` and \`migrate cutover\`"
   rm -f "$PROCEED"

@@ -1,4 +1,5 @@
 require 'json'
+require_relative '../operations/report'
 require_relative '../runtime/clock'
 require_relative '../runtime/cloud'
 require_relative '../runtime/command'
@@ -11,6 +12,12 @@ module Migration
     EXPECTATIONS = "#{Dir.home}/.opennebula-kubernetes/migrated".freeze
     RESTORED = "#{Dir.home}/.opennebula-kubernetes/restored".freeze
     MONITORING_SECONDS = 240
+    # How long after the restore the verification waits for operations/reconciler.rb.
+    SETTLING_SECONDS = 600
+    # The LCM states LCM_INIT and RUNNING, and the image states READY, USED, DISABLED and USED_PERS.
+    SETTLED = { 'vm' => ['LCM_STATE', [0, 3]], 'image' => ['STATE', [1, 2, 3, 8]] }.freeze
+    # The states in which an operation has failed.
+    FAILED = { 'vm' => [*36..42, 44, *46..50, 61], 'image' => [5] }.freeze
     # The scheduler may deploy a VM in the states INIT and PENDING at any time.
     UNSETTLED = [0, 1].freeze
 
@@ -20,16 +27,36 @@ module Migration
       @start = start
     end
 
-    # Returns the number of objects of each kind, and a sentence for each difference.
+    # Returns the number of objects of each kind, a message for each difference, and one for each interrupted operation that has settled.
     def run
-      failures = find_missing_files + find_unmonitored_hosts + find_changed_vms
-      { **@expected.slice('files', 'hosts', 'vms').transform_values(&:size), failures: failures }
+      failures = find_missing_files + find_unmonitored_hosts
+      wait_for_settling { list_interrupted.all? { |operation| operation[:is_settled] || operation[:has_failed] } }
+      settled, unsettled = list_interrupted.partition { |operation| operation[:is_settled] }
+      failures += unsettled.map { |operation| "#{operation[:text]}, which #{operation[:has_failed] ? 'failed' : "hasn't settled"}. #{operation[:hint]}" }
+      notes = settled.map { |operation| "#{operation[:text]}, which is now completed or rolled back. #{operation[:hint]}" }
+      { **@expected.slice('files', 'hosts', 'vms').transform_values(&:size), failures: failures + find_changed_vms, settled: notes }
+    end
+
+    def wait_for_settling(&block)
+      within(@start + SETTLING_SECONDS - Time.now.to_i, every: 5, &block)
     end
 
     private
 
+    def list_interrupted
+      { 'vm' => @expected['busyVms'], 'image' => @expected['busyImages'] }.select { |_, ids| ids&.any? }.flat_map do |kind, ids|
+        field, settled = SETTLED[kind]
+        objects = kind == 'vm' ? @cloud.everybodys(kind, Cloud::ALL) : @cloud.everybodys(kind)
+        states = objects.to_h { |object| ['ID', field].map { |name| object.at_xpath(name).text.to_i } }
+        ids.map do |id|
+          { text: "the cutover interrupted an operation of #{kind.sub('vm', 'VM')} #{id}", hint: "See `one one#{kind} show #{id}`",
+            is_settled: [nil, *settled].include?(states[id]), has_failed: FAILED[kind].include?(states[id]) }
+        end
+      end
+    end
+
     def find_missing_files
-      images = @cloud.list('image').to_h { |image| [image.at_xpath('SOURCE').text, image] }.slice(*@expected['files'])
+      images = @cloud.everybodys('image').to_h { |image| [image.at_xpath('SOURCE').text, image] }.slice(*@expected['files'])
       images.reject { |path, _| File.file?(path) }.map { |path, image| "the file of image #{image.at_xpath('ID').text} is missing: #{path}" }
     end
 
@@ -45,7 +72,8 @@ module Migration
     end
 
     def find_changed_vms
-      states = @cloud.list('vm', Cloud::ALL).to_h { |vm| [vm.at_xpath('ID').text.to_i, %w[STATE LCM_STATE].map { |name| vm.at_xpath(name).text.to_i }] }
+      vms = @cloud.everybodys('vm', Cloud::ALL)
+      states = vms.to_h { |vm| [vm.at_xpath('ID').text.to_i, %w[STATE LCM_STATE].map { |name| vm.at_xpath(name).text.to_i }] }.except(*@expected['busyVms'])
       @expected['vms'].filter_map do |id, *former|
         next if UNSETTLED.include?(former.first) || !states.key?(id) || states[id] == former || requested?(@cloud.show('vm', id))
 
@@ -66,5 +94,8 @@ end
 if $PROGRAM_NAME == __FILE__
   cloud = Cloud.new(Oned.new(port: 2633, timeout: 120))
   expected = JSON.parse(File.read(Migration::Verification::EXPECTATIONS))
-  puts JSON.generate(Migration::Verification.new(cloud, expected, File.mtime(Migration::Verification::RESTORED).to_i).run)
+  verification = Migration::Verification.new(cloud, expected, File.mtime(Migration::Verification::RESTORED).to_i)
+  # The reconciler also settles services, networks and marketplace apps. `check` reports those that remain.
+  verification.wait_for_settling { Operations::Report.read.empty? }
+  puts JSON.generate(verification.run)
 end

@@ -1,10 +1,12 @@
 # shellcheck shell=bash
-# Works on the volumes of a front-end that waits in an init container.
+# Works on the volumes of a front-end. Only an init container that waits may change them.
 
-load database/connection identity/credentials migration/hold storage/datastore-volumes storage/datastores
+load database/connection database/live identity/credentials migration/hold storage/datastore-volumes storage/datastores
 
 require_waiting() {
-  [[ -e $WAITING ]] || stop "the front-end isn't waiting for a migration. Run the command again."
+  # The flag outlasts a reboot of the node, after which the restore container runs again.
+  [[ -e $WAITING && $(print_restore_request) != "${OPENNEBULA_RESTORE_REQUEST:-none}" ]] ||
+    stop "the front-end isn't waiting for a migration. Run the command again."
 }
 
 find_datastore() {
@@ -48,23 +50,34 @@ seed_datastores() {
   done
 }
 
+# has_precise_times DIRECTORY
+has_precise_times() {
+  local time
+  time=$(touch -d @1.000000001 "$1/.migration-time" && stat -c %.9Y "$1/.migration-time" && rm "$1/.migration-time") && [[ $time == *01 ]]
+}
+
+# pull_datastore ID running|stopped [prune]
 pull_datastore() {
-  local directory code=0
+  local directory code=0 options=()
   directory=$(find_datastore "$1")
   [[ $directory != "$DATASTORE_VOLUMES"/* ]] || stop "datastore $1 has its own volume, which is the source's directory. Run \`migrate inspect\` again."
   mkdir -p "$directory"
-  copy_datastore source::datastore "$directory" --delete || code=$?
+  [[ ${3:-} != prune ]] || options+=(--delete)
+  # By default, rsync misses a change within the second of the previous one.
+  ! has_precise_times "$directory" || options+=(--modify-window=-1)
+  copy_datastore source::datastore "$directory" "${options[@]}" || code=$?
   # A running source deletes files meanwhile.
   [[ $code == 0 || ($code == 24 && $2 == running) ]] || stop "failed to copy datastore $1, for the reason above."
   # After each pass, so that the downtime includes only the last one.
   sync -f "$directory"
 }
 
-# push_datastore ID: deletes nothing, because the old server may be a host with disks in that directory
+# push_datastore ID: copies the files that the comparison has selected. Deletes nothing, because the server may also be a host.
 push_datastore() {
   local directory
   directory=$(find_datastore "$1")
-  copy_datastore "$directory" source::datastore --omit-dir-times || stop "failed to copy datastore $1, for the reason above."
+  copy_datastore "$directory" source::datastore --omit-dir-times --no-recursive --ignore-times --from0 "--files-from=$VOLUME/home/.migration/push-$1" ||
+    stop "failed to copy datastore $1, for the reason above."
 }
 
 # claim_marker ID NAME: the source has just created that file in its own directory
@@ -76,30 +89,27 @@ claim_marker() {
   rm "$directory/.${2##*/}" || stop "the volume of datastore $1 isn't the directory that the source and the hosts use. Correct its PersistentVolume."
 }
 
-# describe_volumes: prints the datastores that the hosts don't share, as JSON
-describe_volumes() {
-  local directory ids=()
-  for directory in "$(find_datastores_directory "$VOLUME/home")"/*/; do
-    directory=$(basename "$directory")
-    [[ ! $directory =~ ^[0-9]+$ || -d $DATASTORE_VOLUMES/$directory || -d $DATASTORE_VOLUMES/$directory.ro ]] || ids+=("$directory")
-  done
-  jq -nc '{datastores: $ARGS.positional}' --args "${ids[@]}"
-}
-
-# export_backup: prints a tar archive with the database and the keys. Its last file shows that it is complete.
+# export_backup: prints a tar archive with the database and the keys. Its last file shows that it is complete. Also works beside a running oned.
 export_backup() {
-  local directory=$VOLUME/home/backups/export name names=()
+  local home=$HOME directory name names=() database=database.sqlite
   umask 077
+  if [[ -d $VOLUME/home ]]; then
+    home=$VOLUME/home
+    mkdir -p /run/one
+    write_live_login
+  fi
+  directory=$home/backups/export
   rm -rf "$directory"
   mkdir -p "$directory"
-  if uses_mysql; then
-    write_client_config
-    client mysqldump --single-transaction --quick --no-tablespaces --hex-blob "--ignore-table=$DB_NAME.opennebula_kubernetes_cloud" "$DB_NAME" >"$directory/database.sql"
+  # shellcheck disable=SC2064 # The variable is local.
+  trap "rm -rf '$directory'" EXIT
+  if on_server; then
+    database=database.sql name=$(</run/one/database.cnf.name)
+    live_client mysqldump --single-transaction --quick --no-tablespaces --hex-blob "--ignore-table=$name.opennebula_kubernetes_cloud" >"$directory/$database"
   else
-    sqlite3 -bail "$VOLUME/home/one.db" "VACUUM INTO '$directory/database.sqlite'"
-  fi || stop "failed to copy the database, for the reason above."
+    [[ -s $home/one.db ]] && HOME=$home ask_live "VACUUM INTO '$directory/$database'"
+  fi || stop "failed to copy the front-end's database. Check the database, and the free space on the data volume."
   : >"$directory/complete"
-  for name in .one .ssh vms oneform oneks; do [[ ! -d $VOLUME/home/$name ]] || names+=("home/$name"); done
-  tar -cf - -C "$VOLUME" "${names[@]}" -C "$directory" "database.$(uses_mysql && echo sql || echo sqlite)" complete
-  rm -rf "$directory"
+  for name in .one .ssh vms oneform oneks; do [[ ! -d $VOLUME/home/$name ]] || names+=(-C "$VOLUME" "home/$name"); done
+  tar -cf - "${names[@]}" -C "$directory" "$database" complete
 }

@@ -53,8 +53,6 @@ describe("The programs of a migration", () => {
 
   it("don't pass an address from the source to ssh as an option", async () => {
     const source = await openSource("root@one.example.net", { cwd: ".", env: {} });
-    expect(() => source.listServers(["-oProxyCommand=x"])).to.throw(
-      "isn't the address of a server",
-    );
+    expect(() => source.openPeer("-oProxyCommand=x")).to.throw("isn't the address of a server");
   });
 });
