@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import { eventually } from "../../../support/image/docker";
+import { kubectl, waitForJob } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { hostDriver, type KvmHost } from "../../cluster/faults/kvmHost";
 import {
@@ -25,6 +26,16 @@ printf '#!/bin/sh\\nTOKEN=hook-canary\\necho hooked\\n' >remotes/hooks/notify &&
 mkdir -p remotes/tm/array /mnt/images && printf '#!/bin/sh\\necho cloned\\n' >remotes/tm/array/clone && chmod +x remotes/tm/array/clone
 rm -rf datastores/1 && ln -s /mnt/images datastores/1 && echo notes >notes.txt
 chown -R oneadmin: /var/lib/one /mnt/images`;
+
+/** Starts an operation after the cutover's idle check, with a driver that never gets to it. */
+const interruptOperation = `cat >/usr/local/sbin/systemctl <<'END' && chmod +x /usr/local/sbin/systemctl
+#!/bin/sh
+if [ "$1" = disable ]; then
+  kill -STOP $(pgrep -u oneadmin -f one_vmm_exec)
+  su oneadmin -c 'onevm poweroff --hard 1; until onevm show 1 | grep -q SHUTDOWN_POWEROFF; do :; done'
+fi
+exec /usr/bin/systemctl "$@"
+END`;
 
 // The tests share one cloud and run in order.
 describe("Migrating a package installation with SQLite", function () {
@@ -92,11 +103,27 @@ describe("Migrating a package installation with SQLite", function () {
     expect(await reachesOneGate()).to.equal(true);
   });
 
+  it("stops nothing if the new front-end can't start with the database", async () => {
+    const change = (sql: string) => source.run(`sqlite3 -cmd '.timeout 60000' ~/one.db "${sql}"`);
+    await change("INSERT INTO db_versioning VALUES (99, '99.0.0', 0, '')");
+    const { code, output } = await migration.migrate(["cutover", "--yes"]);
+    await change("DELETE FROM db_versioning WHERE oid = 99");
+    expect(code, output).to.equal(1);
+    expect(output, output).to.contain("no usable schema").and.contain("Nothing was stopped");
+    expect(await reachesOneGate()).to.equal(true);
+  });
+
   it("cuts over in spite of kills, without a lost write or a restart of the VM", async () => {
     await migration.expectNoLostWrite(source.address, migration.address, async () => {
       for (const step of ["Copying the images", "Copying the database"]) {
         expect((await migration.migrate(["cutover", "--yes"], step)).output).to.contain(step);
       }
+      await source.runAsRoot("mv /mnt/images /mnt/away && install -d -o oneadmin /mnt/images");
+      const { output } = await migration.migrate(["cutover", "--yes"]);
+      await source.runAsRoot("mv -T /mnt/away /mnt/images");
+      expect(output, output)
+        .to.contain("of image 0 is missing")
+        .and.contain("migrate back --stack");
       expect(await migration.succeed("cutover", "--yes")).to.contain(
         "Verified: 1 image file, 1 host, 1 VM",
       );
@@ -170,15 +197,44 @@ describe("Migrating a package installation with SQLite", function () {
     expect(await readQemuPid()).to.equal(qemu);
   });
 
-  it("moves again, also if the pod can't log in to the source", async () => {
+  it("blocks the next cutover while the disk of an undeployed VM is missing", async () => {
+    await source.run("onevm undeploy --hard 2");
+    const guests = new Guests((script) => source.run(script));
+    await eventually(
+      "the VM is undeployed",
+      async () => (await guests.read(2, "STATE")) === "9",
+      120,
+    );
     await migration.succeed("inspect", source.location);
+    await source.run("mv ~/datastores/0/2 /tmp/2");
+    const { output } = await migration.migrate(["cutover", "--yes"]);
+    await source.run("mv /tmp/2 ~/datastores/0/2");
+    expect(output, output).to.contain("0/2/disk.0 of VM 2").and.contain("Nothing was stopped");
+  });
+
+  it("moves again without a login of the pod, and settles the operation that it interrupts", async () => {
+    migration.project.setInput("vmBackup", { schedule: "0 0 29 2 *" });
+    await source.runAsRoot(interruptOperation);
     await source.run("mv ~/.ssh/authorized_keys ~/.ssh/authorized_keys.off");
     await migration.expectNoLostWrite(source.address, migration.address, async () => {
       expect(await migration.succeed("cutover", "--yes"))
         .to.contain("pass through this workstation")
+        .and.contain("Settled: the cutover interrupted an operation of VM 1")
         .and.contain("Verified: 2 image files, 1 host, 3 VMs");
     });
     expect(await readQemuPid()).to.equal(qemu);
+  });
+
+  it("starts and backs up the undeployed VM after the source is deleted", async () => {
+    const { name, guests } = migration;
+    await source.remove();
+    await migration.run(
+      "for id in 0 1; do onevm update $id --append <<<BACKUP=NO; done; onevm deploy 2 0",
+    );
+    await eventually("the VM runs", async () => (await guests.read(2, "LCM_STATE")) === "3", 120);
+    await kubectl(["create", "job", "-n", name, `--from=cronjob/${name}-vm-backup`, "now"]);
+    await waitForJob(name, "now");
+    expect(await guests.read(2, "BACKUPS/BACKUP_IDS/ID")).to.match(/^\d+$/);
   });
 
   it("moves to a new server with `back --to`, and rejects one that has data", async () => {
@@ -204,7 +260,9 @@ describe("Migrating a package installation with SQLite", function () {
       );
       await migration.succeed("back", "--to", server.location, "--yes");
     });
-    expect(await source.succeeds("pgrep -x oned"), "the former source").to.equal(false);
+    expect((await migration.migrate(["back", "--yes"])).output).to.contain(
+      `was handed to ${server.location}`,
+    );
     await eventually(
       "the host is monitored",
       async () => (await server.run("onehost list --no-header -l STAT")) === "on",

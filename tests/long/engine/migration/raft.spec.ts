@@ -150,10 +150,17 @@ describe("Migrating three servers with Raft, MariaDB and shared datastores", fun
     expect(await readQemuPid()).to.equal(qemu);
   });
 
-  it("goes back to all three with the changes", async () => {
-    await migration.expectNoLostWrite(migration.address, first.address, () =>
-      migration.succeed("back", "--yes"),
-    );
+  it("goes back with the changes while one server is unreachable, and adds that server later", async () => {
+    await servers[2].runAsRoot("systemctl stop ssh");
+    await migration.expectNoLostWrite(migration.address, first.address, async () => {
+      const { code, output } = await migration.migrate(["back", "--yes"]);
+      expect([code, output.includes("a Raft server wasn't started")], output).to.deep.equal([
+        1,
+        true,
+      ]);
+    });
+    await servers[2].runAsRoot("systemctl start ssh");
+    await migration.succeed("back", "--yes");
     await eventually("the zone has a leader", hasQuorum, 120, 1000);
     for (const server of servers) {
       expect(

@@ -59,6 +59,11 @@ export class SourceServer {
     await this.runAsRoot(`systemctl enable --now ${units}`);
   }
 
+  /** Deletes the server with all its data. */
+  async remove(): Promise<void> {
+    await docker(["rm", "--force", this.name]);
+  }
+
   runAsRoot(script: string): Promise<string> {
     return this.exec("root", script);
   }
