@@ -43,14 +43,17 @@ export async function runPreview(
 ): Promise<CommandResult> {
   if (upContext.upOptions.display === "native") return runNative(upContext, context);
   const { code, plan, desired } = await previewUpdate(upContext, context);
-  // With --expect-no-changes, Pulumi also fails if there are changes. The plan is still printed then.
   if (code !== 0 && plan.steps.length === 0) return { text: "", code };
   const rejection = await checkFrontEndDeletion(upContext, plan);
   if (rejection !== undefined) context.log(`\`up\` will reject this change: ${rejection}`);
   else if (code === 0) {
     await printWarnings(upContext, desired ?? (await upContext.getDesiredState(30)), context.log);
   }
-  return { text: `${formatUpdatePlan(plan)}\n`, code };
+  // A failed preview has only part of the plan, but with --expect-no-changes, Pulumi also fails if there are changes.
+  const isComplete =
+    code === 0 ||
+    upContext.upOptions.options.some((flag) => flag.startsWith("--expect-no-changes"));
+  return { text: isComplete ? `${formatUpdatePlan(plan)}\n` : "", code };
 }
 
 /** Runs `up`: prints the plan, asks for confirmation, and updates the stack. */

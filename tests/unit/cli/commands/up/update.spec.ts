@@ -183,6 +183,11 @@ describe("up and preview", () => {
     expect(pulumi.commands.every((line) => line.startsWith("preview"))).to.equal(true);
   });
 
+  it("prints no partial plan if the preview fails", async () => {
+    pulumi.exitCodes["preview"] = 1;
+    expect(await operation.run("preview")).to.include({ text: "", code: 1 });
+  });
+
   it("prints the plan if preview --expect-no-changes fails", async () => {
     pulumi.exitCodes["preview"] = 1;
     pulumi.output = "error: no changes were expected but changes were proposed\n";
