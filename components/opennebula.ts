@@ -1,25 +1,39 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { OpenNebulaArgs } from "./args";
-import type { LastBackup } from "./backup";
+import {
+  createBackupPasswords,
+  createRestore,
+  createVmBackupPassword,
+  type LastBackup,
+  withPodServiceAccount,
+} from "./backup";
+import { createCredentialSecrets } from "./configuration";
+import { createCredentials } from "./credentials";
 import type { Endpoints } from "./daemons";
-import type { HypervisorState } from "./hypervisors";
+import { createDatabase } from "./database";
+import { listExternalServers } from "./externalServers";
+import { buildDatastoreAccess } from "./extras";
+import { type HypervisorState, listFencingRoles } from "./hypervisors";
+import { createScope } from "./kubernetes";
+import { createNetwork } from "./network";
 import { buildOutputs, type ProviderConfig, type ResourceNames } from "./outputs";
 import {
-  createBase,
-  createCore,
-  createFeatures,
-  createIdentity,
   createMaintenanceJobs,
-  createRestoreSource,
+  createPodFeatures,
+  createPreflightCheck,
   createWorkload,
 } from "./phases";
 import { showProgress } from "./progress";
 import { requireProviders } from "./providers";
+import { createReplicas } from "./replicas";
 import { resolveSettings } from "./resolve";
 import { markSecretArgs } from "./secretArgs";
+import { createVolumes } from "./storage";
+import { createSunstoneRouting } from "./sunstone";
 import { Guards } from "./updateGuards";
 import { componentType } from "./util";
 import { collectWarnings } from "./warnings";
+import { createRuntime } from "./workload";
 
 /** Deploys an OpenNebula front-end on Kubernetes, to manage KVM hosts outside the cluster. */
 export class OpenNebula extends pulumi.ComponentResource {
@@ -84,16 +98,37 @@ export class OpenNebula extends pulumi.ComponentResource {
     for (const warning of collectWarnings(settings)) void pulumi.log.warn(warning, this);
     showProgress(this);
 
-    const { base, preflight } = createBase(this, settings, guards, args);
-    const core = createCore(preflight);
-    const identity = createIdentity(base, core);
-    const restore = createRestoreSource(preflight, identity);
-    const features = createFeatures(base, preflight, identity, restore);
-    const { ready, workload } = createWorkload(preflight, features);
-    const frontEnd = createMaintenanceJobs(ready, workload);
-    guards.finish(base.scope, workload.start);
+    const scope = guards.attach(this, createScope(this, settings, guards.cluster));
+    const runtime = createRuntime(scope, settings, listFencingRoles(settings));
+    const afterPreflight = createPreflightCheck(scope, runtime, settings, args);
+    const context = { scope, afterPreflight, runtime, settings };
 
-    const outputs: Outputs = buildOutputs(base, frontEnd);
+    const volumes = createVolumes(scope, settings, buildDatastoreAccess(settings.pod).volumeMounts);
+    const database = createDatabase(afterPreflight, runtime, settings);
+    const network = createNetwork(afterPreflight, runtime, settings, listExternalServers(settings));
+    createSunstoneRouting(scope, settings);
+    const replicas = createReplicas(scope, runtime, volumes, withPodServiceAccount(settings));
+
+    // A restore needs the backup passwords, and supplies the credentials of the restored cloud.
+    const backupPasswords = createBackupPasswords(scope, settings.backup, settings.keyRotation);
+    const generatedVmPassword = createVmBackupPassword(scope, settings.vmBackup);
+    const restoreTarget = { volumes, database, replicas, backupPasswords };
+    const restore = createRestore(afterPreflight, runtime, settings, restoreTarget);
+    const credentials = createCredentials(scope, settings, restore.credentials);
+    const secrets = createCredentialSecrets(scope, settings, credentials);
+
+    const core = { runtime, volumes, database, network, secrets };
+    const features = createPodFeatures(context, volumes, network, { replicas, restore });
+    const workload = createWorkload(context, guards, core, features);
+    const frontEnd = { ...workload, ...features, network, credentials, secrets };
+    const jobs = createMaintenanceJobs(context, {
+      ...frontEnd,
+      backupPasswords,
+      generatedVmPassword,
+    });
+    guards.finish(scope, workload.start);
+
+    const outputs: Outputs = { ...buildOutputs(context, frontEnd), ...jobs };
     Object.assign(this, outputs);
     this.registerOutputs(outputs);
   }

@@ -1,13 +1,20 @@
 import * as pulumi from "@pulumi/pulumi";
 import { buildEnrollCommand, buildHostSetupScript, buildPrepareCommand } from "./hypervisors";
 import { getSelectorLabels } from "./kubernetes";
-import type { BaseContext, DeployedFrontEnd } from "./phases";
+import type { PhaseContext, RunningFrontEnd } from "./phases";
+
+interface DeployedFrontEnd extends Pick<
+  RunningFrontEnd,
+  "network" | "credentials" | "statefulSet" | "start"
+> {
+  readonly tls: { readonly caCertificate: pulumi.Output<string> };
+}
 
 export function buildOutputs(
-  { scope, settings, runtime }: BaseContext,
+  { scope, settings, runtime }: PhaseContext,
   frontEnd: DeployedFrontEnd,
 ) {
-  const { network, credentials, tls, hypervisorStates, backups, backupPassword, start } = frontEnd;
+  const { network, credentials, tls, start } = frontEnd;
   const { endpoints } = network;
   const { oneadminPassword } = credentials;
   const { version, enrolment, recovery: { lease = false } = {} } = settings;
@@ -32,9 +39,6 @@ export function buildOutputs(
     enrolCommand: buildEnrollCommand(network, credentials),
     prepareCommand: buildPrepareCommand(script),
     hostScript: script,
-    hypervisorStates,
-    lastBackup: backups.last,
-    backupPassword,
     oneadminPassword,
     providerConfig,
     caCertificate: tls.caCertificate,

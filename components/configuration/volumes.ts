@@ -9,7 +9,7 @@ type Volume = k8s.types.input.core.v1.Volume;
 type VolumeMount = k8s.types.input.core.v1.VolumeMount;
 
 /** The Secrets with OpenNebula's credentials and keys. They are auto-named, so new content gets a new name. */
-export interface Configuration {
+export interface CredentialSecrets {
   /** Name of the Secret with the password and the SSH key of oneadmin. */
   readonly credentials: pulumi.Output<string>;
   /** Name of the Secret with the SSH host key. */
@@ -34,11 +34,11 @@ export const credentialsMount = buildMount("credentials");
 export const hostKeyMount = buildMount("host-key", "hostkey");
 
 /** Creates the Secrets with the credentials, the host key and the monitoring key. */
-export function createConfiguration(
+export function createCredentialSecrets(
   scope: Scope,
   settings: KeySettings,
   { oneadminPassword, ssh, host, monitor }: FrontEndSecrets,
-): Configuration {
+): CredentialSecrets {
   const credentials = createSecret(scope, `${scope.name}-credentials`, {
     "oneadmin-password": oneadminPassword,
     "ssh-private-key": ssh.inUse.privateKey,

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { Configuration } from "../configuration";
+import type { CredentialSecrets } from "../configuration";
 import type { FrontEndSecrets, KeyRotationSettings } from "../credentials";
 import {
   buildAutonamedMetadata,
@@ -30,7 +30,7 @@ export const enrollmentComponent = "enrolment";
 
 export interface EnrollmentDependencies extends Pick<FrontEnd, "statefulSet"> {
   readonly network: Network;
-  readonly configuration: Configuration;
+  readonly secrets: CredentialSecrets;
   /** Names of the objects that hold the custom remote scripts. A name changes with its object's content. */
   readonly remotes: { readonly names: readonly pulumi.Input<string>[] };
   readonly credentials: FrontEndSecrets;

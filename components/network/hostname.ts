@@ -11,7 +11,7 @@ import {
   withFallback,
   withoutFinalDot,
 } from "../validation";
-import type { EgressServer } from "./policy/peers";
+import type { EgressServer } from "./egressServer";
 import { hasExternalAddress, isExternal, ServiceType } from "./service/expose";
 import type { NetworkSettings } from "./settings";
 

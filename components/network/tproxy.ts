@@ -20,7 +20,7 @@ import {
   virtualNetworkRule,
   type WithDefaults,
 } from "../validation";
-import { parseServerUrl } from "./policy/peers";
+import { parseServerUrl } from "./egressServer";
 import { type ExposeSettings, hasExternalAddress } from "./service/expose";
 
 /** A port that VMs connect to at 169.254.16.9, and the target that the hypervisor's proxy forwards it to. */

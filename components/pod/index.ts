@@ -1,5 +1,5 @@
 // The front-end pod, its StatefulSet, and the Job that waits for it. Features add containers through `PodPart`.
-export { buildDaemonContainer, podNameVariable } from "./podSpec";
+export { buildDaemonContainer, type PodCore, podNameVariable } from "./podSpec";
 export { type PodPart, type RolloutGuard, buildTimeZonePart, getPodAnnotations } from "./parts";
 export { publicRunMount } from "./confinement";
 export { buildDrainPart, getRolloutDrainSeconds, parseDrainSeconds } from "./drain";

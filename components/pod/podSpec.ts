@@ -1,5 +1,5 @@
 import type * as k8s from "@pulumi/kubernetes";
-import { type Configuration, credentialsMount, hostKeyMount } from "../configuration";
+import { type CredentialSecrets, credentialsMount, hostKeyMount } from "../configuration";
 import {
   type Daemon,
   type DaemonName,
@@ -33,7 +33,7 @@ export interface PodCore {
   readonly runtime: Runtime;
   readonly volumes: PodVolumes;
   readonly database: ContainerAccess;
-  readonly configuration: Configuration;
+  readonly secrets: CredentialSecrets;
   readonly network: Pick<Network, "hostname" | "env">;
 }
 
@@ -56,7 +56,7 @@ export function buildFrontEndPodSpec(
   settings: PodSettings,
   parts: readonly PodPart[],
 ): PodSpec {
-  const { runtime, volumes, database, configuration, network } = core;
+  const { runtime, volumes, database, secrets, network } = core;
   const base = buildBasePodSpec(runtime);
   const daemons = buildDaemonContainers(core, settings, parts);
   const isSidecar = ({ restartPolicy }: Container): boolean => restartPolicy !== undefined;
@@ -84,7 +84,7 @@ export function buildFrontEndPodSpec(
     ),
     volumes: [
       ...volumes.volumes,
-      ...configuration.volumes,
+      ...secrets.volumes,
       ...database.volumes,
       ...parts.flatMap((part) => part.volumes ?? []),
     ],
@@ -103,18 +103,14 @@ function buildNetworkSpec(
 
 /** Builds the init container that writes OpenNebula's configuration files. */
 function buildPrepareContainer(
-  { runtime, volumes, database, configuration, network }: PodCore,
+  { runtime, volumes, database, secrets, network }: PodCore,
   daemons: readonly Daemon[],
   parts: readonly PodPart[],
 ): Container {
   const { env, volumeMounts } = mergeContainerParts([
-    { env: [...network.env, ...database.env, ...configuration.env] },
+    { env: [...network.env, ...database.env, ...secrets.env] },
     {
-      volumeMounts: [
-        ...volumes.rootMounts,
-        ...volumes.scratchMounts,
-        ...configuration.volumeMounts,
-      ],
+      volumeMounts: [...volumes.rootMounts, ...volumes.scratchMounts, ...secrets.volumeMounts],
     },
     ...parts.map(({ prepare }) => prepare),
     {
@@ -165,14 +161,11 @@ function buildEphemeralLimitVariable(containerName: string) {
   };
 }
 
-function getPartForNeed(
-  need: DaemonNeed,
-  { database, configuration, volumes }: PodCore,
-): ContainerPart {
+function getPartForNeed(need: DaemonNeed, { database, secrets, volumes }: PodCore): ContainerPart {
   switch (need) {
     case "database":
       return {
-        env: [...database.env, ...configuration.env, podNameVariable],
+        env: [...database.env, ...secrets.env, podNameVariable],
         volumeMounts: [credentialsMount, ...database.volumeMounts],
       };
     case "broker":

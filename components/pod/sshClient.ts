@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { type Configuration, credentialsMount, hostKeyMount } from "../configuration";
+import { type CredentialSecrets, credentialsMount, hostKeyMount } from "../configuration";
 import {
   buildMemoryVolume,
   buildSecretVolume,
@@ -14,7 +14,7 @@ import type { Network } from "../network";
 /** What a client needs to log in to the front-end. */
 export interface SshServer {
   readonly network: Pick<Network, "pod">;
-  readonly configuration: Configuration;
+  readonly secrets: CredentialSecrets;
 }
 
 /** What a client needs besides the SSH connection. */
@@ -26,7 +26,7 @@ interface ClientPart extends Partial<ContainerAccess> {
 /** Builds the variables and volumes of a container that connects to the front-end over SSH. */
 export function buildSshClient(
   scope: Pick<Scope, "name" | "namespace">,
-  { network, configuration }: SshServer,
+  { network, secrets }: SshServer,
   { result, env = [], volumes = [], volumeMounts = [] }: ClientPart = {},
 ): ContainerAccess {
   const variables = {
@@ -39,7 +39,7 @@ export function buildSshClient(
   };
   return {
     env: [...toEnv(variables), ...env],
-    volumes: [...buildVolumes(configuration), ...volumes],
+    volumes: [...buildVolumes(secrets), ...volumes],
     volumeMounts: [...mounts, ...volumeMounts],
   };
 }
@@ -51,7 +51,7 @@ function buildVolumes({
   credentials,
   hostKey,
   nextKeys,
-}: Configuration): ContainerAccess["volumes"] {
+}: CredentialSecrets): ContainerAccess["volumes"] {
   return [
     buildMemoryVolume(runMount.name),
     { name: tmpMount.name, emptyDir: {} },

@@ -3,17 +3,12 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { buildObjectMetadata, type Scope, getSelectorLabels } from "../../kubernetes";
 import { getIfKnown } from "../../validation";
+import type { EgressServer } from "../egressServer";
 import { type ExternalPort, listExternalPorts } from "../service/externalPorts";
 import type { NetworkSettings } from "../settings";
 import { hasIngressOrGateway, findPasswordlessAuth } from "../trustedProxy";
 import type { Access, AccessSettings } from "./access";
-import {
-  type EgressServer,
-  type AccessPeer,
-  toIpBlockPeers,
-  toNamespacePeer,
-  toPolicyPeers,
-} from "./peers";
+import { type AccessPeer, toIpBlockPeers, toNamespacePeer, toPolicyPeers } from "./peers";
 
 type EgressRule = k8s.types.input.networking.v1.NetworkPolicyEgressRule;
 type IngressRule = k8s.types.input.networking.v1.NetworkPolicyIngressRule;
