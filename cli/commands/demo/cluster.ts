@@ -1,4 +1,3 @@
-import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import {
   existsSync,
@@ -12,6 +11,7 @@ import {
 import { homedir } from "node:os";
 import { join } from "node:path";
 import type { LocalClusterTool } from "../../lib/images/delivery";
+import { isNotOnPath, ProcessRunner } from "../../lib/pulumi/cli/subprocess";
 import { UsageError, tryOrUndefined } from "../../lib/util/errors";
 import { findExecutable } from "../../lib/util/executables";
 
@@ -83,15 +83,15 @@ export class DemoClusterStore {
   }
 
   // kind, k3d and minikube all write the new cluster's context to the file in KUBECONFIG.
-  private run({ tool, kubeconfig }: DemoCluster, args: readonly string[]): Promise<string> {
+  private async run({ tool, kubeconfig }: DemoCluster, args: readonly string[]): Promise<string> {
     const env = { ...this.env, KUBECONFIG: kubeconfig };
-    return new Promise((resolve, reject) => {
-      execFile(findExecutable(tool) ?? tool, args, { env }, (error, stdout, stderr) => {
-        if (error === null) resolve(stdout);
-        else if (error.code === "ENOENT") reject(new Error(describeMissingTool(tool)));
-        else reject(new Error(`${tool} failed: ${extractFailureReason(stderr) || error.message}`));
+    const { code, stdout, stderr } = await new ProcessRunner({ env })
+      .capture(findExecutable(tool) ?? tool, args)
+      .catch((error: unknown) => {
+        throw isNotOnPath(error) ? new Error(describeMissingTool(tool)) : error;
       });
-    });
+    if (code === 0) return stdout;
+    throw new Error(`${tool} failed: ${extractFailureReason(stderr) || `exit code ${code}`}`);
   }
 }
 

@@ -1,9 +1,8 @@
-import { execFile } from "node:child_process";
 import { componentType } from "../../../components/util";
 import { parseCheckResult } from "../../lib/frontend/findings";
 import type { PlanStep } from "../../lib/plan/compare/step";
 import type { StackPlan } from "../../lib/plan/plan";
-import { buildCliArguments } from "../../lib/pulumi/cli/subprocess";
+import { buildCliArguments, ProcessRunner } from "../../lib/pulumi/cli/subprocess";
 import { capitalize } from "../../lib/util/format";
 import { tryParseJson, getObject, getObjects, getString } from "../../lib/util/json";
 
@@ -14,13 +13,13 @@ export type CommandRunner = (
 
 /** Creates a runner that starts each command in a child process, because commands must not import each other. */
 export function createCommandRunner(directory: string, stack: string): CommandRunner {
-  return (...commandArgs) =>
-    new Promise((resolve) => {
-      const args = [...process.execArgv, ...buildCliArguments(...commandArgs, "--stack", stack)];
-      execFile(process.execPath, args, { cwd: directory }, (_error, stdout, stderr) => {
-        resolve({ text: stdout.trim(), reason: stderr.trim().split("\n").at(-1) ?? "" });
-      });
-    });
+  return async (...commandArgs) => {
+    const args = [...process.execArgv, ...buildCliArguments(...commandArgs, "--stack", stack)];
+    const { stdout, stderr } = await new ProcessRunner({ cwd: directory })
+      .capture(process.execPath, args)
+      .catch((error: unknown) => ({ stdout: "", stderr: String(error) }));
+    return { text: stdout.trim(), reason: stderr.trim().split("\n").at(-1) ?? "" };
+  };
 }
 
 function findExistingFrontEnds({ steps }: StackPlan): PlanStep[] {

@@ -140,14 +140,9 @@ async function cancel(options: FailoverOptions, context: FailoverContext): Promi
   return formatResult({ canceled, failures }, options, failures.length === 0 ? success : failure);
 }
 
-async function confirm(
-  question: string,
-  { yes, json }: FailoverOptions,
-  prompter: Prompter,
-): Promise<void> {
+function confirm(question: string, options: FailoverOptions, prompter: Prompter): Promise<void> {
   const hint = "failover needs a terminal. Add --yes to run without a prompt.";
-  const isTerminal = !json && prompter.isTerminal;
-  if (!yes) await requireConfirmation(question, hint, { ...prompter, isTerminal });
+  return requireConfirmation(question, hint, { ...options, ...prompter });
 }
 
 async function runStep(step: string, input: object, { api, findFrontEnd, log }: FailoverContext) {

@@ -48,7 +48,7 @@ export async function runQuickstart(
   const confirmPlan = async (plan: string): Promise<void> => {
     log(plan);
     const hint = "Can't prompt without a terminal. Add --yes to confirm.";
-    if (!flags.yes) await requireConfirmation("Continue?", hint);
+    await requireConfirmation("Continue?", hint, { yes: flags.yes });
   };
   if (flags.delete) return { text: await tearDown(stack, host, confirmPlan, cli), code: 0 };
   const options = { stack, disk, image, registry };

@@ -20,7 +20,7 @@ import type {
   SiteRestoreResult,
 } from "../../lib/siteRestore/protocol";
 import { readCopySource, readRestoreSource } from "../../lib/siteRestore/sources";
-import type { Prompter } from "../../lib/terminal/prompt";
+import { type Prompter, requireConfirmation } from "../../lib/terminal/prompt";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
 import { formatJson, getString, isObject, type JsonObject } from "../../lib/util/json";
 import { load, YAMLException } from "../../lib/yaml/jsYaml";
@@ -63,9 +63,7 @@ export async function restoreAllVms(
     const code = isBlocked || plan.ok === false || !hasWork ? 1 : 0;
     return { text: line.json ? formatJson({ plan }) : "", code };
   }
-  if (!(await confirmPlan(line, prompter))) {
-    throw new UsageError("Canceled", "Nothing was changed.");
-  }
+  await confirmPlan(line, prompter);
   log(`The restore runs as a Job and continues if you close this terminal. To stop it: ${cancel}`);
   const confirmed = {
     ...request,
@@ -91,19 +89,15 @@ function toCommandResult(
   };
 }
 
-async function confirmPlan(line: SiteRestoreLine, prompter: Prompter): Promise<boolean> {
+async function confirmPlan(line: SiteRestoreLine, prompter: Prompter): Promise<void> {
   if (!line["site-lost"] && line.isolated === undefined) {
     throw new UsageError(
       "SiteNotDeclaredLost",
       "The VMs may still be running at the first site. Make sure that its hosts are off and stay off, then add --site-lost. For a drill, use --isolated NAME.",
     );
   }
-  if (line.yes) return true;
-  if (line.json || !prompter.isTerminal) {
-    const message = "--all needs a terminal. Add --yes to restore without a prompt.";
-    throw new UsageError("ConfirmationRequired", message);
-  }
-  return prompter.confirm("Restore these VMs?");
+  const hint = "--all needs a terminal. Add --yes to restore without a prompt.";
+  await requireConfirmation("Restore these VMs?", hint, { ...line, ...prompter });
 }
 
 async function cleanUp(

@@ -132,7 +132,7 @@ async function confirmAdoption(
     );
   }
   const hint = `Run ${up} --yes to adopt the front-end without a prompt.`;
-  if (!isApproved) await requireConfirmation("Adopt it?", hint);
+  await requireConfirmation("Adopt it?", hint, { yes: isApproved });
 }
 
 /**

@@ -1,8 +1,8 @@
-import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { splitNameAndTag } from "../../../components/image";
+import { ProcessRunner } from "../pulumi/cli/subprocess";
 import { getRequestErrorMessage } from "../util/errors";
 import { getString, type JsonObject, tryParseJson } from "../util/json";
 import { readJsonResponse } from "../util/limits";
@@ -149,17 +149,14 @@ export async function readRegistryCredentials(
   return { username, password: password.join(":") };
 }
 
-function runCredentialHelper(
+async function runCredentialHelper(
   command: string,
   key: string,
   env: NodeJS.ProcessEnv,
 ): Promise<RegistryCredentials | undefined> {
-  return new Promise((resolve) => {
-    const child = execFile(command, ["get"], { env, timeout: 15_000 }, (error, stdout) => {
-      const stored = error === null ? tryParseJson(stdout) : {};
-      const [username, password] = [getString(stored, "Username"), getString(stored, "Secret")];
-      resolve(username && password ? { username, password } : undefined);
-    });
-    child.stdin?.on("error", () => undefined).end(key);
-  });
+  const runner = new ProcessRunner({ env }, AbortSignal.timeout(15_000));
+  const result = await runner.capture(command, ["get"], key).catch(() => undefined);
+  const stored = result?.code === 0 ? tryParseJson(result.stdout) : {};
+  const [username, password] = [getString(stored, "Username"), getString(stored, "Secret")];
+  return username && password ? { username, password } : undefined;
 }

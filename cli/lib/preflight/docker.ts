@@ -1,8 +1,7 @@
-import { execFile } from "node:child_process";
 import { homedir } from "node:os";
-import { promisify } from "node:util";
 import { shell } from "../../../components/util";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
+import { isNotOnPath, ProcessRunner } from "../pulumi/cli/subprocess";
 import { getErrorMessage } from "../util/errors";
 import { isObject, getObject, getString, getValue } from "../util/json";
 import { pass, fail, type PreflightFinding } from "./check";
@@ -52,7 +51,7 @@ async function findEngine(env: NodeJS.ProcessEnv) {
     try {
       return { host, server: await queryDocker(host, "version", "{{json .Server}}") };
     } catch (error) {
-      reasons.push(describeFailure(error));
+      reasons.push(getErrorMessage(error));
     }
   }
   const context = isSet ? undefined : await getContextHost(env);
@@ -76,15 +75,13 @@ async function getContextHost(env: NodeJS.ProcessEnv): Promise<string | undefine
 
 async function queryDocker(env: NodeJS.ProcessEnv, command: string, format: string) {
   const args = [...command.split(" "), "--format", format];
-  const { stdout } = await promisify(execFile)("docker", args, { env, timeout: 15_000 });
-  const result: unknown = JSON.parse(stdout);
-  if (!isObject(result)) throw new Error("no Docker engine responds");
-  return result;
-}
-
-function describeFailure(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  if ("code" in error && error.code === "ENOENT") return "docker was not found on PATH";
-  const output = "stderr" in error ? String(error.stderr).trim().split("\n").at(-1) : "";
-  return output ? `no Docker engine responds (${output.replace(/\.$/, "")})` : error.message;
+  const runner = new ProcessRunner({ env }, AbortSignal.timeout(15_000));
+  const { code, stdout, stderr } = await runner.capture("docker", args).catch((error: unknown) => {
+    if (isNotOnPath(error)) throw new Error("docker was not found on PATH");
+    return { code: 1, stdout: "", stderr: getErrorMessage(error) };
+  });
+  const result: unknown = code === 0 && JSON.parse(stdout);
+  if (isObject(result)) return result;
+  const reason = stderr.trim().split("\n").at(-1)?.replace(/\.$/, "");
+  throw new Error(`no Docker engine responds${reason ? ` (${reason})` : ""}`);
 }

@@ -33,12 +33,14 @@ export function createTerminalPrompter(): Prompter {
   return { isTerminal: process.stdin.isTTY, confirm, log: print };
 }
 
-/** Throws unless the user agrees. `hint` says how to proceed without a terminal. */
+/** Throws unless the user agrees or has passed --yes. `hint` says how to proceed with --json or without a terminal. */
 export async function requireConfirmation(
   question: string,
   hint: string,
-  prompter: Omit<Prompter, "log"> = createTerminalPrompter(),
+  options: Partial<Prompter & Record<"yes" | "json", boolean>>,
 ): Promise<void> {
-  if (!prompter.isTerminal) throw new UsageError("ConfirmationRequired", hint);
+  const { yes, json, ...prompter } = { ...createTerminalPrompter(), ...options };
+  if (yes) return;
+  if (json || !prompter.isTerminal) throw new UsageError("ConfirmationRequired", hint);
   if (!(await prompter.confirm(question))) throw new UsageError("Canceled", "Nothing was changed.");
 }

@@ -17,7 +17,7 @@ import {
   withPassphrase,
 } from "../../../lib/pulumi/state/localBackend";
 import { getArchiveName } from "../../../lib/pulumi/state/state";
-import { confirm, requireConfirmation } from "../../../lib/terminal/prompt";
+import { requireConfirmation } from "../../../lib/terminal/prompt";
 import { writeFileAtomically } from "../../../lib/util/atomicWrite";
 import { UsageError } from "../../../lib/util/errors";
 import { formatList } from "../../../lib/util/format";
@@ -119,10 +119,7 @@ async function withNewPassphrase(
 async function confirmReset(stack: string): Promise<void> {
   const problem = `The secrets of stack "${stack}" can't be decrypted. A colleague may still know the passphrase. `;
   const hint = `${problem}To create a new state anyway, add --yes.`;
-  await requireConfirmation(`${problem}Create a new state?`, hint, {
-    isTerminal: canPrompt(),
-    confirm,
-  });
+  await requireConfirmation(`${problem}Create a new state?`, hint, { isTerminal: canPrompt() });
 }
 
 function resolveExecOptions(

@@ -1,34 +1,18 @@
-import {
-  type ChildProcess,
-  execFile,
-  type ExecFileException,
-  spawn,
-  type StdioOptions,
-} from "node:child_process";
+import { type ChildProcess, spawn, type StdioOptions } from "node:child_process";
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { compareVersions } from "../../../../components/util";
 import { warn } from "../../terminal/output";
-import { tryOrUndefined } from "../../util/errors";
+import { getErrorMessage, tryOrUndefined } from "../../util/errors";
 import type { Json } from "../../util/json";
 import { EventLogReader } from "./eventLog";
 import { findPulumi } from "./executable";
 import { findValue, parseCommandLine } from "./flags";
+import { type ExecOptions, isNotOnPath, type ProcessResult, ProcessRunner } from "./subprocess";
 
-/** The working directory and environment of a subprocess. */
-export interface ExecOptions {
-  readonly cwd: string;
-  readonly env: NodeJS.ProcessEnv;
-}
-
-/** The exit code and captured output of a subprocess. */
-export interface ProcessResult {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+export type { ExecOptions, ProcessResult };
 
 /** Runs the Pulumi CLI. */
 export interface PulumiCli {
@@ -123,17 +107,9 @@ function query(
   input?: string,
 ): Promise<ProcessResult> {
   const { file, env } = findPulumi(execOptions.env);
-  const options = { cwd: execOptions.cwd, env, maxBuffer: Infinity };
-  return new Promise((resolve, reject) => {
-    const argv = [...args, "--non-interactive"];
-    const child = execFile(file, argv, options, (error, stdout, stderr) => {
-      if (error === null) resolve({ code: 0, stdout, stderr });
-      else if (typeof error.code === "number") resolve({ code: error.code, stdout, stderr });
-      else reject(toSpawnError(error));
-    });
-    // Ignore EPIPE: a failing command may exit before it reads its input.
-    if (input !== undefined) child.stdin?.on("error", () => undefined).end(input);
-  });
+  return new ProcessRunner({ cwd: execOptions.cwd, env })
+    .capture(file, [...args, "--non-interactive"], input)
+    .catch((error: unknown) => Promise.reject(toSpawnError(error)));
 }
 
 async function run(args: readonly string[], execOptions: ExecOptions): Promise<ObserveResult> {
@@ -210,8 +186,8 @@ export async function checkPulumiVersion(
   );
 }
 
-function toSpawnError({ code, message }: Pick<ExecFileException, "code" | "message">): Error {
-  const reason = code === "ENOENT" ? "there is no pulumi command on PATH" : message;
+function toSpawnError(error: unknown): Error {
+  const reason = isNotOnPath(error) ? "there is no pulumi command on PATH" : getErrorMessage(error);
   return new PulumiUnavailableError(reason);
 }
 

@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createWriteStream } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,19 @@ import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
 import { packageRoot } from "../../../../components/util";
 import { getErrorMessage } from "../../util/errors";
-import type { ExecOptions } from "./runner";
+
+/** The working directory and environment of a subprocess. */
+export interface ExecOptions {
+  readonly cwd: string;
+  readonly env: NodeJS.ProcessEnv;
+}
+
+/** The exit code and captured output of a subprocess. */
+export interface ProcessResult {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
 
 /** A subprocess exited with an error. `reason` is the end of its stderr, or its exit code. */
 export class SubprocessError extends Error {
@@ -29,19 +41,32 @@ export function getFailureReason(error: unknown): string {
 /** Runs subprocesses with a fixed working directory and environment. The abort signal kills the running subprocess. */
 export class ProcessRunner {
   constructor(
-    private readonly execOptions: ExecOptions,
+    private readonly execOptions: Partial<ExecOptions>,
     private readonly signal?: AbortSignal,
   ) {}
 
   /** Returns a copy with additional environment variables. */
   withVariables(variables: NodeJS.ProcessEnv): ProcessRunner {
-    const { cwd, env } = this.execOptions;
+    const { cwd, env = process.env } = this.execOptions;
     return new ProcessRunner({ cwd, env: { ...env, ...variables } }, this.signal);
   }
 
   /** Runs a command and returns its trimmed stdout. */
   async output(command: string, ...args: readonly string[]): Promise<string> {
     return (await this.run(command, args, "", text)).trim();
+  }
+
+  /** Runs a command and returns its output with any exit code. Rejects if it can't start, or is killed. */
+  capture(command: string, args: readonly string[], input = ""): Promise<ProcessResult> {
+    const options = { ...this.execOptions, signal: this.signal, maxBuffer: Infinity };
+    return new Promise((resolve, reject) => {
+      const child = execFile(command, args, options, (error: Error | null, stdout, stderr) => {
+        const code = error !== null && "code" in error ? error.code : undefined;
+        if (error !== null && typeof code !== "number") reject(error);
+        else resolve({ code: Number(code ?? 0), stdout, stderr });
+      });
+      child.stdin?.on("error", () => undefined).end(input);
+    });
   }
 
   /** Runs a command and passes each line of stdout and stderr to `onLine` as it arrives. */
@@ -101,9 +126,14 @@ async function readLines(stream: Readable, onLine: (text: string) => void): Prom
   return last;
 }
 
+export function isNotOnPath(error: unknown): boolean {
+  return error instanceof Error && "code" in error && error.code === "ENOENT";
+}
+
 function toSpawnError(command: string, error: unknown): unknown {
-  const isMissing = error instanceof Error && "code" in error && error.code === "ENOENT";
-  return isMissing ? new Error(`There is no ${command} command on PATH. Install it.`) : error;
+  return isNotOnPath(error)
+    ? new Error(`There is no ${command} command on PATH. Install it.`)
+    : error;
 }
 
 /** Returns the arguments with which Node.js runs another command of this CLI. */
