@@ -1,9 +1,15 @@
 import { daemons } from "../daemons";
-import { findNearestName, isAtLeast } from "../util";
+import {
+  findNearestName,
+  isAtLeast,
+  isNewerThanTested,
+  newestTestedVersion,
+  type supportedVersions,
+} from "../util";
 import { packagedDrivers, type Violation } from "../validation";
 import { parseOnecfgKey } from "./keyPath";
 
-// Configuration files that OpenNebula's packages install, in versions 7.0 to 7.4.
+// Configuration files that OpenNebula's packages install, in the supported versions.
 
 const etc =
   "auth/ldap_auth.conf auth/server_x509_auth.conf auth/x509_auth.conf defaultrc " +
@@ -17,18 +23,21 @@ const remotes =
   "im/qemu-probes.d/pci.conf im/qemu-probes.d/probe_db.conf market/http/http.conf " +
   "tm/fs_lvm/fs_lvm.conf tm/ssh/sshrc vmm/kvm/kvmrc vmm/lxc/lxcrc vnm/OpenNebulaNetwork.conf";
 
-const addedFiles: readonly (readonly [file: string, since: string])[] = [
-  ["/etc/one/auth/saml_auth.conf", "7.2"],
-  ["/var/lib/one/remotes/etc/im/lxc-probes.d/pci.conf", "7.2"],
-  ["/var/lib/one/remotes/etc/im/qemu-probes.d/forecast.conf", "7.2"],
-  ["/var/lib/one/remotes/etc/onebex/onebex-server.conf", "7.4"],
-];
+const addedFiles: Record<(typeof supportedVersions)[number], readonly string[]> = {
+  "7.0": [],
+  "7.2": [
+    "/etc/one/auth/saml_auth.conf",
+    "/var/lib/one/remotes/etc/im/lxc-probes.d/pci.conf",
+    "/var/lib/one/remotes/etc/im/qemu-probes.d/forecast.conf",
+  ],
+  "7.4": ["/var/lib/one/remotes/etc/onebex/onebex-server.conf"],
+};
 
 // Directories whose file names vary between versions, so any file in them is accepted, except in a custom view.
 const variableDirectories =
   /^\/etc\/one\/(cli|fireedge\/sunstone(?!\/views\/(?!(admin|cloud|groupadmin|user)\/).*\/))\/|^\/var\/lib\/one\/remotes\/etc\/vmm\/lxc\/profiles\//;
 
-/** Maps each of OpenNebula's configuration files to the keys that it sets or documents in versions 7.0 to 7.4. */
+/** Maps each of OpenNebula's configuration files to the keys that it sets or documents in a supported version. */
 const knownKeys: ReadonlyMap<string, ReadonlySet<string>> = new Map(
   Object.entries({
     "/etc/one/oned.conf":
@@ -76,14 +85,16 @@ const knownKeys: ReadonlyMap<string, ReadonlySet<string>> = new Map(
  * Lists the configuration files of a version, except those in `variableDirectories`. Undefined for an unknown version.
  */
 function listPackagedFiles(version: string): readonly string[] | undefined {
-  if (!isAtLeast(version, "7.0") || isAtLeast(version, "7.5")) return undefined;
+  if (!isAtLeast(version, "7.0") || isNewerThanTested(version)) return undefined;
   return [
     ...etc.split(" ").map((name) => `/etc/one/${name}`),
     ...remotes.split(" ").map((name) => `/var/lib/one/remotes/etc/${name}`),
     ...daemons
       .filter(({ optIn }) => optIn !== true)
       .flatMap(({ configuration }) => configuration?.file ?? []),
-    ...addedFiles.filter(([, since]) => isAtLeast(version, since)).map(([file]) => file),
+    ...Object.entries(addedFiles).flatMap(([since, files]) =>
+      isAtLeast(version, since) ? files : [],
+    ),
   ];
 }
 
@@ -96,7 +107,7 @@ const legacyFiles: Readonly<Record<string, string>> = {
 /** Suggests the full path for a bare or legacy file name. */
 export function suggestFullPath(file: string): string {
   const name = file.split("/").at(-1) ?? "";
-  const found = listPackagedFiles("7.4")?.find((path) => path.endsWith(`/${name}`));
+  const found = listPackagedFiles(newestTestedVersion)?.find((path) => path.endsWith(`/${name}`));
   return legacyFiles[name] ?? found ?? `/etc/one/${name}`;
 }
 

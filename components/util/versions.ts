@@ -1,5 +1,6 @@
-/** The newest OpenNebula release series that this package is tested with. */
-export const newestTestedVersion = "7.4";
+/** The OpenNebula release series that this package supports, newest first. CONTRIBUTING.md says how to add one. */
+export const supportedVersions = ["7.4", "7.2", "7.0"] as const;
+export const [newestTestedVersion] = supportedVersions;
 
 /** Returns true if a version belongs to a later release series than the newest tested one. */
 export function isNewerThanTested(version: string): boolean {

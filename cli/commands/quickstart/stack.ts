@@ -1,5 +1,6 @@
 import { hostname } from "node:os";
 import sshpk from "sshpk";
+import { newestTestedVersion } from "../../../components/util";
 import { findStackFile } from "../../lib/evaluate/stackConfig";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { getClusterId } from "../../lib/kubernetes/cluster";
@@ -275,7 +276,9 @@ export function readVersion(directory: string, stack: string): string {
     readStackSettings(directory, stack)[`${name}:version`] ??
     getValue(config, "version", "default");
   // YAML reads an unquoted 7.4 as a number.
-  return typeof version === "string" || typeof version === "number" ? String(version) : "7.4";
+  return typeof version === "string" || typeof version === "number"
+    ? String(version)
+    : newestTestedVersion;
 }
 
 /** Returns a valid name for this host in OpenNebula, from its hostname. */
