@@ -1,10 +1,9 @@
 // Checks that keep the volumes in `pod` from stopping the front-end, or from hiding its images.
-import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { findLive, type Kind, type Lookup, type Scope } from "../kubernetes";
 import { buildSshClient, type SshServer } from "../pod";
 import { awaitKnownString } from "../pulumiInternals";
-import { GuardError } from "../util";
+import { GuardError, pollUntil } from "../util";
 import {
   arrayAt,
   beforeChange,
@@ -51,12 +50,12 @@ export function guardVolumeSources(
 
 // The same update, or an operator, may be about to create the object.
 async function waitForObject(scope: Scope, kind: Kind, name: string): Promise<Lookup> {
-  for (let seconds = 0; ; seconds += 2) {
-    const found = await findLive(scope, kind, name);
-    if (found.status !== "missing" || seconds >= 60) return found;
-    if (pulumi.runtime.isDryRun()) return { status: "unknown" };
-    await sleep(2000);
-  }
+  const isPreview = pulumi.runtime.isDryRun();
+  const found = await pollUntil(isPreview ? 0 : 60, 2000, async () => {
+    const lookup = await findLive(scope, kind, name);
+    return lookup.status === "missing" ? undefined : lookup;
+  });
+  return found ?? { status: isPreview ? "unknown" : "missing" };
 }
 
 /** Returns why the front-end's pods can't mount an object, if its state is known. */

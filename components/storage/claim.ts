@@ -1,8 +1,6 @@
-import { setTimeout } from "node:timers/promises";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
-  type Cluster,
   type DeclaredClaim,
   findLive,
   type LiveFrontEnd,
@@ -10,7 +8,7 @@ import {
   waitForExistence,
   annotate,
 } from "../kubernetes";
-import { GuardError, shell } from "../util";
+import { GuardError, shell, pollUntil } from "../util";
 import {
   beforeCreate,
   beforeUpdate,
@@ -159,25 +157,13 @@ export async function checkNewClaim(
   // Fail only for a running front-end, because its pod would stop and wait for the volume. Otherwise warn.
   const isRunning = (await findLive(frontEnd, "StatefulSet", frontEnd.name)).status === "found";
   const isFatal = isRunning && !pulumi.runtime.isDryRun();
-  if (!(await isClassMissing(cluster, className, isFatal ? waitSeconds : 0))) return;
+  const exists = async () => (await cluster.find("StorageClass", className)).status !== "missing";
+  if (await pollUntil(isFatal ? waitSeconds : 0, 2000, exists)) return;
   const classes = (await cluster.list("StorageClass")) ?? [];
   const names = classes.map((found) => stringAt(found, ["metadata", "name"])).join(", ");
   const message = `PVC ${name} won't get a volume, because the cluster has no StorageClass ${className} (available: ${names || "none"}). Correct \`storageClass\`, or create the class.`;
   if (isFatal) throw new GuardError("StorageClassNotFound", message);
   void pulumi.log.warn(message);
-}
-
-async function isClassMissing(
-  cluster: Cluster,
-  name: string,
-  waitSeconds: number,
-): Promise<boolean> {
-  const deadline = performance.now() + waitSeconds * 1000;
-  while ((await cluster.find("StorageClass", name)).status === "missing") {
-    if (performance.now() >= deadline) return true;
-    await setTimeout(2000);
-  }
-  return false;
 }
 
 function warnOfReleasedVolume(

@@ -1,8 +1,7 @@
-import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { type Cluster, type DeclaredClaim, getObjectPath, type Scope } from "../kubernetes";
 import { awaitKnownString } from "../pulumiInternals";
-import { packageName, shell } from "../util";
+import { packageName, shell, pollUntil } from "../util";
 import { stringAt, valueAt } from "../validation";
 
 /** Annotation on a PersistentVolume with the reclaim policy that it had before the component set `Retain`. */
@@ -146,10 +145,6 @@ async function readBoundClaim(
     .request("POST", getObjectPath("Job", undefined, namespace), JSON.parse(job))
     .catch(() => undefined);
   if (response === undefined || response.status >= 300) return claim;
-  const deadline = performance.now() + bindingTimeoutSeconds * 1000;
-  while (claim.volume === undefined && performance.now() < deadline) {
-    await setTimeout(500);
-    claim = await read();
-  }
+  await pollUntil(bindingTimeoutSeconds, 500, async () => (claim = await read()).volume);
   return claim;
 }

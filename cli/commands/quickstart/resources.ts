@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { hasOwnerLabels, getPodName } from "../../../components/kubernetes";
 import { packageName, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
@@ -8,6 +7,7 @@ import { getName } from "../../lib/kubernetes/objects";
 import { getErrorMessage } from "../../lib/util/errors";
 import { formatShortList } from "../../lib/util/format";
 import { type JsonObject, getString, getValue } from "../../lib/util/json";
+import { pollUntil } from "../../lib/util/timeouts";
 import type { StackSettings } from "./stack";
 import { imageNames } from "./vm/appliance";
 import { OneClient, selectOwned } from "./vm/client";
@@ -199,16 +199,12 @@ export async function waitForNamespaceDeletion(
   { namespace }: Pick<StackSettings, "namespace">,
   seconds = 600,
 ): Promise<void> {
-  const deadline = Date.now() + seconds * 1000;
   const ref = { apiVersion: "v1", kind: "Namespace", name: namespace };
-  while (getString(await api.find(ref), "status", "phase") === "Terminating") {
-    if (Date.now() > deadline) {
-      throw new Error(
-        `The namespace ${namespace} is still terminating. Run \`${shell`kubectl describe namespace ${namespace}`}\` to see what blocks it.`,
-      );
-    }
-    await sleep(500);
-  }
+  const isGone = async () => getString(await api.find(ref), "status", "phase") !== "Terminating";
+  if (await pollUntil(seconds, 500, isGone)) return;
+  throw new Error(
+    `The namespace ${namespace} is still terminating. Run \`${shell`kubectl describe namespace ${namespace}`}\` to see what blocks it.`,
+  );
 }
 
 /** Returns true if `up` has enrolled the hypervisor, and the cloud's namespace isn't being deleted. */

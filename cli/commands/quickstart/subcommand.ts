@@ -1,8 +1,8 @@
 import { hostname } from "node:os";
-import { setTimeout as sleep } from "node:timers/promises";
 import { commandName } from "../../lib/args/parser";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { type StackLock, readLocks, mayBeActive } from "../../lib/pulumi/state/locks";
+import { pollUntil } from "../../lib/util/timeouts";
 import type { Host } from "./host/host";
 
 /**
@@ -32,12 +32,10 @@ export async function waitForLock(
   release: () => Promise<unknown>,
 ): Promise<void> {
   const listLocks = () => readLocks(`file://${execOptions.cwd}`, stack);
-  let locks = listLocks();
-  if (locks.some(isHeldLocally)) log("  Waiting for the previous `up` to finish.");
-  while (locks.some(isHeldLocally)) {
-    await sleep(1000);
-    locks = listLocks();
-  }
+  const isFree = () => !listLocks().some(isHeldLocally);
+  if (!isFree()) log("  Waiting for the previous `up` to finish.");
+  await pollUntil(Infinity, 1000, isFree);
+  const locks = listLocks();
   // Release only locks of dead local processes. In a shared directory, another host may still hold its lock.
   if (locks.length > 0 && !locks.some(mayBeActive)) await release();
 }

@@ -6,8 +6,7 @@ import { parseIntegerOption, parseSince, sinceOption } from "../../lib/frontend/
 import type { CommandContext, CommandResult } from "../../lib/pulumi/commandContext";
 import { parseStackArguments } from "../../lib/pulumi/options";
 import { truncateLines } from "../../lib/terminal/output";
-import { formatShortList } from "../../lib/util/format";
-import { formatSizeLimit } from "../../lib/util/limits";
+import { formatShortList, formatSizeLimit } from "../../lib/util/format";
 import { checkOutputFile, renderFiles, writeArchive } from "./archive";
 import { collectBundle } from "./bundle";
 import { Collector, formatGaps } from "./collector";

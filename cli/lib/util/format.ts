@@ -29,6 +29,11 @@ export function formatBytes(bytes: number): string {
   return bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
 }
 
+/** Formats a size in whole KiB or MiB, rounded up. */
+export function formatSizeLimit(bytes: number): string {
+  return bytes >= 1 << 20 ? `${Math.ceil(bytes / 2 ** 20)} MiB` : `${Math.ceil(bytes / 1024)} KiB`;
+}
+
 export function capitalize(text: string): Capitalize<string> {
   return (text.charAt(0).toUpperCase() + text.slice(1)) as Capitalize<string>;
 }

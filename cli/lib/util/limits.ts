@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { UsageError } from "./errors";
+import { formatSizeLimit } from "./format";
 
 /** Limits on external input, set well above realistic use. docs/reference/limitations.md lists them. */
 export const limits = {
@@ -21,11 +22,6 @@ export const limits = {
   /** Number of stacks in one comparison. */
   stacks: 100,
 } as const;
-
-/** Formats a size in whole KiB or MiB, rounded up. */
-export function formatSizeLimit(bytes: number): string {
-  return bytes >= 1 << 20 ? `${Math.ceil(bytes / 2 ** 20)} MiB` : `${Math.ceil(bytes / 1024)} KiB`;
-}
 
 /** Reads a configuration file. Throws if it is too large or not a regular file. */
 export function readSettingsFile(file: string): Buffer {

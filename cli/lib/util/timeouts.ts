@@ -1,6 +1,8 @@
 import { setTimeout } from "node:timers/promises";
 import { CodedError } from "../../../components/util";
 
+export { pollUntil } from "../../../components/util";
+
 /** Resolves to the result of `promise`, or to `fallback` if it rejects or takes longer than `seconds`. */
 export function withTimeoutFallback<T, Fallback>(
   promise: Promise<T>,
@@ -40,17 +42,6 @@ export async function withHeartbeat<T>(
   } finally {
     clearInterval(timer);
   }
-}
-
-/** Calls `check` until it returns a truthy value, and returns that value. Returns undefined after `seconds`. */
-export async function pollUntil<T>(seconds: number, intervalMs: number, check: () => Promise<T>) {
-  const deadline = Date.now() + seconds * 1000;
-  while (Date.now() < deadline) {
-    const result = await check();
-    if (result) return result;
-    await setTimeout(intervalMs);
-  }
-  return undefined;
 }
 
 /** Resolves to true if `promise` is fulfilled, and to false if it is rejected. */

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { shell } from "../../../../components/util";
 import type { ObjectRef, KubeApi } from "../../../lib/kubernetes/client";
 import { getNodeAddress } from "../../../lib/kubernetes/nodes";
@@ -13,6 +12,7 @@ import {
   getStrings,
   getValue,
 } from "../../../lib/util/json";
+import { pollUntil } from "../../../lib/util/timeouts";
 import type { LocalCluster } from "../cluster";
 import type { Host } from "./host";
 
@@ -100,21 +100,25 @@ function buildProbePod(
 /** Waits for the probe pod, and returns the ports that it couldn't reach, separated by spaces. */
 async function waitForBlockedPorts(api: KubeApi): Promise<string> {
   let stuckPolls = 0;
-  for (;;) {
+  let closed: string | undefined;
+  await pollUntil(660, 300, async () => {
     const found = await api.find(probePod);
     const phase = getString(found, "status", "phase");
-    const [, closed] = /^closed:(.*)$/m.exec(await api.log(probePod)) ?? [];
-    if (closed !== undefined) return closed;
+    [, closed] = /^closed:(.*)$/m.exec(await api.log(probePod)) ?? [];
+    if (closed !== undefined) return true;
     stuckPolls = diagnosePod(found)?.state === "stuck" ? stuckPolls + 1 : 0;
     // Skip the firewall check if its pod can't start within 30 s. `up` reports such failures in more detail.
-    if (phase === undefined || /Failed|Succeeded/.test(phase) || stuckPolls === 100) return "";
-    await sleep(300);
-  }
+    return phase === undefined || /Failed|Succeeded/.test(phase) || stuckPolls === 100;
+  });
+  return closed ?? "";
 }
 
 async function deleteProbePod(api: KubeApi): Promise<void> {
   await api.remove(probePod);
-  while ((await api.find(probePod)) !== undefined) await sleep(300);
+  if (await pollUntil(600, 300, async () => (await api.find(probePod)) === undefined)) return;
+  throw new Error(
+    `Pod default/${probePod.name} is still terminating. Check its node and finalizers.`,
+  );
 }
 
 const iptablesInputChain = "ip filter INPUT";
