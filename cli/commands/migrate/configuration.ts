@@ -9,8 +9,9 @@ import {
 } from "../../../components/configuration";
 import { fileRoots } from "../../../components/remotes";
 import { tryOrUndefined } from "../../lib/util/errors";
+import { formatSizeLimit } from "../../lib/util/format";
 import { getArray, getObjects, type Json, type JsonObject } from "../../lib/util/json";
-import { formatSizeLimit, limits } from "../../lib/util/limits";
+import { limits } from "../../lib/util/limits";
 import {
   compareOnedConf,
   compareYaml,
