@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { isAtLeast, shell } from "../../../components/util";
+import { isAtLeast, newestTestedVersion, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
 import { isFrontEnd } from "../../lib/kubernetes/frontEnd";
 import type { CommandContext, CommandResult } from "../../lib/pulumi/commandContext";
@@ -124,7 +124,9 @@ function chooseVersion(inputs: StackInputs, sourceVersion: string, cwd: string):
     : getValue(readProject(cwd).config, "version", "default");
   const version = inputs.read()["version"] ?? fallback;
   // YAML reads an unquoted 7.4 as a number.
-  return typeof version === "string" || typeof version === "number" ? String(version) : "7.4";
+  return typeof version === "string" || typeof version === "number"
+    ? String(version)
+    : newestTestedVersion;
 }
 
 function formatNextSteps(stack: string, { isOwnProgram }: StackInputs, blocking: number): string {

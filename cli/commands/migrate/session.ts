@@ -10,7 +10,7 @@ import { listFrontEndStatefulSets } from "../../lib/pulumi/desiredState";
 import type { StackOptions } from "../../lib/pulumi/options";
 import { decryptBuildArguments } from "../../lib/pulumi/secrets";
 import { ensureImages } from "../../lib/temporary/imageBuilds";
-import { createTerminalPrompter, requireConfirmation } from "../../lib/terminal/prompt";
+import { requireConfirmation } from "../../lib/terminal/prompt";
 import { UsageError } from "../../lib/util/errors";
 import { getString } from "../../lib/util/json";
 import { Destination } from "./destination";
@@ -107,16 +107,7 @@ export async function runCommand(
   }
 }
 
-export async function confirm(
-  { options: { yes, json } }: Session,
-  question: string,
-): Promise<void> {
-  const prompter = createTerminalPrompter();
+export function confirm({ options: { yes, json } }: Session, question: string): Promise<void> {
   const hint = "migrate needs a terminal. Add --yes to run without a prompt.";
-  if (!yes) {
-    await requireConfirmation(question, hint, {
-      ...prompter,
-      isTerminal: prompter.isTerminal && !json,
-    });
-  }
+  return requireConfirmation(question, hint, { yes, json });
 }
