@@ -1,7 +1,12 @@
 import type { OpenNebulaArgs } from "./args";
 import { checkPodServiceAccount, resolveBackup, resolveRestore } from "./backup";
 import { checkReplicationIsolation } from "./backupReplication";
-import { checkLogLevels, findDeclaredDrivers, resolveSettingList } from "./configuration";
+import {
+  checkConnectionPool,
+  checkLogLevels,
+  findDeclaredDrivers,
+  resolveSettingList,
+} from "./configuration";
 import { resolveCredentialArgs } from "./credentials";
 import { checkDaemonVersions, resolveDaemons } from "./daemons";
 import { resolveDatabase } from "./database";
@@ -60,6 +65,7 @@ export function resolveSettings(name: string, rawArgs: OpenNebulaArgs): Settings
   checkReplicationIsolation(problems, args);
   checkFederation(problems, settings);
   checkLogLevels(problems, settings);
+  checkConnectionPool(problems, settings);
   checkDaemonVersions(problems, settings);
   checkLogin(problems, settings);
   checkShowbackCosts(problems, settings);

@@ -1,5 +1,5 @@
 import { getExposedBackupsWarning } from "./backupReplication";
-import { warnAboutExpansions, warnAboutUnknownSettings } from "./configuration";
+import { listEffectWarnings, warnAboutUnknownSettings } from "./configuration";
 import { getDaemonSettings, listEnabledDaemons } from "./daemons";
 import { getRecoveryWarnings } from "./hypervisors";
 import { isLoginFor, splitNameAndTag, warnAboutUntestedVersion } from "./image";
@@ -57,7 +57,7 @@ function listSettingWarnings(settings: Settings): string[] {
   );
   return [
     ...warnAboutUnknownSettings(version, configurationChanges, settings, addedFiles),
-    ...warnAboutExpansions(configurationChanges),
+    ...listEffectWarnings(settings),
   ];
 }
 

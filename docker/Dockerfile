@@ -5,8 +5,9 @@ FROM ${BASE_IMAGE} AS libraries
 # Debian's repository deletes a version when the next one comes, so none is pinned.
 # hadolint ignore=DL3008
 RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends gcc libc6-dev
-COPY sqlite/changes.c mysql/failures.c mysql/tls.h caretaker/undo/calls.c library/raft/election_timer.c library/raft/address_cache.c /
-RUN for each in changes failures calls election_timer address_cache; do gcc -Wall -Wextra -O2 -shared -fPIC -o "/$each.so" "/$each.c"; done
+COPY sqlite/changes.c mysql/failures.c mysql/tls.h caretaker/undo/calls.c library/raft/election_timer.c library/raft/address_cache.c \
+    library/configuration/mounts.c /
+RUN for each in changes failures calls election_timer address_cache mounts; do gcc -Wall -Wextra -O2 -shared -fPIC -o "/$each.so" "/$each.c"; done
 
 # A changed script only installs packages again if it names another one.
 FROM ${BASE_IMAGE} AS packages
@@ -66,6 +67,7 @@ COPY ssh.conf /etc/ssh/ssh_config.d/opennebula-kubernetes.conf
 COPY library caretaker /usr/local/lib/opennebula-kubernetes/
 COPY --from=libraries /changes.so /usr/local/lib/opennebula-kubernetes/sqlite/
 COPY --from=libraries /failures.so /usr/local/lib/opennebula-kubernetes/mysql/
+COPY --from=libraries /mounts.so /usr/local/lib/opennebula-kubernetes/configuration/
 COPY --from=libraries /calls.so /usr/local/lib/opennebula-kubernetes/undo/
 COPY --from=libraries /election_timer.so /address_cache.so /usr/local/lib/opennebula-kubernetes/raft/
 RUN chmod -R a+rX,go-w /usr/local/lib/opennebula-kubernetes /etc/ssh/ssh_config.d && \

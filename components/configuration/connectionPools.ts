@@ -7,7 +7,8 @@ const bundledConnections = 280;
 /** With fewer connections, docker/library/database/check.sh doesn't recognize a running front-end. */
 export const recognizableConnections = 20;
 
-interface PoolSettings {
+/** Settings that determine the number of database connections. */
+export interface PoolSettings {
   readonly configurationChanges: readonly ResolvedSetting[];
   readonly database?: object | undefined;
   readonly replicas: number;

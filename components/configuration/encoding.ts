@@ -1,6 +1,7 @@
 // Encodes a setting's value for its file. onecfg takes JSON, and writes a string into a shell or oned.conf file verbatim.
 import { tryParseJson } from "../util";
 import type { Rule } from "../validation";
+import { checkShellText, quoteForShell } from "./shellWord";
 
 /** The syntax of a configuration file. "oned" is that of oned.conf. */
 export type Syntax = "oned" | "shell" | "yaml";
@@ -15,7 +16,7 @@ export function getSyntax(file: string): Syntax {
 }
 
 /** Returns the JSON that makes `onecfg patch` write a value, which must satisfy `getValueRule`. */
-export function encodeValue(file: string, value: string): string {
+export function encodeValue(file: string, value: string, isSecret = false): string {
   const syntax = getSyntax(file);
   const parsed = tryParseJson(value);
   if (syntax === "yaml") {
@@ -28,7 +29,8 @@ export function encodeValue(file: string, value: string): string {
     const text = value.trim();
     return /^(0|-?[1-9]\d*|true)$/.test(text) ? text : JSON.stringify(text);
   }
-  return JSON.stringify((syntax === "oned" ? quoteForOned : quoteForShell)(toText(value)));
+  const text = toText(value);
+  return JSON.stringify(syntax === "oned" ? quoteForOned(text) : quoteForShell(text, isSecret));
 }
 
 /** Returns the rule that rejects a value that the readers of a file would get differently, or that onecfg can't write. */
@@ -38,17 +40,12 @@ export function getValueRule(file: string): Rule<string> {
     if (/\0|\p{Cs}/u.test(text)) return "contains a NUL character or invalid Unicode. Remove it.";
     const syntax = getSyntax(file);
     if (syntax === "yaml") return checkYamlValue(file, value);
-    return syntax === "oned" ? checkOnedText(text) : checkShellText(text);
+    return syntax === "oned" ? checkOnedText(file, text) : checkShellText(text);
   };
 }
 
-/** Returns true if the shell replaces a variable in this value when it reads the file. */
-export function isExpanded(file: string, value: string): boolean {
-  return getSyntax(file) === "shell" && variableWord.test(toText(value));
-}
-
-// A value that is a JSON string stands for its content, which lets users write the string "4".
-function toText(value: string): string {
+/** Returns the text of a value. A JSON string stands for its content, which lets users write the string "4". */
+export function toText(value: string): string {
   const parsed = tryParseJson(value);
   return typeof parsed === "string" ? parsed : value;
 }
@@ -65,38 +62,16 @@ function quoteForOned(text: string): string {
   return `"${onedString.test(text) ? text : text.replaceAll('"', '\\"')}"`;
 }
 
-function checkOnedText(text: string): string | undefined {
+function checkOnedText(file: string, text: string): string | undefined {
   if (text.includes("]]>")) return 'contains "]]>", which oned rejects. Remove it.';
   // oned's XML-RPC library can't encode these, so Sunstone could no longer read the configuration.
-  if (/[\u{10000}-\u{10ffff}]/u.test(text)) {
+  if (file === "/etc/one/oned.conf" && /[\u{10000}-\u{10ffff}]/u.test(text)) {
     return "contains a character such as an emoji, which oned's API can't return. Remove it.";
   }
   // oned takes a final backslash for an escape of the closing quote.
   return onedString.test(quoteForOned(text).slice(1, -1)) && !text.endsWith("\\")
     ? undefined
     : "has a single or final backslash, which OpenNebula can't store in this file. Remove it, or move the command into a script in `remotes`.";
-}
-
-// Words that are written as they are. Earlier releases wrote every value like that, so users have quoted their own.
-const plainWord = /^(?:[\p{L}\p{N}_@%+=:,./*?[\]{}^!-]|\\ )*$/u;
-const quotedWord = /^(?:'[^'\n]*'|"(?:[^"\\\n]|\\.)*")$/;
-const variableWord =
-  /^(?:~\/|(?:[\w@%+=:,./-]*[:/=])?\$(?:[A-Z_][A-Z\d_]*\b|\{\w+\}))[\w@%+=:,./${}-]*$/;
-
-function quoteForShell(text: string): string {
-  if ([plainWord, quotedWord, variableWord].some((word) => word.test(text))) return text;
-  return text.includes("'") ? `"${text}"` : `'${text}'`;
-}
-
-// OpenNebula's Ruby drivers read these files too, line by line and without escapes.
-function checkShellText(text: string): string | undefined {
-  if (/[\r\n]/.test(text)) return "has several lines, but drivers read only one. Use one line.";
-  if (/^(\$\(.*\)|`.*`)$/.test(text)) {
-    return "looks like a command substitution. Enclose it in single quotes to store the text.";
-  }
-  return text.includes("'") && /["$`\\]/.test(text) && !quotedWord.test(text)
-    ? "combines a single quote with \", $, ` or \\, which OpenNebula's drivers would read differently. Remove one of the two."
-    : undefined;
 }
 
 function checkYamlValue(file: string, value: string): string | undefined {

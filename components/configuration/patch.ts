@@ -11,11 +11,14 @@ import {
 } from "../kubernetes";
 import { encodeValue, getSyntax } from "./encoding";
 import { parseOnecfgKey } from "./keyPath";
+import { listServerAuthMounts } from "./serverAuth";
 import { propagateSecrecy, type ResolvedSetting } from "./settings";
+import { logDeferredWarnings } from "./warnings";
 
 /** Creates the objects with the settings, and mounts them in `prepare`. With `component`, they are copies for that pod. */
 export function createPatch(scope: Scope, changes: readonly ResolvedSetting[], component?: string) {
   if (changes.length === 0) return {};
+  if (component === undefined) logDeferredWarnings(changes, scope.opts.parent);
   const prefix = getResourcePrefix(scope, component);
   const ordered = propagateSecrecy(changes);
   const plain = ordered.filter(({ secret }) => !secret);
@@ -32,7 +35,11 @@ export function createPatch(scope: Scope, changes: readonly ResolvedSetting[], c
     { name: "settings", configMap: { name } },
     ...(secret.length === 0 ? [] : [createSecretVolume(scope, secret, component)]),
   ];
-  return { volumes, prepare: { volumeMounts: volumes.map((volume) => buildMount(volume.name)) } };
+  return {
+    volumes,
+    prepare: { volumeMounts: volumes.map((volume) => buildMount(volume.name)) },
+    byDaemon: (daemon: string) => ({ volumeMounts: listServerAuthMounts(changes, daemon) }),
+  };
 }
 
 /**
@@ -58,10 +65,14 @@ export function formatSettings(settings: readonly ResolvedSetting[]): pulumi.Out
 }
 
 function formatSetting(setting: ResolvedSetting): pulumi.Output<string> {
-  const { file, value, format } = setting;
+  const { file, value, format, secretKey } = setting;
   return pulumi.output(value).apply((text) => {
     if (text === undefined) return formatKey(setting);
-    const json = encodeValue(file, format === "text" ? JSON.stringify(text) : text);
+    const json = encodeValue(
+      file,
+      format === "text" ? JSON.stringify(text) : text,
+      secretKey !== undefined,
+    );
     return `${formatKey(setting)} ${json}`;
   });
 }

@@ -8,13 +8,12 @@ import {
 import {
   checkInput,
   formatViolation,
-  getIfKnown,
   packagedDrivers,
   type Problems,
   rejectSecret,
   type Rule,
 } from "../validation";
-import { getValueRule, getSyntax, isExpanded } from "./encoding";
+import { getValueRule, getSyntax } from "./encoding";
 import { isKeyWithin, onecfgKeyRule, parseOnecfgKey } from "./keyPath";
 import { checkPackagedFile, checkPackagedKey, suggestFullPath } from "./packagedFiles";
 import { checkReservedKey } from "./reservedKeys";
@@ -176,19 +175,6 @@ export function warnAboutUnknownSettings(
       ? []
       : [formatViolation(`${property}.path`, path, keyViolation)];
   });
-}
-
-/** Returns warnings about values in which the shell replaces a variable. */
-export function warnAboutExpansions(settings: readonly ResolvedSetting[]): string[] {
-  return settings.flatMap(({ file, input, value = "" }) =>
-    isExpanded(file, getIfKnown(value) ?? "")
-      ? formatViolation(
-          `${input}.value`,
-          value,
-          "is expanded by the shell. Enclose it in single quotes to store the text.",
-        )
-      : [],
-  );
 }
 
 /** Returns which kinds of custom drivers the user's settings declare. */

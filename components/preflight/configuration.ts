@@ -1,8 +1,9 @@
 // The part of the preflight that docker/library/roles/preflight runs: it starts the daemons with the new configuration.
 import type * as k8s from "@pulumi/kubernetes";
-import { type DaemonSettings, listEnabledDaemons } from "../daemons";
+import { listEnabledDaemons } from "../daemons";
 import { buildMemoryVolume, type ContainerAccess, runMount, toEnv } from "../kubernetes";
 import type { PodPart } from "../pod";
+import { buildMountVariables, type MountSettings } from "./mounts";
 
 /** What the preflight pod needs to test a configuration. */
 export interface ConfigurationCheck extends ContainerAccess {
@@ -21,7 +22,7 @@ const inMemory = { etc: "/etc/one", [runMount.name]: runMount.mountPath };
 
 /** Combines the pod parts that configure the front-end. Returns undefined if there is nothing to test. */
 export function buildConfigurationCheck(
-  settings: DaemonSettings & { readonly replicas: number },
+  settings: MountSettings & { readonly replicas: number },
   parts: readonly PodPart[],
 ): ConfigurationCheck | undefined {
   const env = parts.flatMap(({ prepare }) => prepare?.env ?? []);
@@ -34,6 +35,7 @@ export function buildConfigurationCheck(
     OPENNEBULA_DAEMONS: daemons.join(" "),
     OPENNEBULA_REPLICAS: String(settings.replicas),
     OPENNEBULA_SECRETS: parts.flatMap(({ secrets = [] }) => secrets).join("\n") || undefined,
+    ...buildMountVariables(settings, parts),
   };
   return {
     env: [...toEnv(variables), ...env],

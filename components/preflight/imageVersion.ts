@@ -1,4 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
+import { findCoreAuthDaemon } from "../configuration";
+import { arrayAt, valueAt } from "../validation";
+
+/** Earlier images don't give OneFlow and OneGate the files that this setting needs. */
+const x509Setting = "`:core_auth: x509` in settings";
 
 /**
  * Inputs that older images don't support, with the first image API version that does. docker/library/interface holds
@@ -16,6 +21,7 @@ const minApiVersions: Readonly<Record<string, number>> = {
   recovery: 2,
   "recovery.lease": 3,
   "restore.asOf": 2,
+  [x509Setting]: 9,
   "vmBackup.copy": 2,
   "vmBackup.timeoutSeconds": 2,
 };
@@ -41,8 +47,22 @@ export const legacyImageApiVersions: readonly number[] = Array.from(
 /** Lists the inputs in `args` that an image with this API version would ignore. */
 export function listUnsupportedInputs(version: number, args: object): string[] {
   return Object.entries(minApiVersions)
-    .filter(([path, minVersion]) => minVersion > version && isSet(args, path.split(".")))
+    .filter(
+      ([path, minVersion]) =>
+        minVersion > version &&
+        (path === x509Setting ? selectsX509(args) : isSet(args, path.split("."))),
+    )
     .map(([path]) => path);
+}
+
+function selectsX509(args: object): boolean {
+  return arrayAt(args, ["settings"]).some((setting) => {
+    const [file, path, value] = ["file", "path", "value"].map((key) => valueAt(setting, [key]));
+    return (
+      (value === "x509" || value === '"x509"') &&
+      findCoreAuthDaemon(String(file), String(path)) !== undefined
+    );
+  });
 }
 
 // Returns true if the input at a path is set. For an array, it is enough that one item sets it.

@@ -23,6 +23,7 @@ import {
 } from "../workload";
 import type { ConfigurationCheck } from "./configuration";
 import { imageApiVersionFile } from "./imageVersion";
+import type { ExtraMount } from "./mounts";
 
 type Container = k8s.types.input.core.v1.Container;
 type VolumeProjection = k8s.types.input.core.v1.VolumeProjection;
@@ -33,7 +34,9 @@ export const preflightComponent = "trial";
 /** Settings that determine what a new pod depends on. */
 export interface PreflightPodSettings extends RequiredObjectSettings {
   readonly services: Services;
-  readonly pod: { readonly volumes: readonly Pick<VolumeSettings, "existingClaim">[] };
+  readonly pod: {
+    readonly volumes: readonly (ExtraMount & Pick<VolumeSettings, "existingClaim">)[];
+  };
   /** Start timeout of the front-end. It also limits the preflight pod, which pulls the same image. */
   readonly startTimeoutSeconds: number;
   readonly replicas: number;

@@ -33,8 +33,13 @@ module Configuration
       end
     end
 
-    # Corrects `ins` in YAML files.
+    # Corrects the addition of keys and list elements to YAML files.
     module YamlInsertions
+      # A file with only comments, such as server_x509_auth.conf, would accept no key.
+      def load(*)
+        @content = super || {}
+      end
+
       private
 
       def apply_diff_op_ins(tree, data, mode)

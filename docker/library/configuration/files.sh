@@ -47,8 +47,20 @@ write_configuration() {
     say "warning: $mismatch of OpenNebula $(<"$PRISTINE/remotes/VERSION"). Test that driver before you rely on it."
   done
   copy_own_files remotes "$OWN_REMOTES" /var/lib/one/remotes ! -path "$OWN_REMOTES/etc/*"
+  patch_own_agent /var/lib/one/remotes
+  write_server_auth
   write_remotes_digest /var/lib/one/remotes
   ! is_simulated || simulate_storage /var/lib/one/remotes
+}
+
+# write_server_auth: fills the directory that OneFlow and OneGate mount for `:core_auth: x509`
+write_server_auth() {
+  local directory=/etc/one/.server-auth
+  mkdir "$directory"
+  grep -qs '^:core_auth: *x509' /etc/one/one{flow,gate}-server.conf || return 0
+  # Ruby's message may quote a secret file.
+  ruby --disable=gems "$LIBRARY/configuration/server_auth.rb" "$directory" 2>/dev/null ||
+    stop "failed to copy the files for \`:core_auth: x509\`. Check that /etc/one/auth/server_x509_auth.conf is a YAML map."
 }
 
 # verify_files OWN: reads the changed files back, and sets `difference` if they aren't as the settings say. The first OWN lines are the

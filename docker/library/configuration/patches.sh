@@ -19,6 +19,16 @@ patch_drivers() {
   done
 }
 
+# patch_own_agent REMOTES: the user's copy of the monitoring agent must seal its reports too, or the front-end drops them
+patch_own_agent() {
+  local patch file
+  for patch in "$LIBRARY"/configuration/patches/monitoring-{key,seal}.sed; do
+    read -r _ _ file <"$patch"
+    [[ ! -e $OWN_REMOTES/$file ]] || grep -q ONE_MONITOR_KEY "$1/$file" || apply_patch "$patch" "$1/$file" ||
+      say "warning: remotes: $file can't be patched to authenticate monitoring data. Base it on the file in this image."
+  done
+}
+
 is_ruby_script() {
   local first_line
   read -r first_line <"$1" && [[ $first_line == '#!'*ruby* ]]

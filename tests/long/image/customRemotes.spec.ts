@@ -43,6 +43,17 @@ describe("custom files in remotes", () => {
     expect(await readMode("hooks/mine/list.txt")).to.match(/^640 /);
   });
 
+  it("get the patch that authenticates monitoring, exactly once", async () => {
+    const path = "im/run_monitord_client";
+    await mountRemotes({ [path]: "#!/bin/bash\nSTDIN=$(cat -)\n" });
+    await pod.complete("prepare");
+    const patched = await pod.read(`remotes/${path}`);
+    expect(patched).to.contain("ONE_MONITOR_KEY");
+    await pod.write(`own-remotes/${path}`, patched);
+    await pod.complete("prepare");
+    expect(await pod.read(`remotes/${path}`)).to.equal(patched);
+  });
+
   it("are removed by the next start without them", async () => {
     await mountRemotes({ "hooks/mine/notify": "#!/bin/sh\n" });
     await pod.complete("prepare");

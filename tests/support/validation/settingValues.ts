@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { getValueRule } from "../../../components/configuration/encoding";
+import { describeAmbiguity, isShellSyntax } from "../../../components/configuration/shellWord";
 
 const fragments = [
   ..."\"'`\\$#=,;:&|<>()[]{}*?!~%@-. \t\n".split(""),
@@ -31,6 +32,10 @@ const notations = {
   yaml: /^:/,
 };
 
+function isExpandedWithWarning(value: string): boolean {
+  return isShellSyntax(value, false) && describeAmbiguity(value, false) !== undefined;
+}
+
 /** Generates strings that the preview accepts for a file, and that must be read back unchanged. */
 export function sampleValues(
   file: string,
@@ -42,6 +47,8 @@ export function sampleValues(
     .map((parts) => parts.join(""));
   const rule = getValueRule(file);
   const isLiteral = (value: string) =>
-    !notations[syntax].test(value) && rule(JSON.stringify(value)) === undefined;
+    !notations[syntax].test(value) &&
+    !(syntax === "shell" && isExpandedWithWarning(value)) &&
+    rule(JSON.stringify(value)) === undefined;
   return fc.sample(text.filter(isLiteral), { seed: 116, numRuns: count });
 }

@@ -40,6 +40,16 @@ describe("settings", () => {
     expect(await isKnown(unknown)).to.equal(false);
   });
 
+  it("name the keys of oned's files in uppercase, and still append to a lowercase list", async () => {
+    const lines = formatLines(
+      { file: oned, path: 'vm_mad/"kvm"/threads', value: "4" },
+      { file: oned, path: "vm_restricted_attr", value: "4" },
+    );
+    expect(await resolveOutput(lines)).to.equal(
+      `${oned} set VM_MAD/"kvm"/THREADS 4\n${oned} ins VM_RESTRICTED_ATTR 4\n`,
+    );
+  });
+
   it("become secret after a secret setting of the same key, so that the last one wins", () => {
     const settingAt = (path: string, secret = false, file = flow) => ({
       file,
@@ -124,7 +134,6 @@ describeValidation(
         { value: String.raw`C:\images` },
         { value: "<![CDATA[a]]>" },
         { file: kvmrc, value: "a\nb" },
-        { file: kvmrc, value: "$(hostname)" },
         { file: kvmrc, value: "it's $5" },
         { file: flow, value: "::1" },
         { file: "/etc/one/fireedge-server.conf", value: '"1e3"' },
@@ -141,6 +150,20 @@ describeValidation("Raft settings", (args) => ({ settings: election, storage, ..
   valid: [{}],
   invalid: [[{ replicas: 3 }, "Invalid", "settings[0].path"]],
 });
+
+describeValidation(
+  "a connection pool",
+  (setting) => ({
+    database: { bundled: {} },
+    settings: [{ file: oned, path: "DB/CONNECTIONS", ...setting }],
+  }),
+  {
+    valid: [{ value: "8" }, { value: "265" }],
+    invalid: ["0", "many", "266"].map(
+      (value) => [{ value }, "Invalid", "settings[0].value"] as const,
+    ),
+  },
+);
 
 describe("secret settings", () => {
   const setting = { file: flow, path: ":core_auth", value: "canary", secret: true };
