@@ -93,10 +93,10 @@ describe("front-end lifecycle under the Pulumi engine", () => {
     });
     const start = performance.now();
     const failure = await captureFailure(() => project.stack.up());
+    await project.stack.removeConfig("settings");
     // Pulumi's default timeout is ten minutes.
     expect(performance.now() - start).to.be.lessThan(300_000);
-    expect(failure).to.contain(`${name}-0 failed to start: prepare: settings, line 1`);
-    await project.stack.removeConfig("settings");
+    expect(failure).to.contain("preflight: settings[0] (/etc/one/nothing.conf set NOTHING)");
     await project.stack.up();
   });
 

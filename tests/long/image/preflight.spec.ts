@@ -1,6 +1,13 @@
 import { expect } from "chai";
-import { usePod } from "../../image/support/suiteHooks";
+import type { OpenNebulaArgs } from "../../../index";
+import { runDeclaredContainer } from "../../image/support/declaredContainer";
+import { usePod, useTestImage } from "../../image/support/suiteHooks";
+import { skipBecause } from "../../support/mocha/skip";
+import { deploy } from "../../support/mocks";
+import { minimal } from "../../support/scenarios";
+import { createServerCertificate, selectX509 } from "../../support/servers/serverAuth";
 import { createTempDir, TempDir } from "../../support/util/tempDir";
+import { containerMistakes } from "../../support/validation/preflightMistakes";
 
 const settings = ["NETWORK_SIZE 126", "VNC_PORTS/START 6000", "SESSION_EXPIRATION_TIME 600"];
 
@@ -37,5 +44,53 @@ exec /tmp/oned "$@"\n`;
   it("blames no entry for a node that was busy during the first starts", async () => {
     const { code, output } = await runPreflight("((starts <= 3))");
     expect(code, output).to.equal(0);
+  });
+});
+
+describe("The component's preflight container", () => {
+  const image = useTestImage();
+  before(function () {
+    if (image.isStub) skipBecause(this, "the stubs don't load a configuration");
+  });
+
+  async function runPreflight(args: Partial<OpenNebulaArgs>, setup = "") {
+    const { resources, errors } = await deploy({ ...minimal, ...args });
+    expect(errors).to.deep.equal([]);
+    const script = `${setup}\nentrypoint preflight`;
+    return runDeclaredContainer(resources, {
+      image: image.reference,
+      workload: "one-trial",
+      container: "front-end",
+      script,
+    });
+  }
+
+  for (const { title, args, message } of containerMistakes) {
+    it(`rejects ${title}`, async () => {
+      const { code, stderr } = await runPreflight(args);
+      expect(stderr).to.match(message).and.not.to.contain("canary");
+      expect(code).to.equal(1);
+    });
+  }
+
+  async function runWithKeyVolume(...containers: string[]) {
+    const { cert, key } = await createServerCertificate();
+    const args = {
+      settings: selectX509("/etc/one/auth/cert.pem", "/mnt/keys/key.pem"),
+      configFiles: [{ path: "auth/cert.pem", content: cert }],
+      remotes: [{ path: "hooks/template.yaml", content: "{% if a %}\n" }],
+      pod: { volumes: [{ name: "keys", mountPath: "/mnt/keys", containers }] },
+    };
+    return runPreflight(args, `echo '${key}' >/mnt/keys/key.pem`);
+  }
+
+  it("accepts X.509 with a key on a volume of both services", async () => {
+    const { code, stderr } = await runWithKeyVolume("oned", "oneflow", "onegate");
+    expect(code, stderr).to.equal(0);
+  });
+
+  it("rejects X.509 with a key on a volume that OneGate lacks", async () => {
+    const { stderr } = await runWithKeyVolume("oned", "oneflow");
+    expect(stderr).to.match(/onegate exits: .*key.pem/);
   });
 });

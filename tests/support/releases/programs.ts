@@ -46,7 +46,8 @@ export function listPrograms(release: Release): Program[] {
   return [...examples, ...stacks.map(toProgram)];
 }
 
-function toProgram(stack: string): Program {
+/** Converts a stack configuration file to a program. */
+export function toProgram(stack: string): Program {
   // The user's project would have the directory, and `pulumi config set` would add the key.
   const directory = JSON.stringify(join(projectRoot, "docker", "sqlite"));
   const text = stack
@@ -63,8 +64,8 @@ function toProgram(stack: string): Program {
   };
 }
 
-/** Deploys a program against the mocks. Returns its outputs, and what the daemons and their clients get. */
-export async function observeProgram(release: Release, { source }: Program): Promise<object> {
+/** Deploys a program against the mocks. Throws if it fails. */
+export async function deployProgram(release: Release, { source }: Program) {
   const module = { exports: {} };
   const importModule = (name: string): unknown =>
     name === packageName || name.startsWith("..")
@@ -74,9 +75,13 @@ export async function observeProgram(release: Release, { source }: Program): Pro
     compileFunction(source, ["module", "require"]).call(undefined, module, importModule),
   );
   if (errors.length > 0) throw new Error(errors.join("\n"));
-  const outputs = Object.entries(module.exports).filter(([, value]) =>
-    pulumi.Output.isInstance(value),
-  );
+  return { resources, exported: module.exports };
+}
+
+/** Returns a program's outputs, and what the daemons and their clients get. */
+export async function observeProgram(release: Release, program: Program): Promise<object> {
+  const { resources, exported } = await deployProgram(release, program);
+  const outputs = Object.entries(exported).filter(([, value]) => pulumi.Output.isInstance(value));
   const objects = resources
     .filter(({ type, name }) => type.startsWith("kubernetes:") && !name.endsWith("-settings"))
     .map(({ type, name, revealedInputs }) => {

@@ -18,8 +18,9 @@ import {
 } from "../../../support/kubernetes/kubectl";
 import { skipBecause } from "../../../support/mocha/skip";
 import { Browser } from "../../../support/servers/browser";
+import { createServerCertificate, selectX509 } from "../../../support/servers/serverAuth";
 import { logIn } from "../../../support/servers/sunstone";
-import { mistakes } from "./mistakes";
+import { clusterMistakes, containerMistakes } from "../../../support/validation/preflightMistakes";
 
 const password = "A-password-of-the-configured-cloud";
 const kvmrc = "/var/lib/one/remotes/etc/vmm/kvm/kvmrc";
@@ -93,7 +94,8 @@ export function describeConfiguration(replicas: number): void {
       });
       after(() => writers.stop());
 
-      const tried = replicas === 1 ? mistakes : [...mistakes.slice(0, 1), ...mistakes.slice(-1)];
+      // tests/long/image/preflight.spec.ts tries the others.
+      const tried = [...containerMistakes.slice(-2), ...(replicas === 1 ? clusterMistakes : [])];
       for (const { title, args, message } of tried) {
         it(`rejects ${title}`, async () => {
           expect(await captureFailure(() => up(args)))
@@ -113,6 +115,32 @@ export function describeConfiguration(replicas: number): void {
 
     describe("when it is right", () => {
       if (replicas === 1) {
+        it("lets OneFlow and OneGate log in with X.509, and gives them no other file of /etc/one/auth", async () => {
+          const { cert, key } = await createServerCertificate();
+          await up({
+            settings: selectX509("/var/lib/one/remotes/cert.pem", "/etc/one/auth/pk.pem"),
+            remotes: [{ path: "cert.pem", content: cert }],
+            configFiles: [{ path: "auth/pk.pem", content: key, secret: true }],
+          });
+          await run(
+            "oneuser create services --x509 --cert /var/lib/one/remotes/cert.pem --driver server_x509 --group 0",
+          );
+          for (const daemon of ["oneflow", "onegate"]) {
+            const found = await run(
+              `ls /etc/one/auth; ruby -I/usr/lib/one/ruby -rload_opennebula_paths -ropennebula -ryaml -ropennebula/server_x509_auth -e '
+              token = OpenNebula::ServerX509Auth.new.login_token(Time.now.to_i + 600, "oneadmin")
+              p OpenNebula::User.new_with_id(0, OpenNebula::Client.new(token)).info'`,
+              daemon,
+            );
+            expect(found.trim().split("\n")).to.deep.equal([
+              "cert.pem",
+              "key.pem",
+              "server_x509_auth.conf",
+              "nil",
+            ]);
+          }
+        });
+
         it("applies settings, a storage driver of 100 files, a Sunstone view and a sidecar", async () => {
           const driver = Array.from(
             { length: 100 },

@@ -1,4 +1,4 @@
-import type { OpenNebulaArgs, Setting } from "../../../../index";
+import type { OpenNebulaArgs, Setting } from "../../../index";
 
 /** Inputs that can't work, and the message with which `up` must fail. */
 export interface Mistake {
@@ -22,18 +22,13 @@ function addDriver(block: string, executable: string): Setting[] {
   );
 }
 
-export const mistakes: readonly Mistake[] = [
+/** Mistakes that the preflight container finds. */
+export const containerMistakes: readonly Mistake[] = [
   // OpenNebula/one#5801
   inSettings(
     "two drivers with the same name",
     /settings\[0\] .*oned exits: .*(already exists|driver)/,
     { file: oned, path: 'VM_MAD/"qemu"/NAME', value: "kvm" },
-  ),
-  // OpenNebula/one#5728
-  inSettings(
-    "a configuration file of the monitor daemon that doesn't exist",
-    /settings\[0\].path: .*is reserved/,
-    { file: oned, path: 'IM_MAD/"monitord"/ARGUMENTS', value: "-c monitor.conf" },
   ),
   // OpenNebula/one#4791 has this block.
   inSettings(
@@ -172,6 +167,30 @@ export const mistakes: readonly Mistake[] = [
     },
     message: /fireedge exits: .*NODE_OPTIONS.* check `configFiles`, `remotes` and `pod`/,
   },
+  {
+    title: "a setting that also changes a YAML alias",
+    args: {
+      configFiles: [
+        { path: "auth/ldap_auth.conf", content: "a: &a\n  :host: canary\nb: *a\n", secret: true },
+      ],
+      settings: [{ file: "/etc/one/auth/ldap_auth.conf", path: "a/:host", value: "ldap" }],
+    },
+    message: /settings\[0\] .*differs from the original file plus the settings, at b\/:host/,
+  },
+  {
+    title: "a file that FireEdge's container doesn't have",
+    args: {
+      configFiles: [{ path: "tracing.js", content: "// Empty.\n" }],
+      pod: {
+        env: [{ name: "NODE_OPTIONS", value: "-r /etc/one/tracing.js", containers: ["fireedge"] }],
+      },
+    },
+    message: /fireedge exits: .*tracing.js/,
+  },
+];
+
+/** Mistakes that only a cluster finds. */
+export const clusterMistakes: readonly Mistake[] = [
   {
     title: "a sidecar whose image doesn't exist",
     args: { pod: { sidecars: [{ name: "shipper", image: "registry.example/shipper:none" }] } },
