@@ -18,6 +18,9 @@ RUN apt-get update -qq \
     && apt-get update -qq \
     && apt-get install -qq -y --no-install-recommends opennebula opennebula-gate \
     && rm -rf /var/lib/apt/lists/*
+# The prerequisites of `migrate`, on which packages that were built from source may not depend.
+# hadolint ignore=DL3008
+RUN apt-get update -qq && apt-get install -qq -y --no-install-recommends rsync sqlite3 && rm -rf /var/lib/apt/lists/*
 COPY set-up boot chart /srv/
 RUN bash /srv/set-up
 STOPSIGNAL SIGRTMIN+3
