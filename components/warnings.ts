@@ -1,6 +1,7 @@
 import { getExposedBackupsWarning } from "./backupReplication";
 import { listEffectWarnings, warnAboutUnknownSettings } from "./configuration";
 import { getDaemonSettings, listEnabledDaemons } from "./daemons";
+import { checkVaultAnnotations } from "./extras";
 import { getRecoveryWarnings } from "./hypervisors";
 import { isLoginFor, splitNameAndTag, warnAboutUntestedVersion } from "./image";
 import { listIneffectiveInputs } from "./ineffectiveInputs";
@@ -27,6 +28,7 @@ export function collectWarnings(settings: Settings): string[] {
     checkInternalHostname(settings),
     checkSshNodePort(settings),
     listGkeAddressWarnings(settings.expose),
+    checkVaultAnnotations(settings.annotations),
     checkOnegateScheme(settings),
     checkHostNetworkHostname(settings),
     listSettingWarnings(settings),

@@ -38,6 +38,12 @@ describe("the input `pod`", () => {
     ]);
   });
 
+  it("is recommended if the annotations of all objects ask for Vault Agent", async () => {
+    const annotations = { "vault.hashicorp.com/agent-inject": "true" };
+    const { warnings } = await deploy({ ...minimal, annotations });
+    expect(warnings.join()).to.contain("`pod.annotations`");
+  });
+
   itDeploys({
     "pulls third-party images although the front-end's is never pulled": {
       args: {
