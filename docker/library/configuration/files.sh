@@ -34,12 +34,12 @@ write_configuration() {
   [[ ! -s $USER_LINES ]] || cp -a "$COPY" "$ORIGINAL"
   patch "$LINES_FILE" "$COPY" || report_refusal "$own"
   [[ ! -s $USER_LINES ]] || verify_files "$own"
-  reserve_connections "$COPY/etc/one/oned.conf"
   ! is_simulated || simulate_hypervisors "$COPY"
   write_monitor_keys "$COPY/etc/one/monitor"
   fill "$COPY/etc/one" /etc/one
   fill "$PRISTINE/remotes" /var/lib/one/remotes
   cp -a "$COPY/var/lib/one/remotes/etc/." /var/lib/one/remotes/etc/
+  reserve_connections "$ONED_CONF"
   limit_logins /etc/one
   correct_drivers /var/lib/one/remotes "$1"
   add_probe /var/lib/one/remotes
