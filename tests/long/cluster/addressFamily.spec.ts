@@ -3,7 +3,6 @@ import { buildUserInfoCall } from "../../image/support/xmlRpc";
 import { ClientPod } from "../../support/cluster/clientPod";
 import {
   exposedServices,
-  quickStart,
   replicaTestArgs,
   waitForLeaderPod,
 } from "../../support/cluster/replicaSettings";
@@ -33,7 +32,6 @@ describe("Three replicas on the cluster's primary address family", () => {
       ...replicaTestArgs,
       replicas: 3,
       services: exposedServices,
-      settings: quickStart,
       expose: { type: "ClusterIP" },
       hostname: "one",
       monitorAddress: "one",

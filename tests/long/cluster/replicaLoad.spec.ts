@@ -2,7 +2,6 @@ import { expect } from "chai";
 import {
   coreServices,
   lowCpuServices,
-  quickStart,
   replicaPodNames,
   replicaTestArgs,
   waitForLeaderPod,
@@ -31,7 +30,6 @@ describe("Three replicas under full write load", () => {
       ...replicaTestArgs,
       replicas: 3,
       services: { ...lowCpuServices, ...coreServices },
-      settings: quickStart,
     });
     cleanup.add(() => frontEnd.remove());
   });

@@ -10,7 +10,6 @@ import {
 import {
   coreServices,
   lowCpuServices,
-  quickStart,
   waitForLeaderPod,
 } from "../../support/cluster/replicaSettings";
 import { ReplicationTraffic } from "../../support/cluster/replicationTraffic";
@@ -51,7 +50,6 @@ describe("lifecycle of a front-end with several replicas", function () {
     );
     await project.configureSecret("credentials.oneadminPassword", password);
     project.setInput("services", { ...lowCpuServices, ...coreServices });
-    project.setInput("settings", quickStart);
     await project.configure({ "storage.datastores.accessMode": "ReadWriteMany" });
     await project.stack.up();
     address = await readLoadBalancerIp(name);

@@ -100,6 +100,7 @@ describe("The values that the daemons read", () => {
       ].flatMap((mount) => ["-v", `${mount}:ro`]),
     });
     expect(code, `${program.title}: ${stderr}`).to.equal(0);
+    expect(stderr, "the preflight would fail").not.to.match(/warning: (secret-)?settings/);
     return JSON.parse(stdout);
   }
 

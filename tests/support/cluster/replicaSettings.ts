@@ -29,7 +29,7 @@ export const exposedServices = { ...lowCpuServices, hem: off, guacd: off };
 /** Enables only the externally reachable services, without FireEdge. */
 export const exposedServicesWithoutUi = { ...exposedServices, fireedge: off };
 
-/** All nodes share a few CPUs. At their default priority, oned's drivers would miss the 10 s that they have to start. */
+/** For images of earlier releases, whose drivers have a low priority and would miss oned's start deadline on a busy node. */
 export const quickStart = [{ file: "/etc/one/defaultrc", path: "PRIORITY", value: "0" }];
 
 /** Without /dev/kvm, hosts use the `qemu` driver, which by default runs only one action per host at a time. */

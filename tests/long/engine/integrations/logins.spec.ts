@@ -7,7 +7,7 @@ import {
   findFreeLoadBalancerIp,
   loadBalancerIpAnnotation,
 } from "../../../support/cluster/loadBalancer";
-import { coreServices, quickStart } from "../../../support/cluster/replicaSettings";
+import { coreServices } from "../../../support/cluster/replicaSettings";
 import { useEngineProject } from "../../../support/engine/engineProject";
 import { Runbook } from "../../../support/engine/runbook";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
@@ -118,7 +118,6 @@ describe("Logins", function () {
       annotations: { [loadBalancerIpAnnotation]: address },
     });
     project.setInput("services", { ...coreServices, fireedge: {} });
-    project.setInput("settings", quickStart);
     project.setInput("login", { ldap: [ldap, activeDirectory, nested], saml, defaultAuth: "ldap" });
     shell = await Runbook.create(project.directory);
     const secrets = readManualCommands("security/authentication.md", "LDAP and Active Directory")
@@ -297,7 +296,7 @@ describe("Logins", function () {
         path: "session_expiration",
         value: "480",
       };
-      cloud.project.setInput("settings", [...quickStart, timeout]);
+      cloud.project.setInput("settings", [timeout]);
       cloud.project.setInput("login", { saml, enforceSecondFactor: true });
       await cloud.project.stack.up();
       await eventually("Sunstone answers", () =>

@@ -5,7 +5,6 @@ import { callAsOneadmin, type OnedAccess } from "../../../image/support/xmlRpc";
 import {
   coreServices,
   lowCpuServices,
-  quickStart,
   waitForLeaderPod,
 } from "../../../support/cluster/replicaSettings";
 import { Writers } from "../../../support/cluster/writers";
@@ -59,7 +58,6 @@ describe("Three replicas on an external MySQL server with TLS", function () {
       ...coreServices,
       onegate: { enabled: false },
     });
-    project.setInput("settings", quickStart);
     project.setInput("backup", { schedule: "0 0 1 1 *", repository: { volume: { size: "1Gi" } } });
     shell = await Runbook.create(project.directory);
     const secret = readManualCommands(

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { coreServices, quickStart, slowProbes } from "../../../support/cluster/replicaSettings";
+import { coreServices, slowProbes } from "../../../support/cluster/replicaSettings";
 import { useEngineProject } from "../../../support/engine/engineProject";
 import { readLoadBalancerIp } from "../../../support/engine/planEffects";
 import { Runbook } from "../../../support/engine/runbook";
@@ -43,7 +43,6 @@ describe("The manual's task and ACL recipes", function () {
     project.setInput("hypervisors", [{ ...server.toHypervisorArgs(), name: "kvm1" }]);
     project.setInput("services", coreServices);
     project.setInput("settings", [
-      ...quickStart,
       ...slowProbes(170, "EXEC_VM", "MONITOR_VM"),
       { file: "/etc/one/oned.conf", action: "rm", path: "VM_RESTRICTED_ATTR", value: "BACKUP" },
     ]);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { callAsOneadmin } from "../../../image/support/xmlRpc";
 import { ObjectLockStore } from "../../../support/backups/objectLockStore";
-import { coreServices, quickStart } from "../../../support/cluster/replicaSettings";
+import { coreServices } from "../../../support/cluster/replicaSettings";
 import { useInstalledEngine } from "../../../support/engine/engineProject";
 import { readLoadBalancerIp } from "../../../support/engine/planEffects";
 import { getTestbedCommand } from "../../../support/hosts/testbed";
@@ -102,7 +102,6 @@ describe("A bundle on the newest Node.js and Pulumi SDK", function () {
       expose: { type: "LoadBalancer" },
       storage: { size: "1Gi" },
       services: coreServices,
-      settings: quickStart,
     }).map(([key, value]) => `  opennebula-kubernetes:${key}: ${JSON.stringify(value)}\n`);
     writeFileSync(join(cwd, stackFile), `config:\n${config.join("")}`);
     const env = { ...process.env, PATH: prependNewestNode(), PULUMI_HOME: createPulumiHome(cwd) };

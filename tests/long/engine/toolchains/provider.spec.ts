@@ -2,7 +2,7 @@ import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { callOned } from "../../../image/support/xmlRpc";
-import { coreServices, lowCpuServices, quickStart } from "../../../support/cluster/replicaSettings";
+import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { findInstallCommand } from "../../../support/engine/releaseRepository";
 import { getTestImage } from "../../../support/image/testImage";
 import { execInPod, removeNamespace } from "../../../support/kubernetes/kubectl";
@@ -68,7 +68,6 @@ describe("examples/cloud, with OpenNebula's Terraform provider", function () {
       hypervisors: [server.toHypervisorArgs()],
       credentials: { sshPrivateKey: sampleKeys.pkcs1.privateKey },
       services: { ...lowCpuServices, ...coreServices, oneflow: {} },
-      settings: quickStart,
     };
     const program = readProgram()
       .replace(/version: .*/, `version: "${version}",`)
