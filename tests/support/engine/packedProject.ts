@@ -8,8 +8,8 @@ import { buildEngineEnv, useInstalledEngine } from "./engineProject";
 
 /** A user's TypeScript project outside the clone, which has the packed npm package and a stack named "test". */
 export class PackedProject extends TempDir {
-  /** Creates the project with this program. The clone must be built. */
-  static async create(program: string): Promise<PackedProject> {
+  /** Creates the project with this program. The checkout that provides the package must be built. */
+  static async create(program: string, checkout = projectRoot): Promise<PackedProject> {
     useInstalledEngine();
     const project = new PackedProject(createTempDir());
     const compilerOptions = {
@@ -22,7 +22,7 @@ export class PackedProject extends TempDir {
     project.write("package.json", '{ "main": "index.ts" }');
     project.write("tsconfig.json", JSON.stringify({ compilerOptions }));
     project.write("index.ts", program);
-    await project.install();
+    await project.install(checkout);
     await project.succeed(["pulumi", "stack", "init", "test"]);
     return project;
   }
@@ -49,6 +49,14 @@ export class PackedProject extends TempDir {
     const { code, output } = await this.run(command, variables);
     if (code !== 0) throw new Error(`${command.join(" ")} failed:\n${output}`);
     return output;
+  }
+
+  /** Commits all files to the branch main, and initializes the repository if necessary. */
+  async commit(): Promise<void> {
+    const git = ["git", "-c", "user.name=Operator", "-c", "user.email=operator@example.net"];
+    await this.succeed([...git, "init", "--initial-branch=main"]);
+    await this.succeed([...git, "add", "--all"]);
+    await this.succeed([...git, "commit", "--allow-empty", "--message=Change"]);
   }
 
   /** Installs the package of a built checkout. Its dependencies are links into the clone, which saves downloading them. */

@@ -1,4 +1,4 @@
-import { chmodSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import {
@@ -8,6 +8,7 @@ import {
   getValue,
   tryParseJson,
 } from "../../../../cli/lib/util/json";
+import { lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { PackedProject } from "../../../support/engine/packedProject";
 import { pythonCommands } from "../../../support/engine/routes";
 import {
@@ -39,21 +40,6 @@ describe("`status` is clean after `up`, and `diff` matches the engine's preview,
   const runCli = async (...args: string[]) =>
     tryParseJson(await run(process.execPath, ...project.cli.slice(1), ...args));
 
-  async function commit(): Promise<void> {
-    await run("git", "add", "--all");
-    await run(
-      "git",
-      "-c",
-      "user.name=A",
-      "-c",
-      "user.email=a@example.net",
-      "commit",
-      "--allow-empty",
-      "-m",
-      "Change",
-    );
-  }
-
   function writeProgram({ files }: UserProgram, color: string): void {
     for (const [name, text] of Object.entries(files)) {
       project.write(name, text.replaceAll("COLOR", color));
@@ -62,7 +48,7 @@ describe("`status` is clean after `up`, and `diff` matches the engine's preview,
 
   async function checkProgram(program: UserProgram): Promise<void> {
     writeProgram(program, "blue");
-    await commit();
+    await project.commit();
     await project.succeed(["pulumi", "up", "--yes", "--skip-preview"], variables);
     const status = await runCli("status", "--json");
     expect(getValue(status, "differences")).to.deep.equal([]);
@@ -89,7 +75,16 @@ describe("`status` is clean after `up`, and `diff` matches the engine's preview,
   before(async () => {
     const { version, reference } = await getTestImage();
     const storage = { size: "1Gi", retain: false };
-    const args = { version, namespace, createNamespace: false, image: { reference }, storage };
+    // Up to five front-end pods share the node.
+    const services = { ...lowCpuServices, oned: lowCpuServices.sshd };
+    const args = {
+      version,
+      namespace,
+      createNamespace: false,
+      image: { reference },
+      storage,
+      services,
+    };
     const kubeconfig = await kubectl(["config", "view", "--minify", "--flatten"]);
     await kubectl(["create", "namespace", namespace]);
     const data = ["--from-literal=blue=blue", "--from-literal=green=green"];
@@ -105,8 +100,7 @@ describe("`status` is clean after `up`, and `diff` matches the engine's preview,
     project.write("infra/index.js", infraProgram);
     await run("pulumi", "--cwd=infra", "stack", "init", "test");
     await project.succeed(["pulumi", "--cwd=infra", "up", "--yes", "--skip-preview"]);
-    await run("git", "init", "--initial-branch=main");
-    await commit();
+    await project.commit();
     await run("git", "tag", "empty");
   });
 
@@ -122,8 +116,7 @@ describe("`status` is clean after `up`, and `diff` matches the engine's preview,
     useTools(...pythonCommands);
 
     it("and a StackReference", async () => {
-      project.write("venv/bin/python", '#!/bin/sh\nexec python-with-pulumi "$@"\n');
-      chmodSync(project.resolve("venv/bin/python"), 0o755);
+      project.write("venv/bin/python", '#!/bin/sh\nexec python-with-pulumi "$@"\n', 0o755);
       await checkProgram(pythonProgram);
     });
   });
