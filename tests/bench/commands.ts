@@ -1,34 +1,46 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { PackedProject } from "../support/engine/packedProject";
-import { getTestImage } from "../support/image/testImage";
+import { compileCommit } from "../support/image/release";
+import { buildImageOfCommit, getTestImage, type TestImage } from "../support/image/testImage";
 import { removeNamespace } from "../support/kubernetes/kubectl";
 import { formatFigure, measureRounds, measureSeconds } from "./figure";
 import type { Benchmark } from "./run";
 
-/** Durations of `pulumi preview` without changes and of `status`, in a user's TypeScript project. */
+/** Durations of `pulumi preview` without changes, `diff` and `status`, in a user's TypeScript project. */
 export const part: Benchmark = { runs: 9, measure };
 
 const namespace = "bench-commands";
+const baselineNamespace = "bench-commands-baseline";
+/** The release that neither `pulumi preview` nor `diff` may be slower than. */
+const baselineRelease = "f5b05311";
 const preview = ["pulumi", "preview", "--expect-no-changes"];
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const { version, reference } = await getTestImage();
-  const args = { version, namespace, image: { reference } };
-  const frontEnd = await PackedProject.create(`import { OpenNebula } from "opennebula-kubernetes";
-    new OpenNebula("one", ${JSON.stringify(args)});`);
+  const frontEnd = await createProject(namespace, await getTestImage());
+  const baselineImage = await buildImageOfCommit(baselineRelease);
+  const baseline = await createProject(
+    baselineNamespace,
+    baselineImage,
+    await compileCommit(baselineRelease),
+  );
   const configMap = await PackedProject.create(`import * as k8s from "@pulumi/kubernetes";
     new k8s.core.v1.ConfigMap("one", { metadata: { namespace: "${namespace}" }, data: { a: "b" } });`);
   const time = (project: PackedProject, command: readonly string[]) => () =>
     measureSeconds(() => project.succeed(command));
   const status = [...frontEnd.cli, "status"];
   try {
-    for (const project of [frontEnd, configMap]) await project.succeed(["pulumi", "up", "--yes"]);
+    for (const project of [frontEnd, baseline, configMap]) {
+      await project.succeed(["pulumi", "up", "--yes"]);
+    }
     const twin = await createTwin(frontEnd);
     // The first `status` has to run the program to find the front-end.
     await frontEnd.succeed(status);
     const measured = await measureRounds(runs, {
       component: time(frontEnd, preview),
+      baseline: time(baseline, preview),
+      diff: time(frontEnd, [...frontEnd.cli, "diff", "--base=main"]),
+      baselineDiff: time(baseline, [...baseline.cli, "diff", "--base=main"]),
       plain: time(configMap, preview),
       twin: time(twin, preview),
       health: () => measureHealth(frontEnd, status),
@@ -39,15 +51,29 @@ async function measure(runs: number): Promise<readonly string[]> {
     });
     const floor = ["`kubectl get pods` plus Node's start", measured.kubectl] as const;
     const plain = ["a program with one ConfigMap", measured.plain] as const;
+    const release = `commit ${baselineRelease}`;
     return [
+      formatFigure("s", ["`pulumi preview`", measured.component], [release, measured.baseline]),
+      formatFigure("s", ["`diff`", measured.diff], [release, measured.baselineDiff]),
       formatFigure("s", ["`pulumi preview` without changes", measured.component], plain),
       formatFigure("s", ["the same for as many plain resources", measured.twin], plain),
       formatFigure("s", ["`status`, until the health appears", measured.health], floor),
       formatFigure("s", ["`status`, with hosts and drift", measured.status], floor),
     ];
   } finally {
-    await removeNamespace(namespace);
+    await Promise.all([namespace, baselineNamespace].map((name) => removeNamespace(name)));
   }
+}
+
+/** Creates and commits a project with one front-end. `checkout` provides the package. */
+async function createProject(name: string, { version, reference }: TestImage, checkout?: string) {
+  const args = { version, namespace: name, image: { reference } };
+  const program = `import { OpenNebula } from "opennebula-kubernetes";
+    new OpenNebula("one", ${JSON.stringify(args)});`;
+  const project = await PackedProject.create(program, checkout);
+  project.write(".gitignore", ".pulumi\ncache\nnode_modules\n*.tgz\n");
+  await project.commit();
+  return project;
 }
 
 /** Deploys as many ConfigMaps, passwords and keys as the front-end has resources, to show what the engine alone needs. */
