@@ -94,6 +94,9 @@ export async function evaluateProgram(
   }
 }
 
+// A program that probes more settings, such as one per input, leaves most unset. Assuming them would hide its errors.
+const maxAssumedSettings = 20;
+
 async function evaluateWithConfig(
   config: StackConfig,
   project: Project,
@@ -123,7 +126,8 @@ async function evaluateWithConfig(
   };
   let result = await run(config.hasEnvironment ? "required" : undefined);
   // The program may fail only because an optional setting, which an ESC environment provides, appears to be unset.
-  if (!hasSucceeded(result) && (result.findings?.missingSettings.size ?? 0) > 0) {
+  const missing = result.findings?.missingSettings.size ?? 0;
+  if (!hasSucceeded(result) && missing > 0 && missing <= maxAssumedSettings) {
     const retried = await run("all");
     if (hasSucceeded(retried)) result = retried;
   }
