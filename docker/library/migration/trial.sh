@@ -23,7 +23,7 @@ create_installation() {
   ln -s /usr/share/one "$ONE_LOCATION/share"
   ln -s /usr/lib/one/ruby "$ONE_LOCATION/lib/ruby"
   # The data volume may be mounted with noexec.
-  printf '%s\n' '#!/bin/sh' 'read -r _ && echo INIT SUCCESS && exec cat >/dev/null' >"$TMPDIR/driver"
+  printf '%s\n' '#!/bin/sh' 'read -r _ && echo INIT SUCCESS && exec grep -q ^FINALIZE' >"$TMPDIR/driver"
   chmod +x "$TMPDIR/driver"
   for path in /usr/lib/one/mads/*; do ln -s "$TMPDIR/driver" "$ONE_LOCATION/lib/mads/${path##*/}"; done
   {
@@ -74,7 +74,8 @@ print_oned_errors() {
 
 start_oned() {
   local deadline=$((SECONDS + 300))
-  /usr/local/bin/oned -f &>"$TMPDIR/oned.out" </dev/null &
+  # The drivers inherit each other's pipes, so they end only with oned's process group.
+  setsid /usr/local/bin/oned -f &>"$TMPDIR/oned.out" </dev/null 9>&- &
   oned=$!
   until port_open 127.0.0.1 "$TRIAL_PORT"; do
     kill -0 "$oned" 2>/dev/null || stop "oned exits with the source's database: $(print_oned_errors)"
@@ -87,7 +88,7 @@ start_oned() {
 
 remove_trial() {
   local tables
-  if [[ -n ${oned:-} ]]; then { kill -KILL "$oned" && wait "$oned"; } 2>/dev/null || true; fi
+  if [[ -n ${oned:-} ]]; then { kill -KILL -- "-$oned" && wait "$oned"; } 2>/dev/null || true; fi
   rm -rf "$ONE_LOCATION"
   uses_mysql && [[ -e $TRIAL_TABLES ]] || return 0
   tables=$(tables_where "$(is_own)")
@@ -99,11 +100,11 @@ remove_trial() {
 
 # run_trial: reads the proxy variables of the oned container, for the download of the migrators, as one line of JSON
 run_trial() {
-  local variables lock
+  local variables
   variables=$(head -n 1 | jq -r 'to_entries[] | "export " + ("\(.key)=\(.value)" | @sh)')
   # The trial of a killed command may still run.
-  exec {lock}>"$COPY_LOCK" >&2
-  flock "$lock"
+  exec 9>"$COPY_LOCK" >&2
+  flock 9
   require_waiting
   umask 077
   make_run
