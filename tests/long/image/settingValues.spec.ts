@@ -33,7 +33,8 @@ describe("Generated values of settings, written by onecfg", () => {
       ),
     );
     await pod.write("settings/settings", lines.join(""));
-    await pod.boot();
+    expect(await pod.complete("prepare"), "the pod's own check").not.to.contain("warning");
+    await (await pod.start("oned")).waitUntilHealthy("oned");
   });
 
   /** Expects a script in oned's container to print the values as a JSON array. */
