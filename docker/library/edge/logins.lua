@@ -1,7 +1,7 @@
 -- What a gate needs for logins, and HAProxy's configuration can't express. README.md explains both parts.
 
--- Has the time at which login/limit.rb last refused a login for lack of capacity. A confined daemon mounts only its directory.
-local REFUSAL_FILE, CONFINED_REFUSAL_FILE = "/run/one/public/login-refused", "/run/one/login-refused"
+-- Has the time at which login/limit.rb last refused a login for lack of capacity.
+local REFUSAL_FILE = "/run/one/login-refused"
 -- The time that such a refusal may need to get through oned and another daemon.
 local REFUSAL_SECONDS = 5
 local MAX_WAIT_MS = 30000
@@ -19,7 +19,7 @@ end, 1)
 
 -- Returns whether an authentication failure may be a refusal. Only failures pay for reading the file.
 core.register_fetches("is_login_overloaded", function()
-  local file = io.open(REFUSAL_FILE) or io.open(CONFINED_REFUSAL_FILE)
+  local file = io.open(REFUSAL_FILE)
   if not file then return false end
   local refused = file:read("n")
   file:close()

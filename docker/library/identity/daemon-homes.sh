@@ -23,7 +23,7 @@ make_public_run() {
   echo "${OPENNEBULA_HIDDEN_ROLES:-}" >/run/one/public/hidden-roles
   echo "${OPENNEBULA_FIREEDGE_KEY_GENERATION:-1}" >/run/one/public/fireedge-key-generation
   # Each file then has the same path in all containers.
-  ln -sf public/leader public/hidden-roles public/fireedge-key-generation /run/one/
+  ln -sf public/leader public/hidden-roles public/fireedge-key-generation public/login-refused /run/one/
 }
 
 # make_broker_key HOME: a key for FireEdge, with which it can only run the command `broker`

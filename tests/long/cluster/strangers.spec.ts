@@ -159,6 +159,20 @@ describe("A front-end with clients that don't log in", function () {
     expect(await readCounter("refused_logins_total")).to.equal(refused);
   });
 
+  it("reports overload instead of a wrong password on each port after a refused login", async () => {
+    const { address, sshKey } = frontEnd;
+    const client = new RealClient({ address, sshKey, password: "wrong" });
+    for (const [name, failure] of [
+      ["oned", "503"],
+      ["grpc", "503"],
+      ["fireedge", "503"],
+      ["oneflow", "socket hang up"],
+    ] as const) {
+      await frontEnd.run("date -d 4seconds +%s >/run/one/login-refused");
+      expect(await client.call(name).catch(String), name).to.contain(failure);
+    }
+  });
+
   it("logs the address of a client that logs in", async () => {
     await new RealClient(frontEnd).call("oned");
     expect(await frontEnd.readLog("oned")).to.match(

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { createServer, request, type Server } from "node:http";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -58,10 +58,9 @@ describe("A gate", () => {
     });
   }
 
-  function recordRefusal(directory: string, secondsAgo: number): void {
-    mkdirSync(scripts.path(directory), { recursive: true });
+  function recordRefusal(secondsAgo: number): void {
     const time = Math.floor(Date.now() / 1000) - secondsAgo;
-    writeFileSync(scripts.path(`${directory}/login-refused`), String(time));
+    writeFileSync(scripts.path("/run/one/login-refused"), String(time));
   }
 
   it("gives a guest no response if OneGate has stopped", async () => {
@@ -100,10 +99,10 @@ describe("A gate", () => {
     expect([...new Set(statuses), events.indexOf("end")]).to.deep.equal([200, 1]);
   });
 
-  for (const [protocol, directory, rejection, other, refusal] of [
-    ["xml-rpc", "/run/one/public", [200, formatResult(256)], [200, formatResult(1024)], 503],
-    ["rest", "/run/one", [401, ""], [404, ""], "closed"],
-    ["web", "/run/one", [401, ""], [404, ""], 503],
+  for (const [protocol, rejection, other, refusal] of [
+    ["xml-rpc", [200, formatResult(256)], [200, formatResult(1024)], 503],
+    ["rest", [401, ""], [404, ""], "closed"],
+    ["web", [401, ""], [404, ""], 503],
   ] as const) {
     it(`reports no wrong password by ${protocol} while logins are refused`, async () => {
       let answer: Answer = [200, formatResult(0)];
@@ -111,13 +110,13 @@ describe("A gate", () => {
       await call("known");
       answer = rejection;
       expect(await call()).to.equal(rejection[0]);
-      recordRefusal(directory, 0);
+      recordRefusal(0);
       expect([await call(), await call("known")]).to.deep.equal([refusal, refusal]);
       if (protocol === "web") expect(await call("expired", "/fireedge/api/vm")).to.equal(401);
       answer = other;
       expect(await call()).to.equal(other[0]);
       answer = rejection;
-      recordRefusal(directory, 60);
+      recordRefusal(60);
       expect(await call()).to.equal(rejection[0]);
     });
   }
