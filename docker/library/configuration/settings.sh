@@ -67,6 +67,8 @@ pod_settings() {
   role_settings
   sunstone_settings
   listen_addresses
+  # Released programs may remove this key, which onecfg rejects unless it exists. edge/capacity.sh supplies the default.
+  ! grep -qsE "^$ONED_CONF +rm +MAX_CONN\b" "$SETTINGS/settings" || setting "$ONED_CONF" MAX_CONN text 400
   setting "$ONED_CONF" MAX_CONN_BACKLOG text 400
   # The packaged address is for IPv6. Without IPv6, onemonitord would end, and oned with it.
   has_ipv6 || setting "$MONITORD_CONF" NETWORK/ADDRESS quoted 0.0.0.0
