@@ -148,8 +148,10 @@ describe("A front-end with clients that don't log in", function () {
       answers.filter((answer) => answer.includes("503 Service Unavailable")).length,
       "no refusal looks like a wrong password",
     ).to.be.at.least(await readCounter("refused_logins_total"));
-    // The queue has drained, so that the next login reaches the directory and waits for it.
-    await sleep(15_000);
+    await eventually(
+      "the queue has drained, so that the next login reaches the directory",
+      async () => Number(await frontEnd.run("pgrep -cf 'ldap/[a]uthenticate' || true")) === 0,
+    );
     const refused = await readCounter("refused_logins_total");
     await Promise.all(
       Array.from({ length: 16 }, (_, number) =>
