@@ -20,6 +20,8 @@ module Migration
     FAILED = { 'vm' => [*36..42, 44, *46..50, 61], 'image' => [5] }.freeze
     # The scheduler may deploy a VM in the states INIT and PENDING at any time.
     UNSETTLED = [0, 1].freeze
+    # The source couldn't monitor such a VM, so the new front-end may find it in any state.
+    UNKNOWN = [3, 16].freeze
 
     def initialize(cloud, expected, start)
       @cloud = cloud
@@ -75,7 +77,7 @@ module Migration
       vms = @cloud.everybodys('vm', Cloud::ALL)
       states = vms.to_h { |vm| [vm.at_xpath('ID').text.to_i, %w[STATE LCM_STATE].map { |name| vm.at_xpath(name).text.to_i }] }.except(*@expected['busyVms'])
       @expected['vms'].filter_map do |id, *former|
-        next if UNSETTLED.include?(former.first) || !states.key?(id) || states[id] == former || requested?(@cloud.show('vm', id))
+        next if UNSETTLED.include?(former.first) || former == UNKNOWN || !states.key?(id) || states[id] == former || requested?(@cloud.show('vm', id))
 
         "VM #{id} has the state #{states[id].join('/')} instead of #{former.join('/')}. See `one onevm show #{id}`"
       end

@@ -130,7 +130,7 @@ describe("Migrating a release of the Helm chart", function () {
     await eventually("the VM runs", prints("onevm list --no-header -l STAT", "runn"), 120);
     qemu = await readQemuPid();
     await run(`LANG=C.UTF-8 onegroup create ${group}`);
-    // `fsGroup` changes the modes of the volume's files for each new pod.
+    // `fsGroup` changes the modes of the volume's files for each new pod. ssh then rejects the key, so the VM may become UNKNOWN.
     await kubectl(["delete", "pod", "-n", namespace, pod]);
     await eventually(
       "the new pod responds",
