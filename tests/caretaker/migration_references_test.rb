@@ -33,7 +33,11 @@ class MigrationReferencesTest < Minitest::Test
      'ONEGATE_ENDPOINT=http://192.0.2.1:5030', 'ARGUMENTS=http://localhost:2633/RPC2', 'PROXY=169.254.16.9'].each do |attribute|
       assert_empty scan(attribute), attribute
     end
+  end
+
+  def test_ignores_only_the_loopback_in_the_attributes_of_a_guest
     assert_empty scan('DB_HOST=localhost', is_local: false)
+    assert_equal ['DB_HOST: one'], scan('DB_HOST=One', is_local: false)
   end
 
   def test_counts_the_loopback_only_in_files_that_run_on_the_front_end

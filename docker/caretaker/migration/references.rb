@@ -15,6 +15,7 @@ module Migration
 
     def initialize(identity)
       @identity = identity
+      @mention = Regexp.new(Regexp.union(identity.names).source, Regexp::IGNORECASE)
     end
 
     # Returns the kind, ID and matching attributes of each object.
@@ -28,11 +29,12 @@ module Migration
 
     # Returns the attributes of an object that point to the old front-end, such as "BRIDGE_LIST: localhost".
     def scan_object(body, is_local:)
-      body.scan(ATTRIBUTE).flat_map do |key, *values|
-        next [] if IGNORED.match?(key)
+      body.scan(ATTRIBUTE).flat_map do |key, data, text|
+        value = data || text
+        next [] if !(is_local || @mention.match?(value)) || IGNORED.match?(key)
 
-        names = @identity.scan("#{key}=#{values.join}", is_local: is_local)
-        names = list_servers(values.join).select { |name| @identity.include?(name) } if names.empty? && is_local && SERVER_KEY.match?(key)
+        names = @identity.scan("#{key}=#{value}", is_local: is_local)
+        names = list_servers(value).select { |name| @identity.include?(name) } if names.empty? && is_local && SERVER_KEY.match?(key)
         names.map { |name| "#{key}: #{name}" }
       end.uniq
     end
