@@ -1,4 +1,5 @@
 import type { Page } from "playwright-core";
+import { eventually } from "../image/docker";
 import type { Browser } from "./browser";
 
 /** Opens Sunstone at a URL such as "https://one.example.net:2616", submits the login form, and returns the page. */
@@ -64,6 +65,39 @@ export async function instantiateTemplate(
   await page.getByPlaceholder("Enter VM name").fill(name);
   for (const button of ["Next", "Finish"]) await clickButton(page, button);
   await page.waitForURL(/vm$/);
+}
+
+/** Adds a PCI device and its profile to a VM template, from the form's lists. */
+export async function addPciDevice(
+  page: Page,
+  template: string,
+  device: string,
+  profile: string,
+): Promise<void> {
+  await selectObject(page, "vm-template", template);
+  await page.getByLabel("Update").click();
+  await clickButton(page, "Next");
+  await page.getByText("PCI Devices", { exact: true }).click();
+  await clickButton(page, "Attach PCI device");
+  for (const [field, option] of Object.entries({ PCI_DEVICE_NAME: device, PROFILE: profile })) {
+    // The form closes an open list whenever it fills in the fields that depend on the device.
+    await eventually(
+      `the form offers ${option}`,
+      async () => {
+        await page.locator(`[data-cy=form-dg-${field}]`).click();
+        return page
+          .getByText(option)
+          .click({ timeout: 10_000 })
+          .then(
+            () => true,
+            () => false,
+          );
+      },
+      90,
+    );
+  }
+  for (const button of ["Continue", "Next", "Finish"]) await clickButton(page, button);
+  await page.waitForURL(/vm-template$/);
 }
 
 /** Saves a powered-off VM. Of a tenant's views, only "cloud" has that action. */

@@ -56,8 +56,12 @@ const addRole = (name: string) => ({
 
 const generalRoutes = {
   ...each("get /logo/; get /logo/templatelogos; get /system/tab-manifest", { isPublic: true }),
-  // The bodies have no credentials.
-  ...each("post /auth/; post /auth/acs", { isPublic: true, fails: true, body: {} }),
+  // The user doesn't exist. FireEdge never answers a login without credentials.
+  ...each("post /auth/; post /auth/acs", {
+    isPublic: true,
+    fails: true,
+    body: { user: "nobody", token: "wrong" },
+  }),
   ...each(
     `get /sunstone/views; get /sunstone/config; get /sunstone/views/available; get /system/config; 
       get /system/profiles; get /system/default-labels; get /vmpool/accounting/filtered; get /vmpool/showback/filtered;
