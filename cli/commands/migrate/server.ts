@@ -1,5 +1,5 @@
 // The servers of a source, and what each records about the owner of its cloud: see docker/caretaker/migration/state.rb.
-import { CodedError } from "../../../components/util";
+import { CodedError, getErrorMessage } from "../../../components/util";
 import { getArray, getString, getStrings, type JsonObject } from "../../lib/util/json";
 import { readVersion, toCount } from "./inventory";
 import { call, type Program } from "./program";
@@ -58,10 +58,10 @@ export function isFenced({ fence }: Server): boolean {
   return fence !== undefined;
 }
 
-/** A rejection handler that returns the error of a failed action. */
+/** A rejection handler that returns the error of a failed action, or of the connection to its server or cluster. */
 export function captureError(error: unknown): CodedError {
   if (error instanceof CodedError) return error;
-  throw error;
+  return new CodedError("MigrationFailed", getErrorMessage(error), { cause: error });
 }
 
 /**
