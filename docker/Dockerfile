@@ -2,16 +2,16 @@
 ARG BASE_IMAGE=debian:12-slim
 
 FROM ${BASE_IMAGE} AS libraries
-# Debian's repository deletes a version when the next one comes, so none is pinned.
+# Versions aren't pinned, because Debian removes superseded packages.
 # hadolint ignore=DL3008
 RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends gcc libc6-dev
 COPY sqlite/changes.c mysql/failures.c mysql/tls.h caretaker/undo/calls.c library/raft/election_timer.c library/raft/address_cache.c \
     library/configuration/mounts.c /
 RUN for each in changes failures calls election_timer address_cache mounts; do gcc -Wall -Wextra -O2 -shared -fPIC -o "/$each.so" "/$each.c"; done
 
-# A changed script only installs packages again if it names another one.
+# Extracts the package list, so that editing a role keeps the package layer cached.
 FROM ${BASE_IMAGE} AS packages
-# Roles that run only where they are switched on, with blanks between them, such as "oneform oneks". Default: none of them.
+# Space-separated optional roles, such as "oneform oneks".
 ARG OPENNEBULA_ROLES
 COPY library/roles /roles/
 RUN sed -n 's/^# Package: //p' /roles/* >/packages && \
@@ -21,15 +21,15 @@ FROM ${BASE_IMAGE} AS installed
 
 SHELL ["/bin/bash", "-euo", "pipefail", "-c"]
 
-# Exact version of the packages, for example 7.4.0. It has no default.
+# Required: the exact version, such as 7.4.0.
 ARG OPENNEBULA_VERSION
-# Where the packages come from; /etc/os-release says the folder of the distribution.
+# Base URL, without the version and distribution.
 ARG OPENNEBULA_REPOSITORY=https://downloads.opennebula.io/repo
 ARG OPENNEBULA_KEY=https://downloads.opennebula.io/repo/repo2.key
-# "yes" leaves out what OpenNebula's license forbids to pass on, for an image that is published. Default: the image has it.
+# "yes" omits non-redistributable files, for a published image.
 ARG OPENNEBULA_PUBLIC
 
-# In one layer, which keeps nothing of the files that are deleted at the end.
+# A single layer, so that deleted files take no space.
 # A repository login arrives as the build argument FTP_PROXY=package-login:USER:PASSWORD. Pulumi's Docker provider can't pass build
 # secrets, and proxy arguments are the only ones that Docker omits from the image history and the cache key. Never declare FTP_PROXY
 # with ARG, which would record the login: https://docs.docker.com/reference/dockerfile/#predefined-args
@@ -40,28 +40,28 @@ RUN bash /tmp/build/install
 LABEL org.opencontainers.image.title="OpenNebula front-end" \
       org.opencontainers.image.version="${OPENNEBULA_VERSION}"
 
-# oned          2633  XML-RPC: command line, FireEdge, OneFlow, OneGate, Terraform
-# fireedge      2616  Sunstone in the browser, path /fireedge/sunstone
-# oneflow       2474  services of several virtual machines
-# onegate       5030  virtual machines report to it
-# monitord      4124  hypervisors report their state (TCP; the same number over UDP below)
-# ssh             22  hypervisors copy images
+# oned          2633  XML-RPC: CLI, FireEdge, OneFlow, OneGate, Terraform
+# fireedge      2616  Sunstone, at /fireedge/sunstone
+# oneflow       2474  multi-VM services
+# onegate       5030  VM metadata service
+# monitord      4124  host state (TCP)
+# ssh             22  image transfers
 EXPOSE 2633 2616 2474 5030 4124 22
-# grpc          2634  the same calls as 2633, over gRPC
-# monitord      4124  hypervisors report their measurements (UDP)
+# grpc          2634  oned's gRPC API
+# monitord      4124  host metrics (UDP)
 EXPOSE 2634 4124/udp
 # tls                 2633, 2634, 2616, 2474 and 5030 with TLS
 EXPOSE 12633 12634 12616 12474 15030
 
-# The verification stages are discarded: they contain a database and credentials. This one loads what the services need.
+# The verification stages are discarded: they contain a database and credentials. This one checks runtime dependencies.
 FROM installed AS verify-packages
 ARG OPENNEBULA_ROLES
 COPY verify /verify/
 RUN bash /verify/packages
 
 FROM installed AS assembled
-# Last, so that a changed script changes only small layers. The modes are set here: npm packages have no execute bits, and ssh
-# refuses settings that a group may write, as in clones that were made with umask 002.
+# Scripts come last, so that edits rebuild only small layers. Modes are set explicitly: npm packages have no execute bits, and ssh
+# rejects the group-writable configuration of a checkout with umask 002.
 COPY entrypoint healthy launcher /usr/local/bin/
 COPY ssh.conf /etc/ssh/ssh_config.d/opennebula-kubernetes.conf
 COPY library caretaker /usr/local/lib/opennebula-kubernetes/
@@ -87,7 +87,7 @@ FROM assembled
 # Makes the image depend on the verification, and records its warnings.
 COPY --from=verify-startup /verify/report /usr/share/opennebula-kubernetes/verification
 
-# For commands of `kubectl exec` with names that aren't ASCII.
+# Supports non-ASCII names in `kubectl exec` commands.
 ENV LANG=C.UTF-8
 USER 9869:9869
 ENTRYPOINT ["/usr/bin/tini", "--", "/usr/local/bin/entrypoint"]

@@ -16,7 +16,7 @@ is_elf() {
   [[ $(head -c 4 "$1") == $'\x7fELF' ]]
 }
 
-# verify_onedb_binding LIBRARY: the same for onedb, which calls the client library from a Ruby extension
+# verify_onedb_binding LIBRARY: onedb calls the client library from a Ruby extension
 verify_onedb_binding() {
   local bindings
   bindings=$(LD_PRELOAD=$1 LD_BIND_NOW=1 LD_DEBUG=bindings ruby -r load_opennebula_paths -e 'require "mysql2"' 2>&1 | grep -F " to $1 ") || true

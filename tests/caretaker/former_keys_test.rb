@@ -83,7 +83,7 @@ class FormerKeysTest < Minitest::Test
 
   # The pod begins with these keys, the first of them in use, and hypervisors are enrolled.
   def deploy(generations)
-    script = '. "$LIBRARY/load" identity/credentials; [[ $(cut -d " " -f 2 "$1/id_rsa.pub" 2>/dev/null) == "$2" ]] || keep_former_key "$1"'
+    script = '. "$LIBRARY/load" identity/credentials; [[ $(cut -d " " -f 2 "$1/id_rsa.pub" 2>/dev/null) == "$2" ]] || archive_ssh_key "$1"'
     assert system('bash', '-c', script, 'deploy', SSH, "key#{generations.first}")
     File.write("#{SSH}/id_rsa", "key#{generations.first}")
     File.write("#{SSH}/id_rsa.pub", "ssh-rsa key#{generations.first} one")

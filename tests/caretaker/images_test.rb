@@ -6,8 +6,8 @@ require_relative 'support'
 # Backups of the front-end's images, by the image's own scripts, restic and SQLite. The front-end's pod is the same machine.
 class ImagesTest < Minitest::Test
   POD = <<~'BASH'.freeze
-    reach_front_end() { :; }
-    front_end() { if [[ $1 == flock* ]]; then bash -c "$1"; else ROLE=put-datastores bash "$LIBRARY/roles/put-datastores"; fi; }
+    wait_for_front_end() { :; }
+    run_in_front_end() { if [[ $1 == flock* ]]; then bash -c "$1"; else ROLE=put-datastores bash "$LIBRARY/roles/put-datastores"; fi; }
   BASH
   # restic, for which the files in $DAMAGED can't be read, and which says nothing when it does $SILENT.
   RESTIC = <<~'BASH'.freeze

@@ -191,7 +191,7 @@ class MonitoringAgentTest < Minitest::Test
     remotes = Dir.mktmpdir('remotes', "#{Image::ROOT}/tmp")
     FileUtils.mkdir_p("#{remotes}/im/lib")
     LINES.each { |name, text| File.write("#{remotes}/im/lib/#{name}", text) }
-    script = '. "$LIBRARY/load" configuration/patches configuration/remotes && add_probe "$1" && patch_drivers "$1"'
+    script = '. "$LIBRARY/load" configuration/patches configuration/remotes && install_host_scripts "$1" && patch_drivers "$1"'
     refute_match %r{im/lib}, IO.popen(['bash', '-c', script, 'bash', remotes], &:read)
     # This process must load the envelope and the sender only once.
     File.write("#{remotes}/im/lib/envelope.rb", '', mode: File::WRONLY | File::TRUNC)

@@ -2,7 +2,7 @@ require_relative '../runtime/cloud'
 
 module Agreement
   # What users have planned for their virtual machines, and when backup jobs run. A restored database would have OpenNebula do at once all that was
-  # due since the backup, so the restore has all of it wait (database/older.sh).
+  # due since the backup, so the restore has all of it wait (database/restore-sql.sh).
   class PlannedActions
     # Kinds of objects that have such actions.
     KINDS = %w[vm backupjob].freeze

@@ -2,7 +2,7 @@ require 'fileutils'
 require_relative '../runtime/command'
 
 module Enrolment
-  # SSH keys that the front-end had before, as keep_former_key leaves them on the volume. A hypervisor that was off during a change knows only such
+  # SSH keys that the front-end had before, as archive_ssh_key leaves them on the volume. A hypervisor that was off during a change knows only such
   # a one, and lets the front-end in by it once more.
   module FormerKeys
     FOLDER = "#{ENV.fetch('HOME')}/.ssh/former".freeze

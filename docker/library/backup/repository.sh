@@ -1,16 +1,15 @@
 # shellcheck shell=bash
-# The repository of backups, and the files of a backup.
+# Access to the backup repository.
 
 load identity/credentials
 
-# repository TASK...: a task of main.rb; a failure ends the role
-repository() {
-  secret "${REPOSITORY_SECRETS:-/etc/opennebula/repository}/password" >/dev/null
+run_repository_task() {
+  read_secret "${REPOSITORY_SECRETS:-/etc/opennebula/repository}/password" >/dev/null
   ruby "$LIBRARY/backup/main.rb" "$@"
 }
 
-# check_set FOLDER [OPTION]: checks that all files are as the manifest says
-check_set() {
+# verify_backup_set DIRECTORY [OPTION]: verifies the manifest's checksums
+verify_backup_set() {
   jq -r '.checksums | to_entries[] | "\(.value)  ./\(.key)"' "$1/manifest.json" >"$TMPDIR/checksums" &&
     (cd "$1" && sha256sum --check --quiet --strict "${@:2}" "$TMPDIR/checksums" >&2)
 }

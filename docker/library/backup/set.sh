@@ -1,23 +1,23 @@
 # shellcheck shell=bash
-# The content of a backup in the folder SET: the database, the files that belong to it, and a manifest.
+# Writes a backup set to the directory SET: the database, related files and a manifest.
 
 load database/live identity/credentials
 
-# refuse_unfinished: a start that moves or upgrades the database takes minutes, and has only a part of it on the server then
-refuse_unfinished() {
+# reject_incomplete_database: the server's database is incomplete during a migration or upgrade
+reject_incomplete_database() {
   local found=upgraded
   [[ -e $HOME/.opennebula-kubernetes/upgrading ]] || found=$(ask_live "SELECT 'moved' FROM information_schema.tables
     WHERE table_schema = DATABASE() AND table_name = 'opennebula_kubernetes'") || stop "failed to check whether the database is complete, for the reason above."
   [[ -z $found ]] || stop_for_now "the database is being $found. The next backup will include the complete database."
 }
 
-# While oned goes on writing, the copy is consistent.
+# The copy is consistent even while oned writes.
 copy_database() {
   if on_server; then
-    refuse_unfinished
+    reject_incomplete_database
     dump_live >"$SET/database.sql" || stop "failed to dump the database, for the reason above."
-    refuse_unfinished
-    # Older backups would go for half a database.
+    reject_incomplete_database
+    # A truncated dump must not displace good backups.
     tail -n 1 "$SET/database.sql" | grep -a '^-- Dump completed' >/dev/null || stop "the database dump is truncated. Try again."
   else
     [[ -s $HOME/one.db ]] || stop "$HOME/one.db is missing: there is nothing to back up before oned's first start."
@@ -26,24 +26,24 @@ copy_database() {
   fi
 }
 
-# copy_into FOLDER FROM: except for what belongs to this volume or pod, and the address that `onezone set` has left
+# copy_into DIRECTORY FROM: skips volume- and pod-specific files, and the endpoint from `onezone set`
 copy_into() {
   mkdir -p "$SET/$1"
   rsync -a --exclude lock --exclude /one_endpoint --exclude '/raft*' --exclude '/copy-*' --exclude '*.new' --exclude /provisions "$2/" "$SET/$1/"
 }
 
 copy_files() {
-  local folder servers
+  local directory servers
   [[ -s $HOME/.one/one_key ]] ||
     stop "$HOME/.one/one_key, which decrypts parts of the database, is missing: there is nothing to back up before oned's first start."
-  # OpenNebula's servers keep files in a folder with their name.
+  # Each OpenNebula service keeps its files in a directory of its name.
   servers=$(cd "$LIBRARY/roles" && echo one*)
-  for folder in .one .ssh .opennebula-kubernetes vms $servers; do
-    [[ ! -d $HOME/$folder ]] || copy_into "home/$folder" "$HOME/$folder"
+  for directory in .one .ssh .opennebula-kubernetes vms $servers; do
+    [[ ! -d $HOME/$directory ]] || copy_into "home/$directory" "$HOME/$directory"
   done
   copy_into etc /etc/one
   copy_into remotes-etc "$HOME/remotes/etc"
-  # The Secret's files are links.
+  # A Secret's files are symlinks.
   mkdir -p "$SET/host-key"
   cp -L /etc/opennebula/hostkey/ssh_host_key{,.pub} "$SET/host-key/"
 }
@@ -58,9 +58,9 @@ write_manifest() {
   schema=$(ask_live "SELECT version FROM local_db_versioning ORDER BY oid DESC LIMIT 1") ||
     stop "failed to query the database schema version, for the reason above."
   checksums=$(print_checksums)
-  restored=$(restored_backup) || stop "failed to query the time of the last restore, for the reason above."
+  restored=$(get_restore_marker) || stop "failed to query the time of the last restore, for the reason above."
   version=$(<"$HOME/remotes/VERSION")
-  id=$(cloud)
+  id=$(get_cloud_id)
   jq -n --arg version "$version" --arg schema "$schema" --arg cloud "$id" \
     --arg time "$(date -u +%Y-%m-%dT%H:%M:%SZ)" --arg restored "$restored" --slurpfile checksums <(echo "$checksums") \
     '{version: $version, schema: $schema, cloud: $cloud, time: $time, restored: $restored, checksums: $checksums[0]}' >"$SET/manifest.json"

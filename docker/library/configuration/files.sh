@@ -4,50 +4,50 @@
 load configuration/onecfg configuration/settings configuration/remotes configuration/patches federation/settings \
   edge/capacity login/drivers simulation/drivers
 
-readonly COPY=$TMPDIR/copy ORIGINAL=$TMPDIR/original OWN_CONFIG_FILES=/etc/opennebula/config-files
-# All lines for onecfg, and the user's part of them.
+readonly STAGED_ROOT=$TMPDIR/copy ORIGINAL=$TMPDIR/original USER_CONFIG_FILES=/etc/opennebula/config-files
+# Input for onecfg: all lines, and only the user's.
 readonly LINES_FILE=$TMPDIR/lines USER_LINES=$TMPDIR/user-lines
 
 # write_configuration HOME [COUNT]: applies all of the user's settings, or the first COUNT
 write_configuration() {
-  local own
-  rm -rf "$COPY" "$ORIGINAL"
-  mkdir -p "$COPY/etc/one" "$COPY/var/lib/one/remotes/etc"
-  cp -a "$PRISTINE/etc/." "$COPY/etc/one/"
-  cp -a "$PRISTINE/remotes/etc/." "$COPY/var/lib/one/remotes/etc/"
+  local built_in_count
+  rm -rf "$STAGED_ROOT" "$ORIGINAL"
+  mkdir -p "$STAGED_ROOT/etc/one" "$STAGED_ROOT/var/lib/one/remotes/etc"
+  cp -a "$PRISTINE/etc/." "$STAGED_ROOT/etc/one/"
+  cp -a "$PRISTINE/remotes/etc/." "$STAGED_ROOT/var/lib/one/remotes/etc/"
   # At the packaged CPU priority, the drivers miss oned's start deadline on a busy node.
-  [[ ! -e $COPY/etc/one/defaultrc ]] || sed -i 's/^PRIORITY=19$/PRIORITY=0/' "$COPY/etc/one/defaultrc"
-  copy_own_files configFiles "$OWN_CONFIG_FILES" "$COPY/etc/one"
-  copy_own_files remotes "$OWN_REMOTES" "$COPY/var/lib/one/remotes" -path "$OWN_REMOTES/etc/*"
+  [[ ! -e $STAGED_ROOT/etc/one/defaultrc ]] || sed -i 's/^PRIORITY=19$/PRIORITY=0/' "$STAGED_ROOT/etc/one/defaultrc"
+  copy_user_files configFiles "$USER_CONFIG_FILES" "$STAGED_ROOT/etc/one"
+  copy_user_files remotes "$USER_REMOTES" "$STAGED_ROOT/var/lib/one/remotes" -path "$USER_REMOTES/etc/*"
   {
-    pod_settings
-    raft_settings
-    federation_settings "$1"
-    address_settings
-    database_settings
-    encryption_settings
-  } | as_lines | write_secret "$LINES_FILE"
-  { encrypted_attributes && restricted_attributes; } >>"$LINES_FILE"
-  own=$(wc -l <"$LINES_FILE")
-  { users_settings "$SETTINGS/settings" && list_secret_settings; } | write_secret "$USER_LINES"
+    print_pod_settings
+    print_raft_settings
+    print_federation_settings "$1"
+    print_address_settings
+    print_database_settings
+    print_encryption_settings
+  } | format_settings | write_secret "$LINES_FILE"
+  { print_encrypted_attributes && print_restricted_attributes; } >>"$LINES_FILE"
+  built_in_count=$(wc -l <"$LINES_FILE")
+  { read_user_settings "$SETTINGS/settings" && list_secret_settings; } | write_secret "$USER_LINES"
   head -n "${2:--0}" "$USER_LINES" >>"$LINES_FILE"
-  [[ ! -s $USER_LINES ]] || cp -a "$COPY" "$ORIGINAL"
-  patch "$LINES_FILE" "$COPY" || report_refusal "$own"
-  [[ ! -s $USER_LINES ]] || verify_files "$own"
-  ! is_simulated || simulate_hypervisors "$COPY"
-  write_monitor_keys "$COPY/etc/one/monitor"
-  fill "$COPY/etc/one" /etc/one
-  fill "$PRISTINE/remotes" /var/lib/one/remotes
-  cp -a "$COPY/var/lib/one/remotes/etc/." /var/lib/one/remotes/etc/
+  [[ ! -s $USER_LINES ]] || cp -a "$STAGED_ROOT" "$ORIGINAL"
+  run_onecfg_patch "$LINES_FILE" "$STAGED_ROOT" || report_rejected_setting "$built_in_count"
+  [[ ! -s $USER_LINES ]] || verify_files "$built_in_count"
+  ! is_simulated || simulate_hypervisors "$STAGED_ROOT"
+  write_monitor_keys "$STAGED_ROOT/etc/one/monitor"
+  replace_contents "$STAGED_ROOT/etc/one" /etc/one
+  replace_contents "$PRISTINE/remotes" /var/lib/one/remotes
+  cp -a "$STAGED_ROOT/var/lib/one/remotes/etc/." /var/lib/one/remotes/etc/
   reserve_connections "$ONED_CONF"
   limit_logins /etc/one
-  correct_drivers /var/lib/one/remotes "$1"
-  add_probe /var/lib/one/remotes
+  install_auth_drivers /var/lib/one/remotes "$1"
+  install_host_scripts /var/lib/one/remotes
   patch_drivers /var/lib/one/remotes | while read -r mismatch; do
     say "warning: $mismatch of OpenNebula $(<"$PRISTINE/remotes/VERSION"). Test that driver before you rely on it."
   done
-  copy_own_files remotes "$OWN_REMOTES" /var/lib/one/remotes ! -path "$OWN_REMOTES/etc/*"
-  patch_own_agent /var/lib/one/remotes
+  copy_user_files remotes "$USER_REMOTES" /var/lib/one/remotes ! -path "$USER_REMOTES/etc/*"
+  patch_user_agent /var/lib/one/remotes
   write_server_auth
   write_remotes_digest /var/lib/one/remotes
   ! is_simulated || simulate_storage /var/lib/one/remotes
@@ -63,12 +63,12 @@ write_server_auth() {
     stop "failed to copy the files for \`:core_auth: x509\`. Check that /etc/one/auth/server_x509_auth.conf is a YAML map."
 }
 
-# verify_files OWN: reads the changed files back, and sets `difference` if they aren't as the settings say. The first OWN lines are the
-# image's. Only the preflight fails for that, because a front-end that has run with these files must be able to restart.
+# verify_files BUILT_IN_COUNT: sets `difference` if the patched files don't match the settings. Only the preflight fails on a difference,
+# because a running front-end must be able to restart.
 verify_files() {
   local result
   difference=
-  if ! result=$(ruby --disable=gems "$LIBRARY/configuration/verification.rb" "$LINES_FILE" "$1" "$ORIGINAL" "$COPY" 2>"$TMPDIR/verification.log"); then
+  if ! result=$(ruby --disable=gems "$LIBRARY/configuration/verification.rb" "$LINES_FILE" "$1" "$ORIGINAL" "$STAGED_ROOT" 2>"$TMPDIR/verification.log"); then
     # Ruby's message may quote a secret value.
     result=$(sed -nE '1s/^([^ ]+:[0-9]+):.*/ at \1/p' "$TMPDIR/verification.log")
     difference="settings: failed to read the changed files back$result. Report this as a bug."
@@ -78,7 +78,7 @@ verify_files() {
   [[ -z $difference ]] || say "warning: $difference"
 }
 
-# describe_setting NUMBER: names one of the user's lines and its key, without the value
+# describe_setting NUMBER: prints the source and key of a user setting, without its value
 describe_setting() {
   local plain key
   plain=$(count_plain_settings)
@@ -94,36 +94,36 @@ describe_setting() {
 }
 
 count_plain_settings() {
-  users_settings "$SETTINGS/settings" | wc -l
+  read_user_settings "$SETTINGS/settings" | wc -l
 }
 
-# read_key FILE NUMBER: the file, action and key of a line
+# read_key FILE NUMBER: prints a line's file, action and key
 read_key() {
   sed -n "$2p" "$1" | sed -E 's/^([^ ]+ +[^ ]+ +("([^"\\]|\\.)*"|[^ ]+)).*/\1/'
 }
 
-# report_refusal OWN: names the first line that onecfg refuses. The first OWN lines are the image's. onecfg's message may quote the
-# line, so it isn't shown for a secret one.
-report_refusal() {
-  local own=$1 line place file action reason="onecfg rejected the line"
-  line=$(first_refused "$LINES_FILE" "$COPY")
+# report_rejected_setting BUILT_IN_COUNT: exits with the first line that onecfg rejects. Omits onecfg's message for a secret setting, which
+# it may quote.
+report_rejected_setting() {
+  local built_in_count=$1 line origin file action reason="onecfg rejected the line"
+  line=$(find_rejected_line "$LINES_FILE" "$STAGED_ROOT")
   read -r file action _ < <(read_key "$LINES_FILE" "$line")
-  place="a built-in setting of this image ($(read_key "$LINES_FILE" "$line"))"
-  ((line <= own)) || place=$(describe_setting $((line - own)))
-  [[ $file != /* || -e $COPY$file ]] ||
-    stop "$place: OpenNebula $(<"$PRISTINE/remotes/VERSION") has no file $file. Correct the file name or remove the line."
-  if ((line <= own + $(count_plain_settings))); then
+  origin="a built-in setting of this image ($(read_key "$LINES_FILE" "$line"))"
+  ((line <= built_in_count)) || origin=$(describe_setting $((line - built_in_count)))
+  [[ $file != /* || -e $STAGED_ROOT$file ]] ||
+    stop "$origin: OpenNebula $(<"$PRISTINE/remotes/VERSION") has no file $file. Correct the file name or remove the line."
+  if ((line <= built_in_count + $(count_plain_settings))); then
     cat "$TMPDIR/onecfg.log" >&2
-    reason+=": $(refusal)"
+    reason+=": $(get_onecfg_error)"
   fi
   case $action in
   ins) reason+=". \"ins\" needs an existing parent, and a value that isn't there yet" ;;
   rm) reason+=". \"rm\" needs an existing key or list element" ;;
   esac
-  stop "$place: $reason. Correct or remove it."
+  stop "$origin: $reason. Correct or remove it."
 }
 
-# require_time_zone: the C library takes UTC for a zone that it doesn't know, and says nothing
+# require_time_zone: libc silently falls back to UTC for an unknown zone
 require_time_zone() {
   [[ -z ${TZ:-} || -f /usr/share/zoneinfo/$TZ ]] ||
     stop "timeZone: this image has no time zone data for $TZ. Use the current name of the zone, such as Europe/Kyiv for Europe/Kiev."

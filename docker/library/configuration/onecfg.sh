@@ -1,14 +1,14 @@
 # shellcheck shell=bash
 # Changes configuration files with OpenNebula's `onecfg patch`.
 
-# patch LINES ROOT [OPTION...]: makes all changes in the file LINES or none. The output is in $TMPDIR/onecfg.log.
-patch() {
+# run_onecfg_patch LINES ROOT [OPTION...]: applies the file LINES atomically, and logs to $TMPDIR/onecfg.log
+run_onecfg_patch() {
   RUBYOPT="${RUBYOPT:-} -r$LIBRARY/configuration/corrections.rb" ONECFG_BACKUP_DIR=$TMPDIR/backups \
     onecfg patch --all --unprivileged --prefix "$2" "${@:3}" "$1" >"$TMPDIR/onecfg.log" 2>&1
 }
 
-# find_first VARIABLE COUNT COMMAND...: sets the variable to the lowest number from 0 to COUNT for which the command succeeds, as it
-# does for COUNT. It tries COUNT - 1 first, because a new entry is usually the last.
+# find_first VARIABLE COUNT COMMAND...: bisects for the lowest number from 0 to COUNT for which the command succeeds. It must succeed for
+# COUNT. Tries COUNT - 1 first, because a new entry is usually last.
 find_first() {
   local low=-1 high=$2 middle=$(($2 - 1))
   while ((high - low > 1)); do
@@ -18,26 +18,25 @@ find_first() {
   printf -v "$1" %s "$high"
 }
 
-# is_refused LINES ROOT COUNT: true if onecfg refuses the first COUNT lines
-is_refused() {
+# is_rejected LINES ROOT COUNT: true if onecfg rejects the first COUNT lines
+is_rejected() {
   head -n "$3" "$1" >"$TMPDIR/some"
-  (($3 > 0)) && ! patch "$TMPDIR/some" "$2" --noop
+  (($3 > 0)) && ! run_onecfg_patch "$TMPDIR/some" "$2" --noop
 }
 
-# first_refused LINES ROOT: number of the first line that onecfg refuses
-first_refused() {
+# find_rejected_line LINES ROOT: prints the line number
+find_rejected_line() {
   local line count
   count=$(wc -l <"$1")
-  find_first line "$count" is_refused "$1" "$2"
-  is_refused "$1" "$2" "$line" || true
+  find_first line "$count" is_rejected "$1" "$2"
+  is_rejected "$1" "$2" "$line" || true
   echo "$line"
 }
 
-# refusal: reason why onecfg made no change, in one line and its own words. Its crashes are several lines, of which the
-# first tells.
-refusal() {
-  local words
-  words=$(sed -nE '/^(ERROR|FATAL) *: *(FAILED - )?/{s///p;q}' "$TMPDIR/onecfg.log")
-  [[ -n $words ]] || words=$(cause "$TMPDIR/onecfg.log")
-  echo "${words%[.!]}"
+# get_onecfg_error: prints only the first line, because a crash logs several
+get_onecfg_error() {
+  local message
+  message=$(sed -nE '/^(ERROR|FATAL) *: *(FAILED - )?/{s///p;q}' "$TMPDIR/onecfg.log")
+  [[ -n $message ]] || message=$(cause "$TMPDIR/onecfg.log")
+  echo "${message%[.!]}"
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Applies the sed scripts in patches/ to OpenNebula's drivers. Each script lists its targets in a "# Files:" line.
-# A target that ends in "?" is optional, because only some OpenNebula versions have that file.
+# Applies the sed scripts in patches/ to OpenNebula's drivers. Each script lists its targets in a "# Files:" line. A target that ends in "?"
+# exists only in some OpenNebula versions. patch_user_agent needs USER_REMOTES from remotes.sh.
 
 # patch_drivers REMOTES: prints one line for each target that is missing or that its patch doesn't match
 patch_drivers() {
@@ -19,12 +19,12 @@ patch_drivers() {
   done
 }
 
-# patch_own_agent REMOTES: the user's copy of the monitoring agent must seal its reports too, or the front-end drops them
-patch_own_agent() {
+# patch_user_agent REMOTES: the user's copy of the monitoring agent must seal its reports too, or the front-end drops them
+patch_user_agent() {
   local patch file
   for patch in "$LIBRARY"/configuration/patches/monitoring-{key,seal}.sed; do
     read -r _ _ file <"$patch"
-    [[ ! -e $OWN_REMOTES/$file ]] || grep -q ONE_MONITOR_KEY "$1/$file" || apply_patch "$patch" "$1/$file" ||
+    [[ ! -e $USER_REMOTES/$file ]] || grep -q ONE_MONITOR_KEY "$1/$file" || apply_patch "$patch" "$1/$file" ||
       say "warning: remotes: $file can't be patched to authenticate monitoring data. Base it on the file in this image."
   done
 }

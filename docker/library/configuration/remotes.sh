@@ -3,30 +3,29 @@
 
 load storage/volume
 
-readonly OWN_REMOTES=/etc/opennebula/remotes
-# Enrolment sees by this file whether hypervisors have the same.
+readonly USER_REMOTES=/etc/opennebula/remotes
+# Enrollment uses this digest to detect outdated drivers on hosts.
 readonly REMOTES_DIGEST=/run/one/remotes-digest
 # Enrollment reads the hosts' driver directory from this file.
 readonly SCRIPTS_REMOTE_DIR_FILE=/run/one/scripts-remote-dir
 
-# add_probe FOLDER: adds what hosts run beside OpenNebula's scripts: the sealing of reports, the checkpoint guard, the network hook,
-# and the probes for patches and the proxy
-add_probe() {
-  local folder
+# install_host_scripts DIRECTORY: adds report sealing, the checkpoint guard, the network hook, and the patch and proxy probes
+install_host_scripts() {
+  local directory
   install -D -m 0640 -t "$1/im/lib" "$LIBRARY"/monitoring/{envelope,sender}.rb
   install -D -m 0640 "$LIBRARY/tproxy/sync.rb" "$1/vnm/tproxy_sync.rb"
   install -D -m 0640 -t "$1/vmm/kvm" "$LIBRARY/drivers/checkpoint.sh"
-  for folder in "$1"/vnm/{802.1Q,bridge,fw,ovswitch,ovswitch_vxlan,vxlan}/{pre,post,clean}.d; do
-    [[ ! -d $folder ]] || install -m 0750 "$LIBRARY/operations/network-hook" "$folder/ensure-post"
+  for directory in "$1"/vnm/{802.1Q,bridge,fw,ovswitch,ovswitch_vxlan,vxlan}/{pre,post,clean}.d; do
+    [[ ! -d $directory ]] || install -m 0750 "$LIBRARY/operations/network-hook" "$directory/ensure-post"
   done
-  for folder in "$1"/im/{kvm,qemu}-probes.d/host; do
-    [[ -d $folder ]] || continue
-    install -D -m 0750 "$LIBRARY/enrolment/patches-probe" "$folder/system/patches.sh"
-    install -D -m 0750 "$LIBRARY/tproxy/probe" "$folder/beacon/tproxy.sh"
+  for directory in "$1"/im/{kvm,qemu}-probes.d/host; do
+    [[ -d $directory ]] || continue
+    install -D -m 0750 "$LIBRARY/enrolment/patches-probe" "$directory/system/patches.sh"
+    install -D -m 0750 "$LIBRARY/tproxy/probe" "$directory/beacon/tproxy.sh"
   done
 }
 
-# find_scripts_remote_dir ONED_CONF: the directory in which hosts keep the drivers
+# find_scripts_remote_dir ONED_CONF: prints the hosts' driver directory
 find_scripts_remote_dir() {
   local configured
   configured=$(sed -nE 's/^[[:space:]]*SCRIPTS_REMOTE_DIR[[:space:]]*=[[:space:]]*"?([^"#[:space:]]+).*/\1/Ip' "$1" | head -n 1)
@@ -52,25 +51,25 @@ link_scripts_remote_dir() {
     say "warning: can't link SCRIPTS_REMOTE_DIR $directory to the drivers, so VM backups to the front-end will fail. Use a directory below /var/tmp, or remove the setting."
 }
 
-# list_own_files SOURCE [TEST...]: without the folders in which the kubelet keeps them, whose names begin with two dots
-list_own_files() {
+# list_user_files SOURCE [TEST...]: skips the kubelet's internal directories, whose names start with ".."
+list_user_files() {
   find -L "$1" -mindepth 1 -name '..*' -prune -o -type f "${@:2}" -printf '%P\n' | LC_ALL=C sort
 }
 
-# is_executable FILE TARGET: like the file that it replaces; a new one if it is a script
+# is_executable FILE TARGET: a replacement inherits the target's mode, and a new file is executable if it has a shebang
 is_executable() {
   [[ ! -x $1 ]] || return 0
   if [[ -e $2 ]]; then [[ -x $2 ]]; else [[ $(head -c 2 "$1" | tr -d '\0') == '#!' ]]; fi
 }
 
-# copy_own_files INPUT SOURCE FOLDER [TEST...]: copies the files that pass the tests of find
-copy_own_files() {
-  local input=$1 source=$2 folder=$3 file files target mode version
+# copy_user_files INPUT SOURCE DIRECTORY [TEST...]: copies the files that pass the tests of find
+copy_user_files() {
+  local input=$1 source=$2 directory=$3 file files target mode version
   [[ -d $source ]] || return 0
   version=$(<"$PRISTINE/remotes/VERSION")
-  files=$(list_own_files "$source" "${@:4}") || stop "$input: failed to list the files, for the reason above."
+  files=$(list_user_files "$source" "${@:4}") || stop "$input: failed to list the files, for the reason above."
   while IFS= read -r file && [[ -n $file ]]; do
-    target=$folder/$file mode=0640
+    target=$directory/$file mode=0640
     [[ ! -d $target ]] ||
       stop "$input: $file is a directory in OpenNebula $version. Specify a file in that directory, or another path."
     if [[ -e $target ]]; then
@@ -85,11 +84,11 @@ copy_own_files() {
   done <<<"$files"
 }
 
-# write_remotes_digest FOLDER: the digest covers the patches, and the names, modes and content of the user's files.
+# write_remotes_digest DIRECTORY: the digest covers the patches, and the names, modes and content of the user's files.
 # OpenNebula itself updates a host's drivers only when its version changes.
 write_remotes_digest() {
   {
     cat "$LIBRARY"/configuration/patches/*.sed "$LIBRARY/drivers/checkpoint.sh" "$LIBRARY/operations/network-hook"
-    [[ ! -d $OWN_REMOTES ]] || (cd "$1" && list_own_files "$OWN_REMOTES" | xargs -r -d '\n' tar -cf - --sort=name --mtime=@0)
+    [[ ! -d $USER_REMOTES ]] || (cd "$1" && list_user_files "$USER_REMOTES" | xargs -r -d '\n' tar -cf - --sort=name --mtime=@0)
   } | sha256sum >"$REMOTES_DIGEST"
 }

@@ -1,28 +1,28 @@
 # shellcheck shell=bash
-# The database: SQLite's file, or a server with OPENNEBULA_DB_HOST, _PORT and _NAME and the login from its Secret.
+# Connects to SQLite, or to the server in OPENNEBULA_DB_HOST, _PORT and _NAME with the credentials from its Secret.
 
 load runtime/waiting identity/credentials database/tls
 
 readonly DB_PORT=${OPENNEBULA_DB_PORT:-3306}
-# Last database that was used with this volume.
+# Records the database last used with this volume.
 # shellcheck disable=SC2034
-readonly IN_USE=$HOME/.opennebula-kubernetes/database
+readonly DATABASE_MARKER=$HOME/.opennebula-kubernetes/database
 
-# database_of POD: its name on the server. The first pod has the declared one, with and without other pods.
-database_of() {
+# get_database_name POD: appends the pod's ordinal, unless it is 0
+get_database_name() {
   local name=${OPENNEBULA_DB_NAME:-opennebula}
   if [[ $1 =~ -([1-9][0-9]*)$ ]]; then name+=_${BASH_REMATCH[1]}; fi
   echo "$name"
 }
 
-DB_NAME=$(database_of "${OPENNEBULA_POD:-}")
+DB_NAME=$(get_database_name "${OPENNEBULA_POD:-}")
 
 uses_mysql() {
   [[ ${OPENNEBULA_DB_BACKEND:-} == mysql ]]
 }
 
-# place: address of the database, for messages and files
-place() {
+# get_database_address: the output is also stored in state files
+get_database_address() {
   if uses_mysql; then echo "$OPENNEBULA_DB_HOST:$DB_PORT/$DB_NAME"; else echo SQLite; fi
 }
 
@@ -38,7 +38,7 @@ wait_for_database() {
   wait_for "the database at $OPENNEBULA_DB_HOST:$DB_PORT" port_open "$OPENNEBULA_DB_HOST" "$DB_PORT"
 }
 
-# write_client_config [CA]: the login, in a file because other processes can read the arguments of this one
+# write_client_config [CA]: uses a file, because arguments would expose the password
 # shellcheck disable=SC2120
 write_client_config() {
   uses_mysql || return 0
@@ -52,7 +52,7 @@ write_client_config() {
   } | write_secret "$TMPDIR/client.cnf"
 }
 
-# write_live_login: for database/live, which also works in SSH sessions
+# write_live_login: writes the credentials for database/live.sh
 write_live_login() {
   rm -f /run/one/database.cnf /run/one/database.cnf.name
   share_database_ca
@@ -62,26 +62,26 @@ write_live_login() {
   mv -f "$TMPDIR/client.cnf" /run/one/database.cnf
 }
 
-# client COMMAND [OPTION...]: a client of the server, with this login
+# client COMMAND [OPTION...]: runs mysql or mysqldump with the configured credentials
 client() {
   "$1" --defaults-file="$TMPDIR/client.cnf" "${@:2}"
 }
 
-# ask: statements on stdin, for the server
-ask() {
+# query_server: reads SQL from stdin
+query_server() {
   client mysql -N -B -r "$@"
 }
 
-# has_table TABLE: ends the role if the database doesn't answer
+# has_table TABLE: exits if the query fails
 has_table() {
-  local place="sqlite_master WHERE name" found
-  ! uses_mysql || place="information_schema.tables WHERE table_schema = '$DB_NAME' AND table_name"
-  found=$(sql "SELECT COUNT(*) FROM $place = '$1'") || exit
+  local catalog="sqlite_master WHERE name" found
+  ! uses_mysql || catalog="information_schema.tables WHERE table_schema = '$DB_NAME' AND table_name"
+  found=$(run_sql "SELECT COUNT(*) FROM $catalog = '$1'") || exit
   ((found == 1))
 }
 
-# sql STATEMENTS: for the server or SQLite. Not for conditions, where a failure would count as an answer.
-sql() {
-  if uses_mysql; then ask "$DB_NAME"; else sqlite3 -bail "$HOME/one.db"; fi <<<"$1" ||
+# run_sql STATEMENTS: supports both backends. Avoid it in conditions, where a failure would look like a result.
+run_sql() {
+  if uses_mysql; then query_server "$DB_NAME"; else sqlite3 -bail "$HOME/one.db"; fi <<<"$1" ||
     stop "failed to query the database for users, for the reason above."
 }

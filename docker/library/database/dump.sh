@@ -1,25 +1,23 @@
 # shellcheck shell=bash
-# Loads dumps, beside the live tables, which a whole dump then replaces in one statement. MySQL and MariaDB write collations that the
-# other one refuses, and statements that only an administrator may run.
+# Loads a dump into staging tables, then swaps them in atomically. Adapts collations that differ between MySQL and MariaDB, and removes
+# statements that require administrator privileges.
 
 load database/charset database/connection database/live database/tables
 
-# Lines that define something. Rows begin with "(" or INSERT, and are one line each.
+# Matches DDL lines. Data lines start with "(" or INSERT.
 readonly DEFINITION='^(\)|  `|CREATE |ALTER |/[*]!)'
 
-# collations DUMP: names of the collations in it
-collations() {
+list_collations() {
   { LC_ALL=C grep -aE "$DEFINITION" "$1" || true; } | LC_ALL=C sed -nE 's/.*COLLATE[ =]+([a-z0-9_]+).*/\1/p' | sort -u
 }
 
-# is_unknown COLLATION: true if the server refuses it
-is_unknown() {
-  local answer
-  ! answer=$(in_database <<<"SELECT '' COLLATE $1" 2>&1) && [[ $answer == *"ERROR 1273 "* ]]
+is_unknown_collation() {
+  local response
+  ! response=$(query_database <<<"SELECT '' COLLATE $1" 2>&1) && [[ $response == *"ERROR 1273 "* ]]
 }
 
-# known_instead COLLATION: the same character set in an order that both know
-known_instead() {
+# get_fallback_collation COLLATION: prints an equivalent that both MySQL and MariaDB support
+get_fallback_collation() {
   local set=${1%%_*}
   [[ $set == utf8* || $set == latin* ]] || set=utf8mb4
   case $1 in
@@ -30,15 +28,14 @@ known_instead() {
   esac
 }
 
-# fitted_dump DUMP: prints it as this server takes it
-fitted_dump() {
-  local each other used edits=()
-  used=$(collations "$1") || return
-  for each in $used; do
-    is_unknown "$each" || continue
-    other=$(known_instead "$each")
-    say "the server doesn't support the dump's collation $each: using $other instead"
-    edits+=(-e "\\~$DEFINITION~s/(COLLATE[ =]+)$each\\b/\\1$other/g")
+adapt_dump() {
+  local collation other used edits=()
+  used=$(list_collations "$1") || return
+  for collation in $used; do
+    is_unknown_collation "$collation" || continue
+    other=$(get_fallback_collation "$collation")
+    say "the server doesn't support the dump's collation $collation: using $other instead"
+    edits+=(-e "\\~$DEFINITION~s/(COLLATE[ =]+)$collation\\b/\\1$other/g")
   done
   # Older servers omit their default collation, and newer servers have another default.
   edits+=(-e '/^\) ENGINE=/{/ COLLATE=/!s/ CHARSET=(utf8(mb[34])?)\b/& COLLATE=\1_general_ci/}')
@@ -48,27 +45,24 @@ fitted_dump() {
     -e '/^SET @@GLOBAL[.]GTID_PURGED/{:more' -e '/;$/!{N;b more' -e '};d}' "$1"
 }
 
-# has_end DUMP: false if the dump is missing, or was interrupted
-has_end() {
+is_dump_complete() {
   [[ -s $1 ]] && tail -n 1 "$1" | grep -a '^-- Dump completed' >/dev/null
 }
 
-# Beginnings of names: of tables that are being loaded, and of those that they have replaced.
-readonly LOADED_AS=opennebula_new_ REPLACED_AS=opennebula_old_
+readonly STAGING_PREFIX=opennebula_new_ REPLACED_PREFIX=opennebula_old_
 
-# in_database: statements on stdin, for this pod's database
-in_database() {
+# query_database: runs SQL from stdin in this pod's database
+query_database() {
   local options=(mysql -N -B -r --max-allowed-packet=1G)
   if [[ -s $TMPDIR/client.cnf ]]; then client "${options[@]}" "$DB_NAME"; else live_client "${options[@]}"; fi
 }
 
-# tables_where CONDITION
+# tables_where CONDITION: lists the matching tables
 tables_where() {
-  in_database <<<"SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE() AND $1"
+  query_database <<<"SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE() AND $1"
 }
 
-# beginning_with NAME: the condition for tables whose names begin so
-beginning_with() {
+print_prefix_condition() {
   echo "table_name LIKE '${1//_/\\_}%'"
 }
 
@@ -76,10 +70,10 @@ beginning_with() {
 drop_tables() {
   local found
   found=$(tables_where "$1") || return
-  [[ -z $found ]] || in_database <<<"SET FOREIGN_KEY_CHECKS = 0; DROP TABLE \`${found//$'\n'/\`, \`}\`"
+  [[ -z $found ]] || query_database <<<"SET FOREIGN_KEY_CHECKS = 0; DROP TABLE \`${found//$'\n'/\`, \`}\`"
 }
 
-# is_opennebulas TABLES: fails if they only have names as OpenNebula's have
+# is_opennebulas TABLES: fails if the tables only share names with OpenNebula's
 is_opennebulas() {
   local found
   found=$(grep -vE '^(opennebula_.*)?$' <<<"$1") || return 0
@@ -87,41 +81,40 @@ is_opennebulas() {
     { say "the database has tables of another application with the same names as OpenNebula's: $(paste -sd ' ' <<<"$found")" && return 1; }
 }
 
-# load_dump DUMP [CHANGES]: replaces OpenNebula's tables by those of the dump, in one statement, once all of them are there. Until
-# then, and after a failure, the live ones are as they were. CHANGES is a function that prints statements for the new ones: it gets the
-# beginning of their names, and the rest of them.
+# load_dump DUMP [CALLBACK]: replaces OpenNebula's tables atomically. CALLBACK receives the staging prefix and the table names, and prints
+# SQL to run before the swap.
 load_dump() {
-  local others former loaded moves
-  has_end "$1" || { say "the dump $1 is missing or truncated" && return 1; }
-  former=$(tables_where "$(is_own)") && is_opennebulas "$former" && drop_tables "$(beginning_with "$LOADED_AS")" || return
+  local others previous loaded moves
+  is_dump_complete "$1" || { say "the dump $1 is missing or truncated" && return 1; }
+  previous=$(tables_where "$(is_own)") && is_opennebulas "$previous" && drop_tables "$(print_prefix_condition "$STAGING_PREFIX")" || return
   others=$(tables_where "NOT ($(is_own))") || return
   mapfile -t others <<<"$others"
-  fitted_dump "$1" | ruby --disable=gems "$LIBRARY/database/staging.rb" "$LOADED_AS" "${others[@]}" | in_database || return
+  adapt_dump "$1" | ruby --disable=gems "$LIBRARY/database/staging.rb" "$STAGING_PREFIX" "${others[@]}" | query_database || return
   if [[ -n ${2:-} ]]; then
-    loaded=$(loaded_tables) && moves=$("$2" "$LOADED_AS" "$loaded") && in_database <<<"$moves" || return
+    loaded=$(list_staged_tables) && moves=$("$2" "$STAGING_PREFIX" "$loaded") && query_database <<<"$moves" || return
   fi
-  exchange_tables || return
+  swap_staged_tables || return
   # Callers take a failure to mean that the live tables are unchanged.
-  match_character_set in_database || say "failed to set the database's character set, for the reason above: retrying before oned starts"
+  match_character_set query_database || say "failed to set the database's character set, for the reason above: retrying before oned starts"
 }
 
-# loaded_tables: names that they will have
-loaded_tables() {
-  tables_where "$(beginning_with "$LOADED_AS")" | sed "s/^$LOADED_AS//"
+# list_staged_tables: omits the prefix
+list_staged_tables() {
+  tables_where "$(print_prefix_condition "$STAGING_PREFIX")" | sed "s/^$STAGING_PREFIX//"
 }
 
-exchange_tables() {
-  local former new moves
-  new=$(loaded_tables) || return
+swap_staged_tables() {
+  local previous new moves
+  new=$(list_staged_tables) || return
   [[ -n $new ]] || { say "the dump has no tables" && return 1; }
-  drop_tables "$(beginning_with "$REPLACED_AS")" || return
-  former=$(tables_where "NOT $(beginning_with "$LOADED_AS") AND $(is_own)") || return
-  moves=$([[ -z $former ]] || renamed "" "$REPLACED_AS" <<<"$former" && renamed "$LOADED_AS" "" <<<"$new")
-  in_database <<<"RENAME TABLE $(paste -sd , <<<"$moves")" || return
-  drop_tables "$(beginning_with "$REPLACED_AS")" || say "failed to drop the replaced tables $REPLACED_AS..., for the reason above"
+  drop_tables "$(print_prefix_condition "$REPLACED_PREFIX")" || return
+  previous=$(tables_where "NOT $(print_prefix_condition "$STAGING_PREFIX") AND $(is_own)") || return
+  moves=$([[ -z $previous ]] || print_rename_clauses "" "$REPLACED_PREFIX" <<<"$previous" && print_rename_clauses "$STAGING_PREFIX" "" <<<"$new")
+  query_database <<<"RENAME TABLE $(paste -sd , <<<"$moves")" || return
+  drop_tables "$(print_prefix_condition "$REPLACED_PREFIX")" || say "failed to drop the replaced tables $REPLACED_PREFIX..., for the reason above"
 }
 
-# renamed BEGINNING OTHER: the part of the statement that gives the tables on stdin another beginning
-renamed() {
+# print_rename_clauses OLD_PREFIX NEW_PREFIX: reads table names from stdin
+print_rename_clauses() {
   sed "s/.*/\`$1&\` TO \`$2&\`/"
 }

@@ -1,138 +1,135 @@
 # shellcheck shell=bash
-# The upgrade of a database on MySQL or MariaDB. If the user may create databases, a copy is upgraded, whose tables then replace
-# the live ones in one statement. If not, the live one is upgraded, and its dump is restored if that fails.
+# Upgrades a MySQL or MariaDB database. If the user may create databases, upgrades a copy and swaps its tables in atomically. Otherwise
+# upgrades in place, and restores the dump on failure.
 
 load database/connection database/dump database/tables database/upgrade
 
-readonly SECOND=${DB_NAME}_upgrade FORMER=${DB_NAME}_before
-# Exists while the live database is being changed, and names its dump and its former tables.
-readonly CHANGING=$HOME/.opennebula-kubernetes/upgrading
-# The live database has this table as long. Without it, somebody has put back another database since, or this volume.
-readonly CHANGED=opennebula_kubernetes_changing
+readonly STAGING_DB=${DB_NAME}_upgrade REPLACED_DB=${DB_NAME}_before
+# Exists while the live database is being modified. Lists its dump and original tables.
+readonly UPGRADE_MARKER=$HOME/.opennebula-kubernetes/upgrading
+# Exists for the same period. If only the file exists, the database or volume has since been restored.
+readonly UPGRADE_TABLE=opennebula_kubernetes_changing
 
-# tables DATABASE
-tables() {
-  ask <<<"SELECT table_name FROM information_schema.tables WHERE table_schema = '$1' AND table_name <> 'opennebula_kubernetes'"
+# list_tables DATABASE
+list_tables() {
+  query_server <<<"SELECT table_name FROM information_schema.tables WHERE table_schema = '$1' AND table_name <> 'opennebula_kubernetes'"
 }
 
-# own_tables: those of the live database that are OpenNebula's
-own_tables() {
-  ask <<<"SELECT table_name FROM information_schema.tables WHERE $(is_own "'$DB_NAME'")
-    AND table_name NOT IN ('opennebula_kubernetes', '$CHANGED')"
+list_opennebula_tables() {
+  query_server <<<"SELECT table_name FROM information_schema.tables WHERE $(is_own "'$DB_NAME'")
+    AND table_name NOT IN ('opennebula_kubernetes', '$UPGRADE_TABLE')"
 }
 
-# drop_copies: of an earlier upgrade. A database is only dropped if it is empty or has our table.
-drop_copies() {
-  local name ours=$'^(0\t|[0-9]+\t1$)'
-  for name in "$SECOND" "$FORMER"; do
-    [[ -n $(ask <<<"SHOW DATABASES LIKE '${name//_/\\_}'") ]] || continue
-    [[ ! $(ask <<<"SELECT COUNT(*), COALESCE(SUM(table_name = 'opennebula_kubernetes'), 0) FROM information_schema.tables
-      WHERE table_schema = '$name'") =~ $ours ]] || ask <<<"DROP DATABASE \`$name\`"
+# drop_staging_databases: drops a leftover database only if it is empty or has the marker table
+drop_staging_databases() {
+  local name droppable=$'^(0\t|[0-9]+\t1$)'
+  for name in "$STAGING_DB" "$REPLACED_DB"; do
+    [[ -n $(query_server <<<"SHOW DATABASES LIKE '${name//_/\\_}'") ]] || continue
+    [[ ! $(query_server <<<"SELECT COUNT(*), COALESCE(SUM(table_name = 'opennebula_kubernetes'), 0) FROM information_schema.tables
+      WHERE table_schema = '$name'") =~ $droppable ]] || query_server <<<"DROP DATABASE \`$name\`"
   done
 }
 
-# make_database NAME: with the live one's character set; fails if the user may not, or if it exists
-make_database() {
+# create_database NAME: uses the live database's character set. Fails if NAME exists or privileges are missing.
+create_database() {
   local set
-  set=$(ask <<<"SELECT CONCAT('CHARACTER SET ', default_character_set_name, ' COLLATE ', default_collation_name)
+  set=$(query_server <<<"SELECT CONCAT('CHARACTER SET ', default_character_set_name, ' COLLATE ', default_collation_name)
     FROM information_schema.schemata WHERE schema_name = '$DB_NAME'") &&
-    ask <<<"CREATE DATABASE \`$1\` $set; CREATE TABLE \`$1\`.opennebula_kubernetes (made BOOLEAN PRIMARY KEY)"
+    query_server <<<"CREATE DATABASE \`$1\` $set; CREATE TABLE \`$1\`.opennebula_kubernetes (made BOOLEAN PRIMARY KEY)"
 }
 
-# dump_server FILE: without the time, so that two dumps of the same database are equal
+# dump_server FILE: omits the date, so that identical databases give identical dumps
 dump_server() {
   client mysqldump --single-transaction --quick --no-tablespaces --hex-blob --skip-dump-date "$DB_NAME" \
-    >"$1" 2>"$TMPDIR/upgrade.log" || abandon "failed to dump the database: $(cause "$TMPDIR/upgrade.log")"
-  has_end "$1" || abandon "the database dump is truncated"
+    >"$1" 2>"$TMPDIR/upgrade.log" || abort_upgrade "failed to dump the database: $(cause "$TMPDIR/upgrade.log")"
+  is_dump_complete "$1" || abort_upgrade "the database dump is truncated"
 }
 
 upgrade_server() {
   (umask 077 && dump_server "$SCRATCH/live.sql")
-  keep "$SCRATCH/live.sql"
+  save_dump "$SCRATCH/live.sql"
   rm -f "$SCRATCH/live.sql"
-  drop_copies
-  if make_database "$SECOND" 2>"$TMPDIR/upgrade.log" && make_database "$FORMER" 2>"$TMPDIR/upgrade.log"; then
-    client mysql "$SECOND" <"$DUMP" 2>"$TMPDIR/upgrade.log" ||
-      abandon "failed to load the dump into database $SECOND: $(cause "$TMPDIR/upgrade.log")"
-    migrate_database "$SECOND"
-    begin_change
-    exchange 2>"$TMPDIR/upgrade.log" || abandon "failed to replace the live tables with the upgraded tables: $(cause "$TMPDIR/upgrade.log")"
+  drop_staging_databases
+  if create_database "$STAGING_DB" 2>"$TMPDIR/upgrade.log" && create_database "$REPLACED_DB" 2>"$TMPDIR/upgrade.log"; then
+    client mysql "$STAGING_DB" <"$DUMP" 2>"$TMPDIR/upgrade.log" ||
+      abort_upgrade "failed to load the dump into database $STAGING_DB: $(cause "$TMPDIR/upgrade.log")"
+    migrate_database "$STAGING_DB"
+    set_upgrade_marker
+    swap_upgraded_tables 2>"$TMPDIR/upgrade.log" || abort_upgrade "failed to replace the live tables with the upgraded tables: $(cause "$TMPDIR/upgrade.log")"
   else
     say "failed to create a staging database ($(cause "$TMPDIR/upgrade.log")): upgrading the live database in place, with a rollback to its dump on failure"
-    begin_change
+    set_upgrade_marker
     migrate_database "$DB_NAME"
   fi
-  end_change
-  drop_copies
+  clear_upgrade_marker
+  drop_staging_databases
 }
 
-# exchange: replaces OpenNebula's live tables by the upgraded ones, in one statement: newer servers complete it even if they are killed
-# meanwhile
-exchange() {
+# swap_upgraded_tables: uses a single statement, which is crash-safe on newer servers
+swap_upgraded_tables() {
   local old new others moves
-  old=$(own_tables) && others=$(tables "$DB_NAME") && new=$(tables "$SECOND") || return
+  old=$(list_opennebula_tables) && others=$(list_tables "$DB_NAME") && new=$(list_tables "$STAGING_DB") || return
   others=$(grep -vxF "$old" <<<"$others") || true
   new=$(grep -vxF "$others" <<<"$new") && [[ -n $old ]] || return
-  moves=$(moved "$DB_NAME" "$FORMER" <<<"$old" && moved "$SECOND" "$DB_NAME" <<<"$new")
-  ask <<<"RENAME TABLE $(paste -sd , <<<"$moves")"
+  moves=$(print_move_clauses "$DB_NAME" "$REPLACED_DB" <<<"$old" && print_move_clauses "$STAGING_DB" "$DB_NAME" <<<"$new")
+  query_server <<<"RENAME TABLE $(paste -sd , <<<"$moves")"
 }
 
-# moved FROM TO: the part of the statement that moves the tables on stdin from one database to another
-moved() {
+# print_move_clauses FROM_DATABASE TO_DATABASE: reads table names from stdin
+print_move_clauses() {
   sed "s/.*/\`$1\`.\`&\` TO \`$2\`.\`&\`/"
 }
 
-begin_change() {
-  changed "" | in_database || abandon "failed to mark the live database"
-  { printf '%s\n' "$(place)" "$DUMP" && tables "$DB_NAME"; } | write_secret "$CHANGING"
-  sync "$CHANGING"
+set_upgrade_marker() {
+  print_upgrade_marker_sql "" | query_database || abort_upgrade "failed to mark the live database"
+  { printf '%s\n' "$(get_database_address)" "$DUMP" && list_tables "$DB_NAME"; } | write_secret "$UPGRADE_MARKER"
+  sync "$UPGRADE_MARKER"
 }
 
-# changed PREFIX: makes that table, with this before its name
-changed() {
-  echo "CREATE TABLE IF NOT EXISTS $1$CHANGED (made BOOLEAN PRIMARY KEY);"
+# print_upgrade_marker_sql PREFIX
+print_upgrade_marker_sql() {
+  echo "CREATE TABLE IF NOT EXISTS $1$UPGRADE_TABLE (made BOOLEAN PRIMARY KEY);"
 }
 
-end_change() {
-  in_database <<<"DROP TABLE IF EXISTS $CHANGED"
-  rm -f "$CHANGING"
+clear_upgrade_marker() {
+  query_database <<<"DROP TABLE IF EXISTS $UPGRADE_TABLE"
+  rm -f "$UPGRADE_MARKER"
 }
 
-# migrate_database NAME: with the password in the environment, because other processes can read the arguments of this one
+# migrate_database NAME: passes the password in the environment, because other processes can read arguments
 migrate_database() (
   user=$(database_secret username)
   ONE_DB_PASSWORD=$(database_secret password)
   export ONE_DB_PASSWORD
-  migrate --type mysql --server "$OPENNEBULA_DB_HOST" --port "$DB_PORT" --username "$user" --dbname "$1"
+  run_migrators --type mysql --server "$OPENNEBULA_DB_HOST" --port "$DB_PORT" --username "$user" --dbname "$1"
 )
 
-# restore_dump: if the live database was being changed. It stays as it is until the whole dump is there.
+# restore_dump: atomically rolls back an interrupted upgrade
 restore_dump() {
-  local place kept before
-  # Killed before it had noted the change, an upgrade has only made the mark, which the next dump would have too.
-  if [[ ! -s $CHANGING ]]; then
-    end_change
+  local recorded_address dump_file before
+  # An upgrade that was killed early leaves only the marker table, which must not reach the next dump.
+  if [[ ! -s $UPGRADE_MARKER ]]; then
+    clear_upgrade_marker
     return
   fi
-  { read -r place && read -r kept && mapfile -t before; } <"$CHANGING"
-  [[ $place == "$(place)" ]] || return 0
-  # Earlier releases made no such table.
-  if [[ " ${before[*]} " == *" $CHANGED "* ]] && ! has_table "$CHANGED"; then
+  { read -r recorded_address && read -r dump_file && mapfile -t before; } <"$UPGRADE_MARKER"
+  [[ $recorded_address == "$(get_database_address)" ]] || return 0
+  # Earlier releases created no marker table.
+  if [[ " ${before[*]} " == *" $UPGRADE_TABLE "* ]] && ! has_table "$UPGRADE_TABLE"; then
     say "the database upgrade was interrupted, but another database has been restored since: leaving it unchanged"
-    rm -f "$CHANGING"
+    rm -f "$UPGRADE_MARKER"
     return
   fi
-  say "the database upgrade was interrupted: restoring $kept"
-  { load_dump "$kept" changed && drop_made "${before[@]}"; } ||
-    stop "the database upgrade was interrupted, and restoring the dump failed, for the reason above. The tables are partially upgraded. Load $kept manually, or restore a backup with restore.force: true."
-  end_change
+  say "the database upgrade was interrupted: restoring $dump_file"
+  { load_dump "$dump_file" print_upgrade_marker_sql && drop_added_tables "${before[@]}"; } ||
+    stop "the database upgrade was interrupted, and restoring the dump failed, for the reason above. The tables are partially upgraded. Load $dump_file manually, or restore a backup with restore.force: true."
+  clear_upgrade_marker
 }
 
-# drop_made TABLE...: OpenNebula's tables that the upgrade has made, if it has noted which there were before it. Another program may have made
-# some since.
-drop_made() {
-  local former
+# drop_added_tables ORIGINAL_TABLE...: drops the tables that the upgrade added, but not those of other applications
+drop_added_tables() {
+  local previous
   (($# > 0)) || return 0
-  former=$(printf "'%s', " "$@")
-  drop_tables "$(is_own) AND table_name NOT IN (${former}'opennebula_kubernetes')"
+  previous=$(printf "'%s', " "$@")
+  drop_tables "$(is_own) AND table_name NOT IN (${previous}'opennebula_kubernetes')"
 }

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# OpenNebula's tables. A database on a server may have those of other programs too, which stay as they are.
+# Identifies OpenNebula's tables, because a database may be shared with other applications.
 
-# is_own [SCHEMA]: the server's condition for OpenNebula's tables, for those that an upgrade renames for a moment, and for ours. The
-# names are those of OpenNebula 5 to 7.4; a newer one's are known by their columns.
+# is_own [SCHEMA]: prints an SQL condition that matches OpenNebula's tables, their temporary names during an upgrade, and this package's
+# tables. The list covers OpenNebula 5 to 7.4. Newer tables are recognized by their columns.
 is_own() {
   local schema=${1:-DATABASE()}
   echo "table_schema = $schema AND (table_name REGEXP '^opennebula_(kubernetes|new_|old_)' OR TRIM(LEADING 'old_' FROM table_name) IN (

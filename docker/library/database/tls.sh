@@ -21,7 +21,7 @@ share_database_ca() {
   rm -rf "$SHARED_TLS"
   has_database_ca || return 0
   mkdir -p "$SHARED_TLS"
-  secret "$DATABASE_CA" >"$SHARED_TLS/ca.crt"
+  read_secret "$DATABASE_CA" >"$SHARED_TLS/ca.crt"
   { echo '[client]' && print_tls_options "$SHARED_TLS/ca.crt"; } >"$SHARED_TLS/my.cnf"
 }
 

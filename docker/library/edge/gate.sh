@@ -4,9 +4,9 @@
 
 load edge/capacity edge/haproxy runtime/network runtime/waiting
 
-# The roles whose clients must use TLS, as the role prepare has written them.
+# The roles whose clients must use TLS. Written by the prepare role.
 readonly HIDDEN_ROLES=/run/one/hidden-roles
-# Requests in progress at a daemon: with an unknown credential, and with a body that HAProxy can't buffer as well.
+# Concurrency limits for requests with an unknown credential, and for those that are also too large to buffer.
 readonly UNKNOWN_REQUESTS=48 LARGE_REQUESTS=4
 # The queues of those lanes. The rest of GATE_CONNECTIONS stays free for known credentials.
 readonly UNKNOWN_QUEUE=4096 LARGE_QUEUE=1024
@@ -169,22 +169,22 @@ CONFIGURATION
   done
 }
 
-# keep_gate PORT/PROTOCOL/KNOWN_REQUESTS...: never returns. With hostNetwork, addresses come and go, such as a virtual IP.
-keep_gate() {
-  local addresses former='' proxy='' next file=$TMPDIR/gate.cfg
+# supervise_gate PORT/PROTOCOL/KNOWN_REQUESTS...: never returns. With hostNetwork, addresses come and go, such as a virtual IP.
+supervise_gate() {
+  local addresses previous='' proxy='' next file=$TMPDIR/gate.cfg
   # Clients retry a refused connection, and scripts wait for an open port.
   until { : <>"/dev/tcp/127.0.0.1/${1%%/*}"; } 2>/dev/null; do pause 0.1; done
   while true; do
     addresses=$(list_ipv4_addresses)
     [[ -z $proxy ]] || kill -0 "$proxy" 2>/dev/null || proxy=
-    if [[ -z $proxy || $addresses != "$former" ]]; then
+    if [[ -z $proxy || $addresses != "$previous" ]]; then
       print_gate_configuration "$@" >"$file"
-      # The former process finishes its connections once the new one listens.
+      # The old process drains its connections once the new one listens.
       /usr/sbin/haproxy -db -f "$file" ${proxy:+-sf "$proxy"} &
       next=$!
       pause 1
       if kill -0 "$next" 2>/dev/null; then
-        proxy=$next former=$addresses
+        proxy=$next previous=$addresses
       else
         say "HAProxy failed to listen on port ${1%%/*}, for the reason above. Retrying"
       fi
@@ -193,16 +193,16 @@ keep_gate() {
   done
 }
 
-# keep_oned_gate: MAX_CONN doesn't limit oned's gRPC server, so it can only raise the limit of that gate
-keep_oned_gate() {
+# supervise_oned_gate: MAX_CONN doesn't limit oned's gRPC server, so it can only raise the limit of that gate
+supervise_oned_gate() {
   local calls ports
   calls=$(count_client_calls /etc/one/oned.conf)
   ports=("$ONED_PORT/xml-rpc/$calls")
   ! grep -q '^ *GRPC_PORT' /etc/one/oned.conf || ports+=("2634/grpc/$((calls > DEFAULT_CALLS ? calls : DEFAULT_CALLS))")
-  keep_gate "${ports[@]}"
+  supervise_gate "${ports[@]}"
 }
 
-# is_gate_open PORT: reads the kernel's table, in which GATE_ADDRESS is reversed. A connection would wait behind those of strangers.
+# is_gate_open PORT: reads /proc, where GATE_ADDRESS is byte-reversed. A test connection would queue behind unauthenticated clients.
 is_gate_open() {
   local port
   printf -v port %04X "$1"

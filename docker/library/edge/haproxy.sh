@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034
-# What the gates and the TLS proxy share of HAProxy's configuration.
+# HAProxy configuration shared by the gates and the TLS proxy.
 
 load runtime/ports
 

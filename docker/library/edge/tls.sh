@@ -1,19 +1,18 @@
 # shellcheck shell=bash
-# The configuration of the TLS proxy. It passes bytes on to the daemons' gates, and knows no protocol.
+# Configures the TLS proxy, which forwards raw TCP to the daemons' gates.
 
 load edge/haproxy runtime/network
 
-# all_addresses PORT: with IPv6 if the pod has it
-all_addresses() {
+get_wildcard_bind() {
   if has_ipv6; then echo ":::$1 v4v6"; else echo "0.0.0.0:$1"; fi
 }
 
-# haproxy_configuration CERTIFICATE SOCKET PORT=PORT[/PROTOCOL]...: from which port to which; the protocol "h2" is announced.
-# The handshake must end within 30 seconds, and then the gate's limits apply.
-haproxy_configuration() {
+# print_tls_configuration CERTIFICATE SOCKET PORT=PORT[/PROTOCOL]...: maps listening ports to backend ports. PROTOCOL "h2" is advertised
+# with ALPN. The handshake times out after 30 s, and then the gate's limits apply.
+print_tls_configuration() {
   local certificate=$1 socket=$2 pair from to addresses protocol processors
   shift 2
-  # HAProxy would start a thread for each processor of the node, and each needs memory.
+  # By default, HAProxy starts a thread per node CPU, and each uses memory.
   processors=$(nproc)
   print_common_configuration $((processors < 4 ? processors : 4)) \
     'hard-stop-after 10s' \
@@ -26,7 +25,7 @@ haproxy_configuration() {
   for pair in "$@"; do
     from=${pair%%=*} to=${pair#*=} protocol=http/1.1
     [[ $to != */h2 ]] || protocol=h2
-    addresses=$(all_addresses "$from")
+    addresses=$(get_wildcard_bind "$from")
     printf 'listen %s\n  bind %s ssl crt %s alpn %s\n  server pod %s:%s\n' \
       "$from" "$addresses" "$certificate" "$protocol" "$GATE_ADDRESS" "${to%%/*}"
   done

@@ -4,7 +4,7 @@
 const { callAsServer, parseXml, readServerLogin } = require("./oned");
 const { seal, unseal } = require("./seal");
 
-// database/older.sh deletes the documents of this type from a restored database.
+// database/restore-sql.sh deletes the documents of this type from a restored database.
 const documentType = 9869;
 const ownObjects = -3;
 

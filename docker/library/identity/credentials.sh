@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# Reads and writes secrets, which are never in arguments or messages.
+# Reads and writes secrets without exposing them in arguments or messages.
 
 readonly CREDENTIALS=/etc/opennebula/credentials
 
-# secret FILE: its content, without the newline that editors add
-secret() {
+# read_secret FILE: strips trailing newlines
+read_secret() {
   [[ -r $1 ]] || stop "$1 isn't readable. Mount the Secret at that path, readable by user or group 9869."
   local value
   value=$(<"$1")
@@ -14,20 +14,19 @@ secret() {
   printf '%s' "$value"
 }
 
-declared_password() {
+read_oneadmin_password() {
   local password size
-  password=$(secret "$CREDENTIALS/oneadmin-password")
+  password=$(read_secret "$CREDENTIALS/oneadmin-password")
   size=$(printf %s "$password" | wc -c)
   [[ ! $password =~ [[:space:]] && $size -le 256 ]] ||
     stop "$CREDENTIALS/oneadmin-password: OpenNebula allows at most 256 bytes and no spaces. Choose another password."
   printf '%s' "$password"
 }
 
-# database_secret NAME: username or password of the database, if oned.conf and the command lines of OpenNebula's scripts can
-# contain it
+# database_secret NAME: prints the "username" or "password". Rejects characters that oned.conf or OpenNebula's scripts can't handle.
 database_secret() {
   local value file=/etc/opennebula/database/$1 LC_ALL=C
-  value=$(secret "$file")
+  value=$(read_secret "$file")
   if [[ $1 == username ]]; then
     [[ $value =~ ^[A-Za-z0-9_.-]+$ ]] ||
       stop "$file: OpenNebula's scripts don't support this name; use letters, digits, \"_\", \".\" and \"-\"."
@@ -38,21 +37,19 @@ database_secret() {
   printf '%s' "$value"
 }
 
-# write_secret FILE: stdin, complete or not at all, and only readable for oneadmin. A function in a condition goes on after a failure, such as on a full
-# volume.
+# write_secret FILE: atomically writes stdin with mode 0600. Uses && because `set -e` is ignored when the caller is a condition.
 write_secret() (
   umask 077
   cat >"$1.new" && mv -f "$1.new" "$1"
 )
 
-# must_write FILE: the same for what the next steps rely on: if it fails, the role ends
+# must_write FILE: like write_secret, but exits on failure
 must_write() {
   write_secret "$1" || stop "failed to write $1, for the reason above."
 }
 
-# keep_former_key FOLDER: before another SSH key takes the place of oneadmin's. Hypervisors that are off know only this one, and the role enrol
-# brings them the next by it.
-keep_former_key() {
+# archive_ssh_key DIRECTORY: saves oneadmin's key before a rotation. Enrollment needs it to install the new key on hosts that were offline.
+archive_ssh_key() {
   [[ -s $1/id_rsa && -s $1/id_rsa.pub ]] || return 0
   local name
   name=$(cut -d ' ' -f 2 "$1/id_rsa.pub" | sha256sum | cut -c 1-16)
@@ -60,19 +57,19 @@ keep_former_key() {
   cp -p "$1/id_rsa" "$1/former/$name"
 }
 
-# random_hex BYTES
-random_hex() {
+# generate_hex BYTES
+generate_hex() {
   od -An "-N$1" -tx1 /dev/urandom | tr -d ' \n'
 }
 
-# write_random_login FILE USER: with a new password
+# write_random_login FILE USER
 write_random_login() {
   local password
-  password=$(random_hex 32) && write_secret "$1" <<<"$2:$password"
+  password=$(generate_hex 32) && write_secret "$1" <<<"$2:$password"
 }
 
-# cloud: an ID of this cloud. It is made from one_key, and doesn't reveal it.
-cloud() {
+# get_cloud_id: derives the ID from one_key without revealing the key
+get_cloud_id() {
   local key
   key=$(cat "$HOME/.one/one_key") && printf 'cloud %s' "$key" | sha256sum | cut -c 1-16
 }

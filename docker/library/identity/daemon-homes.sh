@@ -1,22 +1,21 @@
 # shellcheck shell=bash
-# The homes of the daemons that users reach. Each has copies of only the files that OPENNEBULA_DAEMON_FILES lists for it, as
-# DAEMON/PATH. Its container mounts that home read-only, and /run/one/public as its /run/one.
+# Home directories of the user-facing daemons. Each has copies of only the files that OPENNEBULA_DAEMON_FILES lists as DAEMON/PATH. A
+# daemon's container mounts its home read-only, and /run/one/public as /run/one.
 
 load identity/credentials runtime/waiting
 
-# make_daemon_homes HOME: empty, with the directories at which FireEdge's container has further mounts
-make_daemon_homes() {
+# create_daemon_homes HOME: creates empty directories, including FireEdge's mount points
+create_daemon_homes() {
   local entry
   mkdir -p "$1/.daemons"
-  # Under an earlier image, the homes are links to the whole home.
+  # With earlier images, these are symlinks to oneadmin's home.
   find "$1/.daemons" ! -type d -delete
   mkdir -p "$1/.daemons/fireedge/remotes/etc/im"
   for entry in ${OPENNEBULA_DAEMON_FILES:-}; do mkdir -p "$1/.daemons/${entry%/*}"; done
 }
 
-# make_public_run: the files that tell a daemon whether its pod leads, whether its clients must use TLS, and the generation of
-# FireEdge's key
-make_public_run() {
+# create_public_run_directory: publishes the leader status, the TLS-only roles and FireEdge's key generation to the daemons
+create_public_run_directory() {
   mkdir -p /run/one/public
   rm -f /run/one/public/members
   [[ ! -e /run/one/members ]] || cp /run/one/members /run/one/public/
@@ -26,8 +25,8 @@ make_public_run() {
   ln -sf public/leader public/hidden-roles public/fireedge-key-generation public/login-refused /run/one/
 }
 
-# make_broker_key HOME: a key for FireEdge, with which it can only run the command `broker`
-make_broker_key() {
+# create_broker_key HOME: creates FireEdge's SSH key, which can run only the broker role
+create_broker_key() {
   mkdir -p /run/broker
   rm -f /run/broker/key{,.pub}
   ssh-keygen -q -t ed25519 -N '' -C fireedge -f /run/broker/key
@@ -46,8 +45,8 @@ share_daemon_files() {
   done
 }
 
-# keep_daemon_files: never returns. oned writes the logins on its first start, and a replica gets them when it joins.
-keep_daemon_files() {
+# watch_daemon_files: never returns. oned writes the logins on its first start, and a replica gets them when it joins.
+watch_daemon_files() {
   while true; do
     share_daemon_files || say_once "failed to give the services their credentials, for the reason above"
     pause 0.2

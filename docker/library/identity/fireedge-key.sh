@@ -16,7 +16,7 @@ write_fireedge_key() {
   elif [[ -s $file && $current == "$wanted $hash" ]]; then
     return 0
   else
-    key=$(random_hex 16)
+    key=$(generate_hex 16)
   fi
   printf %s "${key^^}" | write_secret "$file"
   mkdir -p "${record%/*}"
@@ -30,6 +30,6 @@ derive_federation_key() {
   local salt=fireedge_key
   [[ $1 == 1 ]] || salt+=" $1"
   # shellcheck disable=SC2016
-  declared_password | ruby -ropenssl -e '
+  read_oneadmin_password | ruby -ropenssl -e '
     print OpenSSL::KDF.scrypt($stdin.read, salt: ARGV[0], N: 2**15, r: 8, p: 1, length: 16).unpack1("H*")' "$salt"
 }

@@ -1,16 +1,15 @@
 # shellcheck shell=bash
-# Corrects OpenNebula's drivers for users who are kept elsewhere.
+# Patches OpenNebula's external authentication drivers.
 
 load database/live runtime/waiting
 
-# correct_drivers REMOTES HOME
-correct_drivers() {
+# install_auth_drivers REMOTES HOME
+install_auth_drivers() {
   local driver
   for driver in ldap saml; do
     [[ ! -e $1/auth/$driver/authenticate ]] || install -m 0750 "$LIBRARY/login/$driver.rb" "$1/auth/$driver/authenticate"
   done
-  # The SAML driver renews this list of groups when it is five minutes old. A new list counts as fresh even if it is
-  # empty, so it gets an old date.
+  # The SAML driver refreshes this group list after 5 minutes. Backdate it, or the empty file would count as fresh.
   touch -d @0 "$2/saml_groups_1.yaml"
 }
 
@@ -20,9 +19,9 @@ limit_logins() {
   printf '\nRUBYOPT=-r%s\n' "$LIBRARY/login/limit.rb" >>"$1/auth/authrc"
 }
 
-# ignore_case_of_users: the LDAP driver makes users in small letters, and SQLite would not find them by capitals, as MariaDB does.
-# That needs oned's tables, so it waits for them.
-ignore_case_of_users() {
+# ignore_username_case: the LDAP driver lowercases user names, and SQLite, unlike MariaDB, compares case-sensitively. Waits for oned to
+# create its tables.
+ignore_username_case() {
   local definition
   ! on_server && grep -Eq '^[[:space:]]*DEFAULT_AUTH[[:space:]]*=[[:space:]]*"ldap"' /etc/one/oned.conf || return 0
   wait_for_oned

@@ -9,8 +9,8 @@ is_cutover_backup() {
 
 # disown_failed_cutover REQUEST: no oned has used what an earlier cutover left half restored, so that data must not block this cutover
 disown_failed_cutover() {
-  [[ -e $BEGUN && $(<"$BEGUN") == *" of migration-"* && ! $KEPT/database -nt $BEGUN && ! -s $BEFORE ]] || return 0
-  is_marked "$BEGUN" "$1" || mark_handed_back
+  [[ -e $RESTORING_MARKER && $(<"$RESTORING_MARKER") == *" of migration-"* && ! $KEPT/database -nt $RESTORING_MARKER && ! -s $ROLLBACK_MARKER ]] || return 0
+  is_marked "$RESTORING_MARKER" "$1" || mark_handed_back
 }
 
 # fetch_after_cutover: waits for a backup that was taken after the source had stopped. Meanwhile, `migrate` copies the images.

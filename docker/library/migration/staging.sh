@@ -41,7 +41,7 @@ store_backup() {
   ssh-keygen -q -t ed25519 -N '' -C '' -f "$SET/host-key/ssh_host_key"
   jq -r 'select(.zone > 0) | "\(.zone) \(.schema)"' "$facts" >"${facts%/*}/zone"
   [[ -s ${facts%/*}/zone ]] || rm "${facts%/*}/zone"
-  id=$(HOME=$SET/home cloud)
+  id=$(HOME=$SET/home get_cloud_id)
   checksums=$(print_checksums)
   jq --arg cloud "$id" --arg migration "$2" --slurpfile checksums <(echo "$checksums") \
     '{version, schema, cloud: $cloud, time: (now | todate), migration: $migration, checksums: $checksums[0]}' "$facts" >"$TMPDIR/manifest.json"

@@ -21,7 +21,6 @@ is_busy() {
   has_actions || [[ -n $(find "$ACTIONS" -type f -newermt "-$QUIET_SECONDS seconds" 2>/dev/null) ]]
 }
 
-# list_actions: one line for each action
 list_actions() {
   local file
   for file in "$ACTIONS"/*; do

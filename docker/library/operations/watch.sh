@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The background jobs of the oned container that look after running and interrupted operations.
+# Background jobs of the oned container that track running operations and reconcile interrupted ones.
 
 load database/live operations/activity runtime/replicas runtime/waiting
 
@@ -17,7 +17,7 @@ watch_operations() {
 # read_term: sets `term`, which is empty unless this pod leads
 read_term() {
   term=
-  if ! has_members; then
+  if ! has_replicas; then
     term=0
   elif is_leader; then
     read -r term _ 2>/dev/null <"$LEASE" || true
@@ -37,7 +37,7 @@ keep_reconciling() {
     rm -f "$REPORT"
     previous=$term job=
     [[ -n $term ]] || continue
-    has_members || reconcile_periodically
+    has_replicas || reconcile_periodically
     reconcile_periodically &
     job=$!
     disown

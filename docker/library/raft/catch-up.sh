@@ -1,39 +1,37 @@
 # shellcheck shell=bash
-# Copies log records from the leader before oned starts. A leader sends them one by one, which takes tens of milliseconds
-# each, and twice as long where it first has to find out which ones are missing. Once it has purged the next one, it sends
-# nothing at all.
+# Bulk-copies log records from the leader before oned starts. oned replicates them one at a time, at tens of milliseconds each (double while
+# searching for the gap), and stops if the next record was purged.
 
 load database/live federation/zone raft/log raft/members raft/status
 
-# Number of records in one copy, and the file with them.
-readonly PART=5000 RECORDS=$TMPDIR/records
+readonly BATCH_SIZE=5000 RECORDS=$TMPDIR/records
 
-# fetch_records ORDINAL INDEX: records from this one on, of another pod's log
+# fetch_records ORDINAL INDEX: downloads one batch, starting at INDEX
 fetch_records() {
-  run_in "$1" bash -s <<<"$(declare -f "${ASKING[@]}" records_from); records_from $2 $PART" >"$RECORDS"
+  run_in_replica "$1" bash -s <<<"$(declare -f "${QUERY_FUNCTIONS[@]}" list_records); list_records $2 $BATCH_SIZE" >"$RECORDS"
 }
 
-# catch_up ORDINAL COMMITTED: writes the records in $RECORDS and all later ones of the leader to the log, and applies
-# the committed ones. If this fails, oned does the rest.
+# catch_up ORDINAL COMMITTED: appends $RECORDS and the leader's later records to the log, and applies the committed ones. After a failure,
+# oned replicates the rest.
 catch_up() {
-  local newest former=-1
-  while newest=$(newest_applied) && ((newest > former)); do
-    ((former < 0)) || fetch_records "$1" "$newest" || break
+  local newest previous=-1
+  while newest=$(get_applied_index) && ((newest > previous)); do
+    ((previous < 0)) || fetch_records "$1" "$newest" || break
     ruby --disable=gems "$LIBRARY/raft/catch_up.rb" "$newest" "$2" <"$RECORDS" | run_transaction || break
-    (($(wc -l <"$RECORDS") == PART)) || break
-    former=$newest
+    (($(wc -l <"$RECORDS") == BATCH_SIZE)) || break
+    previous=$newest
   done
   rm -f "$RECORDS"
-  start_with_next_record "$1"
+  reset_replication "$1"
 }
 
-# start_with_next_record ORDINAL: the leader sends this pod only what it writes from now on, so it must write something: an
-# empty change. This must happen before oned starts here, or the leader would count a record as received that isn't.
-start_with_next_record() {
+# reset_replication ORDINAL: after a reset, the leader sends only new records, so this triggers an empty write. It must precede oned's
+# start, or the leader would count a missing record as replicated.
+reset_replication() {
   local address zone
-  address=$(raft_address "$1")
-  zone=$(own_zone)
-  call_oned 3 "$address" one.zone.resetserver "$zone" "$(ordinal)" >/dev/null || return 0
-  # This call appends nothing to the template of the default cluster, which can't be deleted.
+  address=$(get_raft_address "$1")
+  zone=$(get_zone_id)
+  call_oned 3 "$address" one.zone.resetserver "$zone" "$(get_ordinal)" >/dev/null || return 0
+  # A no-op update of the default cluster, which always exists.
   call_oned 1 "$address" one.cluster.update 0 '' 1 >/dev/null 2>&1 || true
 }

@@ -1,38 +1,38 @@
 # shellcheck shell=bash
-# The table logdb: Raft's log, which each oned applies to its own database.
+# Reads and modifies the Raft log in the table logdb.
 
 load database/live
 
-# last_record: term and index of the newest record
-last_record() {
-  local answer
-  answer=$(ask_live "SELECT term, log_index FROM logdb ORDER BY log_index DESC LIMIT 1") || return 1
-  echo "${answer:-0 0}"
+# get_last_record: prints the term and index
+get_last_record() {
+  local response
+  response=$(ask_live "SELECT term, log_index FROM logdb ORDER BY log_index DESC LIMIT 1") || return 1
+  echo "${response:-0 0}"
 }
 
-# The newest record that was applied. The sum keeps databases from searching the index of that column.
+# "+ 0" keeps the query planner from using the index on `applied`.
 readonly NEWEST_APPLIED="(SELECT log_index FROM logdb WHERE applied + 0 = 1 ORDER BY log_index DESC LIMIT 1)"
 
 # has_skipped_record: true if a record was not applied although a later one was
 has_skipped_record() {
-  local answer
-  answer=$(ask_live "SELECT EXISTS (SELECT 1 FROM logdb WHERE applied = '0' AND log_index < $NEWEST_APPLIED)") && [[ $answer == 1 ]]
+  local response
+  response=$(ask_live "SELECT EXISTS (SELECT 1 FROM logdb WHERE applied = '0' AND log_index < $NEWEST_APPLIED)") && [[ $response == 1 ]]
 }
 
-# newest_applied: index of the newest record that was applied, or -1
-newest_applied() {
+# get_applied_index: prints -1 if no record was applied
+get_applied_index() {
   ask_live "SELECT COALESCE($NEWEST_APPLIED, -1)"
 }
 
-# open_records: the newest record that was applied and all after it: index, term, and 1 if it was applied, else 0
-open_records() {
+# list_log_tail: prints the index, term and applied flag of the last applied record and all later ones
+list_log_tail() {
   ask_live "SELECT log_index, term, applied + 0 FROM logdb
     WHERE log_index >= COALESCE($NEWEST_APPLIED, 0) ORDER BY log_index"
 }
 
-# records_from INDEX NUMBER: so many records from this one on: index, term, index in the federation, and SQL as oned stores
-# it. SQLite returns the number that means "no federation" in a rounded form.
-records_from() {
+# list_records INDEX COUNT: prints the index, term, federation index and encoded SQL. The CASE undoes SQLite's rounding of the "not
+# federated" value.
+list_records() {
   ask_live "SELECT log_index, term, CASE fed_index WHEN 18446744073709551615 THEN '18446744073709551615' ELSE fed_index END, sqlcmd
     FROM logdb WHERE log_index >= $1 ORDER BY log_index LIMIT $2"
 }
@@ -49,23 +49,23 @@ repair_federation_indexes() {
   done
 }
 
-# cut_log INDEX: deletes this record and all after it
-cut_log() {
+# truncate_raft_log INDEX: deletes this record and all after it
+truncate_raft_log() {
   ask_live "DELETE FROM logdb WHERE log_index >= $1"
 }
 
-unapplied() {
+count_unapplied() {
   ask_live "SELECT COUNT(*) FROM logdb WHERE applied = '0'"
 }
 
-# apply_log: applies the last records without a leader. Like oned, it marks a record as applied even if the database refuses
-# its statement: a call that was repeated may have written the same row twice.
+# apply_log: applies pending records without a leader. Like oned, marks a record as applied even if its SQL fails, because a retried call
+# may insert a row twice.
 apply_log() {
   ask_live "SELECT log_index, sqlcmd FROM logdb WHERE applied = '0' ORDER BY log_index" >"$TMPDIR/log" ||
     stop "failed to read the Raft log, for the reason above."
   [[ -s $TMPDIR/log ]] || return 0
   say "applying the last $(wc -l <"$TMPDIR/log") log records"
   ruby "$LIBRARY/raft/apply_log.rb" <"$TMPDIR/log" | run_statements || true
-  [[ $(unapplied) == 0 ]] ||
+  [[ $(count_unapplied) == 0 ]] ||
     stop "failed to apply the last log records, for the reason above."
 }

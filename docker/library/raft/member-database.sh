@@ -1,33 +1,32 @@
 # shellcheck shell=bash
-# The database of this pod, where it is copied or replaced: SQLite's file on its volume, or one of its own on the server
-# that all pods use.
+# Copies and replaces a replica's database: its SQLite file, or its own database on the shared server.
 
 load identity/credentials database/connection database/dump database/live database/tables
 
-# The copy of another pod's home, until it is complete.
-readonly JOINING=$HOME/joining
+# Staging directory for the files from another replica.
+readonly INCOMING_DIR=$HOME/joining
 
-# tables_of_server: names of the tables on the server, except the table that names the database's owner
-tables_of_server() {
+# list_server_tables: omits the ownership table
+list_server_tables() {
   on_server || return 0
   ask_live "SELECT table_name FROM information_schema.tables
     WHERE table_schema = DATABASE() AND table_name <> 'opennebula_kubernetes_cloud'" ||
-    stop_for_now "failed to list the tables of database $(place), for the reason above."
+    stop_for_now "failed to list the tables of database $(get_database_address), for the reason above."
 }
 
-# has_database: true if this volume has a database. A database on a server is still there when the volume is lost.
+# has_database: also checks the volume, because a server's database outlives a lost volume
 has_database() {
   local tables
   if ! on_server; then
     [[ -s $HOME/one.db ]]
     return
   fi
-  [[ -s $HOME/.one/one_key ]] && [[ ! -s $IN_USE || $(<"$IN_USE") == "$(place)" ]] || return
-  tables=$(tables_of_server) || exit
+  [[ -s $HOME/.one/one_key ]] && [[ ! -s $DATABASE_MARKER || $(<"$DATABASE_MARKER") == "$(get_database_address)" ]] || return
+  tables=$(list_server_tables) || exit
   grep -x user_pool <<<"$tables" >/dev/null
 }
 
-# copy_database FILE: while oned runs. oned refuses a database with another character set than its tables.
+# copy_database FILE: safe while oned runs. Includes the database's character set, which oned requires to match the tables.
 copy_database() {
   if on_server; then
     {
@@ -39,45 +38,45 @@ copy_database() {
   fi
 }
 
-# damage_of_copy: problem of the copy, nothing if it is complete
-damage_of_copy() {
-  local answer
+# find_copy_corruption: prints nothing if the copy is intact
+find_copy_corruption() {
+  local response
   if on_server; then
-    tail -n 1 "$JOINING/one.db" | grep -a '^-- Dump completed' >/dev/null || echo "the dump is truncated"
+    tail -n 1 "$INCOMING_DIR/one.db" | grep -a '^-- Dump completed' >/dev/null || echo "the dump is truncated"
   else
-    answer=$(sqlite3 -bail "$JOINING/one.db" "PRAGMA integrity_check" 2>&1) || true
-    [[ $answer == ok ]] || echo "$answer"
+    response=$(sqlite3 -bail "$INCOMING_DIR/one.db" "PRAGMA integrity_check" 2>&1) || true
+    [[ $response == ok ]] || echo "$response"
   fi
 }
 
-# refuse_foreign: another front-end on the same server may use the name of this pod's database
-refuse_foreign() {
-  local tables theirs
-  tables=$(tables_of_server) || exit
+# reject_foreign_database: another front-end on the server may use the same database name
+reject_foreign_database() {
+  local tables owner_id
+  tables=$(list_server_tables) || exit
   [[ -n $tables ]] || return 0
-  theirs=$(ask_live "SELECT cloud FROM opennebula_kubernetes_cloud") || theirs=unknown
-  [[ -n $theirs && $theirs == "$(HOME=$JOINING cloud)" ]] && return
-  # After the restore of another cloud's backup, it is this front-end's former one.
-  [[ -s $HOME/.one/one_key && $theirs == "$(cloud)" ]] ||
-    stop "database $(place), which is assigned to this pod, contains another front-end's data. Drop it if it isn't needed, or set database.name to another name."
+  owner_id=$(ask_live "SELECT cloud FROM opennebula_kubernetes_cloud") || owner_id=unknown
+  [[ -n $owner_id && $owner_id == "$(HOME=$INCOMING_DIR get_cloud_id)" ]] && return
+  # After restoring another cloud's backup, the database still has this volume's cloud ID.
+  [[ -s $HOME/.one/one_key && $owner_id == "$(get_cloud_id)" ]] ||
+    stop "database $(get_database_address), which is assigned to this pod, contains another front-end's data. Drop it if it isn't needed, or set database.name to another name."
 }
 
-# owned PREFIX: statements that name the owner of tables with this before their names
-owned() {
+# print_ownership_sql PREFIX
+print_ownership_sql() {
   local id table=$1opennebula_kubernetes_cloud
-  id=$(cloud) || return
+  id=$(get_cloud_id) || return
   echo "CREATE TABLE IF NOT EXISTS $table (cloud CHAR(16) PRIMARY KEY); DELETE FROM $table; INSERT INTO $table VALUES ('$id');"
 }
 
-# put_copy: replaces the database by the copy. After a kill in between, it still belongs to this front-end.
-put_copy() {
+# load_copy: records ownership first, so that an interrupted load can be retried
+load_copy() {
   if on_server; then
-    { owned "" | in_database && load_dump "$JOINING/one.db" owned; } ||
-      stop_for_now "failed to load the copy into database $(place), for the reason above."
+    { print_ownership_sql "" | query_database && load_dump "$INCOMING_DIR/one.db" print_ownership_sql; } ||
+      stop_for_now "failed to load the copy into database $(get_database_address), for the reason above."
   else
-    # SQLite would apply a journal of the former database to this one.
+    # SQLite would apply the previous database's journal to the new file.
     rm -f "$HOME"/one.db-{journal,wal,shm}
-    mv -f "$JOINING/one.db" "$HOME/one.db"
+    mv -f "$INCOMING_DIR/one.db" "$HOME/one.db"
   fi
 }
 

@@ -1,13 +1,12 @@
 # shellcheck shell=bash
-# Some changes concern the databases of all pods at once: another schema, another password of oneadmin or serveradmin,
-# another number of replicas, a restored backup. The first pod makes them in the newest of the databases while the others
-# stand by. The result gets a new epoch, and the others copy it. The ConfigMap says that this is being done, so that a start
-# that was interrupted goes on with it.
+# Applies changes that affect all replicas' databases: a schema upgrade, a password change, scaling or a restore. The first pod modifies the
+# newest database while the others are on standby, and they copy the result under a new epoch. The ConfigMap records the rebuild, so that it
+# resumes after an interruption.
 
 load backup/restored-files database/live identity/credentials identity/serveradmin raft/copy-database raft/log \
   raft/member-database raft/members raft/new-zone raft/status raft/zone-servers runtime/replicas
 
-# On the volume: the epoch that this pod is replacing.
+# Contains the epoch that is being replaced.
 readonly REBUILDING=$HOME/.opennebula-kubernetes/raft-anew
 readonly REBUILD_WANTED=$RAFT_RUN/anew-wanted RESTORE_WANTED=/run/restore-wanted
 
@@ -15,137 +14,135 @@ is_rebuilding() {
   [[ -s $REBUILDING && $(<"$REBUILDING") == "$1" ]]
 }
 
-wants_restore() {
-  [[ -s $RESTORE_WANTED ]] && ! is_marked "$MARK" "$(<"$RESTORE_WANTED")"
+is_restore_requested() {
+  [[ -s $RESTORE_WANTED ]] && ! is_marked "$RESTORED_MARKER" "$(<"$RESTORE_WANTED")"
 }
 
-# has_other_servers: true if the zone in this database has other servers than these pods
+# has_other_servers: true if the zone's stored servers don't match the replicas
 has_other_servers() {
   local zone
-  ! zone=$(stored_zone 2>/dev/null) || [[ -n $(server_steps <<<"$zone") ]]
+  ! zone=$(read_stored_zone 2>/dev/null) || [[ -n $(plan_server_changes <<<"$zone") ]]
 }
 
-# Result of check_database: yes if oned can start with this database as it is, else no; empty before the check.
+# Set by check_database: "yes" if oned can start without a rebuild, otherwise "no".
 usable=
 
 check_database() {
   local code=0
-  announce_serveradmin "$HOME"
+  stage_serveradmin_password "$HOME"
   usable=no
-  if wants_restore || has_other_servers; then return; fi
-  # Fetched for a restore that another pod has made. One that has begun here is taken back with the next zone.
-  [[ -s $BEFORE ]] || forget_begun
+  if is_restore_requested || has_other_servers; then return; fi
+  # Discard the download if another pod performed the restore. A restore that started here is rolled back by the next rebuild.
+  [[ -s $ROLLBACK_MARKER ]] || clear_restore_state
   /usr/local/bin/entrypoint database || code=$?
   case $code in
   0) usable=yes ;;
-  "$CHANGES_ALL") ;;
+  "$REBUILD_EXIT_CODE") ;;
   *) exit "$code" ;;
   esac
 }
 
-# is_zone_running: true if the zone runs with its former databases
+# is_zone_running: true if the zone still runs in the previous epoch
 is_zone_running() {
-  local each
-  if [[ $(ordinal) != 0 ]]; then
-    raft_status "$(raft_address 0)" >/dev/null
+  local replica
+  if [[ $(get_ordinal) != 0 ]]; then
+    get_raft_status "$(get_raft_address 0)" >/dev/null
     return
   fi
-  for each in $(others); do
-    ! raft_status "$(raft_address "$each")" >/dev/null || return 0
+  for replica in $(list_peers); do
+    ! get_raft_status "$(get_raft_address "$replica")" >/dev/null || return 0
   done
   return 1
 }
 
-# keeps_database EPOCH REBUILT: true if this pod starts with its database. If not, it waits for a new one, or makes it.
-keeps_database() {
+# try_keep_database EPOCH REBUILT: true if no rebuild is needed. Otherwise performs the rebuild or waits for it.
+try_keep_database() {
   [[ -n $usable ]] || check_database
   if [[ $usable == yes ]] && ! is_rebuilding "$1" && { [[ $2 != "$1" ]] || is_zone_running; }; then
     rm -f "$STANDBY" "$REBUILD_WANTED"
     return
   fi
   [[ $usable == yes ]] || write_secret "$REBUILD_WANTED" <<<"$1"
-  if [[ $(ordinal) == 0 ]]; then
+  if [[ $(get_ordinal) == 0 ]]; then
     rebuild_zone "$1"
   else
     : >"$STANDBY"
-    say_once "standing by: $(member_name 0) will update the database of all replicas when it restarts"
+    say_once "standing by: $(get_replica_name 0) will update the database of all replicas when it restarts"
     sleep 1
   fi
   return 1
 }
 
-# state_at_rest: epoch of a volume, term and index of its newest log record, in the pod where it runs; fails if its database
-# differs from the zone's
-state_at_rest() {
+# get_log_position: prints the epoch, and the last record's term and index. Fails if the database has diverged.
+get_log_position() {
   local role epoch record
-  [[ -s $HOME/.opennebula-kubernetes/raft ]] && read -r role epoch <"$HOME/.opennebula-kubernetes/raft" && [[ $role != diverged ]] && ! has_skipped_record && record=$(last_record) &&
+  [[ -s $HOME/.opennebula-kubernetes/raft ]] && read -r role epoch <"$HOME/.opennebula-kubernetes/raft" && [[ $role != diverged ]] && ! has_skipped_record && record=$(get_last_record) &&
     echo "$epoch $record"
 }
 
-# state_of_standby ORDINAL: the same of another pod; fails unless it stands by
-state_of_standby() {
-  run_in "$1" bash -s 2>/dev/null <<<"$(declare -f "${ASKING[@]}" last_record has_skipped_record state_at_rest)
+# get_standby_position ORDINAL: fails unless that replica is on standby
+get_standby_position() {
+  run_in_replica "$1" bash -s 2>/dev/null <<<"$(declare -f "${QUERY_FUNCTIONS[@]}" get_last_record has_skipped_record get_log_position)
 NEWEST_APPLIED=$(printf '%q' "$NEWEST_APPLIED")
-[[ -e $STANDBY ]] && state_at_rest"
+[[ -e $STANDBY ]] && get_log_position"
 }
 
-# newest EPOCH: ordinal of the pod with the newest log record. If more than half of the pods stand by, no acknowledged write
-# is newer. After another number of replicas, all of them must.
-newest() {
-  local each own epoch term index found='' number=0 highest=-1 last=-1 needed=$((REPLICAS / 2 + 1))
-  own=$(ordinal)
+# find_newest_replica EPOCH: prints the ordinal with the newest log record. A quorum on standby guarantees that no acknowledged write is
+# newer. Scaling requires all replicas.
+find_newest_replica() {
+  local replica local_ordinal epoch term index found='' number=0 highest=-1 last=-1 needed=$((REPLICAS / 2 + 1))
+  local_ordinal=$(get_ordinal)
   if ! has_database; then
     needed=$((REPLICAS - 1))
   elif has_other_servers; then
     needed=$REPLICAS
   fi
-  for each in "$own" $(others); do
-    read -r epoch term index < <(if [[ $each == "$own" ]]; then state_at_rest; else state_of_standby "$each"; fi) || continue
+  for replica in "$local_ordinal" $(list_peers); do
+    read -r epoch term index < <(if [[ $replica == "$local_ordinal" ]]; then get_log_position; else get_standby_position "$replica"; fi) || continue
     [[ $epoch == "$1" && -n $index ]] || continue
     ((++number))
-    if ((term > highest || (term == highest && index > last))); then found=$each highest=$term last=$index; fi
+    if ((term > highest || (term == highest && index > last))); then found=$replica highest=$term last=$index; fi
   done
   ((number >= needed)) && echo "$found"
 }
 
-# make_next_zone EPOCH: in the place of this one. If the pod is lost before the ConfigMap names the new zone, the next one goes on with it.
-make_next_zone() {
+# create_next_epoch EPOCH: the marker lets a replacement pod resume until the ConfigMap has the new epoch
+create_next_epoch() {
   must_write "$REBUILDING" <<<"$1"
-  make_zone "$1"
+  create_zone "$1"
   rm -f "$REBUILDING"
 }
 
-# others_stand_by: true if no other pod runs, or can start with a database of its own
-others_stand_by() {
-  local each
-  for each in $(others); do run_in "$each" "[ -e $STANDBY ]" </dev/null 2>/dev/null || return; done
+are_peers_on_standby() {
+  local replica
+  for replica in $(list_peers); do run_in_replica "$replica" "[ -e $STANDBY ]" </dev/null 2>/dev/null || return; done
 }
 
-# do_without_leader EPOCH REBUILT: only in the first pod, which has no database of this zone while nobody leads
-do_without_leader() {
+# recover_without_leader EPOCH REBUILT: runs in the first pod if it has no database of this epoch
+recover_without_leader() {
   local found
-  if [[ $2 == "$1" ]] || wants_restore; then
+  if [[ $2 == "$1" ]] || is_restore_requested; then
     rebuild_zone "$1"
-  elif found=$(markers_of_others) && ! grep -qv '^none$' <<<"$found"; then
+  elif found=$(list_peer_markers) && ! grep -qv '^none$' <<<"$found"; then
     stop "the volumes of all pods are new, but this front-end had a database. Restore a backup, or run \`destroy\` and \`up\` to start a new cloud."
   else
-    refuse_handed "$1" || true
+    reject_stale_replicas "$1" || true
   fi
 }
 
-# rebuild_zone EPOCH: only in the first pod. A backup can also take the place of databases that most pods have lost.
+# rebuild_zone EPOCH: runs in the first pod. A restore proceeds even if most replicas have lost their databases.
 rebuild_zone() {
   local from=
-  is_rebuilding "$1" || from=$(newest "$1") || { wants_restore && others_stand_by && from=$(ordinal); } ||
+  is_rebuilding "$1" || from=$(find_newest_replica "$1") || { is_restore_requested && are_peers_on_standby && from=$(get_ordinal); } ||
     { say_once "waiting until enough pods are on standby for the new database" && return; }
-  if ! is_rebuilding "$1" && [[ $from != "$(ordinal)" ]]; then
-    ! copy_from "$from" || use_copy "$1"
+  if ! is_rebuilding "$1" && [[ $from != "$(get_ordinal)" ]]; then
+    ! download_database "$from" || install_copy "$1"
     usable=
     return
   fi
   say "updating the database of all replicas"
   must_write "$REBUILDING" <<<"$1"
-  { wants_restore && ! unapplied &>/dev/null; } || apply_log
-  make_next_zone "$1"
+  { is_restore_requested && ! count_unapplied &>/dev/null; } || apply_log
+  create_next_epoch "$1"
   usable=
 }

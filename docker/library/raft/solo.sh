@@ -1,18 +1,16 @@
 # shellcheck shell=bash
-# Runs oned in solo mode for a moment, to set the zone's servers or to make the first tables. Only this pod can reach it then,
-# because it has no gate.
+# Runs oned briefly in solo mode, to set the zone's servers or bootstrap the database. Without a gate, only this pod can reach it.
 
 load raft/status runtime/ports runtime/supervisor runtime/waiting
 
 readonly CONFIGURATION=/etc/one/oned.conf
 
-# solo_configuration: the pod's own, with another server ID.
-solo_configuration() {
+print_solo_configuration() {
   sed -E -e 's/^([[:space:]]*SERVER_ID[[:space:]]*=[[:space:]]*)"?-?[0-9]+"?/\1-1/' \
     -e "s/^([[:space:]]*MODE[[:space:]]*=[[:space:]]*)\"${without_mode:-none}\"/\1\"STANDALONE\"/" "$CONFIGURATION.member"
 }
 
-answers_solo() {
+is_solo_ready() {
   local state
   if ! kill -0 "$solo" 2>/dev/null; then
     # The exit code tells whether another start may succeed.
@@ -22,17 +20,16 @@ answers_solo() {
   # Starting Ruby twice a second would starve oned's drivers, which have the lowest priority and 10 s to start.
   port_open 127.0.0.1 "$ONED_PORT" || return 1
   # shellcheck disable=SC2153
-  read -r state _ < <(raft_status "127.0.0.1:$ONED_PORT") && ((state == SOLO))
+  read -r state _ < <(get_raft_status "127.0.0.1:$ONED_PORT") && ((state == SOLO))
 }
 
-# while_solo COMMAND...
-while_solo() {
+run_with_solo_oned() {
   local solo
   [[ -e $CONFIGURATION.member ]] || cp -p "$CONFIGURATION" "$CONFIGURATION.member"
-  solo_configuration >"$CONFIGURATION"
+  print_solo_configuration >"$CONFIGURATION"
   PATH=/usr/lib/one/sh/override:$PATH supervise_oned /usr/local/bin/oned -f &
   solo=$!
-  wait_for "oned to respond in solo mode" answers_solo
+  wait_for "oned to respond in solo mode" is_solo_ready
   "$@" || stop "failed to set the zone's servers, for the reason above."
   kill -TERM "$solo"
   wait "$solo" || true
@@ -40,7 +37,7 @@ while_solo() {
   restore_configuration
 }
 
-# restore_configuration: also after a start that was interrupted
+# restore_configuration: also cleans up after an interrupted start
 restore_configuration() {
   [[ ! -e $CONFIGURATION.member ]] || mv -f "$CONFIGURATION.member" "$CONFIGURATION"
 }

@@ -1,30 +1,29 @@
 # shellcheck shell=bash
-# Common part of the roles of the daemons beside oned: `daemon PORT "$@"` starts a daemon, or checks it for Kubernetes.
-# A role that needs more than the defaults of `start` and `answers` defines its own.
-# With several replicas, the daemon runs only beside the leader. With OPENNEBULA_ON_FAILURE=warn, it may fail: it starts again in
-# its container, and so the pod goes on.
+# Runs and probes the daemons other than oned. A role calls `daemon PORT "$@"`, and may override `start` and `is_healthy`. With multiple
+# replicas, a daemon runs only in the leader's pod. With OPENNEBULA_ON_FAILURE=warn, a failed daemon restarts inside its container, without
+# affecting the pod.
 
 load edge/gate runtime/replicas runtime/waiting runtime/logs
 
-# Seconds after which a daemon has run well. It is then restarted after one second.
+# Uptime after which the restart backoff resets.
 readonly STEADY_SECONDS=${OPENNEBULA_STEADY_SECONDS:-300}
-readonly LONGEST_DELAY=60
+readonly MAX_DELAY_SECONDS=60
 # The protocol of the daemon's gate, and its limit for requests with a known credential. Empty if only the pod reaches it.
 gate=rest/64
 child=
 
-# start: replaces this process by the daemon
+# start: must exec the daemon
 start() {
   start_server
 }
 
 # start_behind_gate PORT: a daemon that is paused or has crashed refuses connections, because its gate is in its process group
 start_behind_gate() {
-  [[ -z $gate ]] || keep_gate "$1/$gate" &
+  [[ -z $gate ]] || supervise_gate "$1/$gate" &
   start
 }
 
-# start_server [PROGRAM]: OpenNebula's server with the name of the role
+# start_server [PROGRAM]: defaults to the OpenNebula server named after the role
 # shellcheck disable=SC2120
 start_server() {
   [[ -e /usr/lib/one/$ROLE/$ROLE-server.rb ]] ||
@@ -38,28 +37,28 @@ start_server() {
   exec /usr/bin/ruby "${1:-/usr/lib/one/$ROLE/$ROLE-server.rb}"
 }
 
-# answers PORT: true if the daemon works; by default, if it answers HTTP. OpenNebula's servers log each call, so this
-# one ends when its body is asked for. A server that doesn't ask gets the body after a while.
-answers() (
+# is_healthy PORT: OpenNebula's servers log every request, so this probe disconnects at "100 Continue". It sends the body only if that
+# response doesn't come.
+is_healthy() (
   exec {http}<>"/dev/tcp/127.0.0.1/$1" || exit
   printf '%s\r\n' 'POST / HTTP/1.1' 'Host: localhost' 'Expect: 100-continue' 'Content-Length: 1' '' >&"$http"
-  read -rt 3 answer <&"$http" || { printf 1 >&"$http" && read -rt 6 answer <&"$http"; }
-  [[ $answer == HTTP/* ]]
+  read -rt 3 response <&"$http" || { printf 1 >&"$http" && read -rt 6 response <&"$http"; }
+  [[ $response == HTTP/* ]]
 ) 2>/dev/null
 
-# daemon PORT [check]: runs the daemon, or checks it for the command `healthy`
+# daemon PORT [check]: `healthy` finds the daemon roles by searching for this call
 daemon() {
   if [[ ${2:-} == check ]]; then
-    check "$1"
-  elif has_members || is_restarted_here; then
-    keep_running "$1"
+    check_daemon "$1"
+  elif has_replicas || restarts_in_container; then
+    supervise_daemon "$1"
   else
     start_behind_gate "$1"
   fi
 }
 
-# check PORT: prints the problem
-check() {
+# check_daemon PORT: prints the problem
+check_daemon() {
   local ended=
   is_leader || return 0
   [[ ! -s $TMPDIR/ended ]] || ended="the process $(<"$TMPDIR/ended")"
@@ -67,20 +66,20 @@ check() {
     echo "$ROLE is down: $ended"
     return 1
   fi
-  answers "$1" || { echo "$ROLE isn't responding on port $1${ended:+; $ended}" && return 1; }
+  is_healthy "$1" || { echo "$ROLE isn't responding on port $1${ended:+; $ended}" && return 1; }
   [[ -z $gate ]] || is_gate_open "$1" || { echo "the gate of $ROLE isn't listening on port $1. See the container's log" && return 1; }
 }
 
-is_restarted_here() {
+restarts_in_container() {
   [[ ${OPENNEBULA_ON_FAILURE:-} == warn ]]
 }
 
-# keep_running PORT: the files `running` and `ended` are for `check`.
-keep_running() {
+# supervise_daemon PORT: writes the files `running` and `ended` for check_daemon
+supervise_daemon() {
   local code paused since count text delay=1 times=0
-  # Each start gets its own process group, so that all of its processes end.
+  # Each run gets its own process group, so that all its processes can be killed.
   set -m
-  trap 'end_child; exit 0' TERM INT
+  trap 'stop_child; exit 0' TERM INT
   rm -f "$TMPDIR/running" "$TMPDIR/ended"
   while true; do
     until is_leader; do pause 0.3; done
@@ -90,7 +89,7 @@ keep_running() {
       say "this pod is no longer the leader: the service is paused until the pod is reelected"
       continue
     fi
-    is_restarted_here || exit "$code"
+    restarts_in_container || exit "$code"
     ((SECONDS - since < STEADY_SECONDS)) || delay=1
     count="$((++times)) times, last"
     ((times > 1)) || count=once,
@@ -99,11 +98,11 @@ keep_running() {
     say "$text; restarting in $delay s"
     sleep "$delay" &
     wait $! || true
-    delay=$((delay * 2 < LONGEST_DELAY ? delay * 2 : LONGEST_DELAY))
+    delay=$((delay * 2 < MAX_DELAY_SECONDS ? delay * 2 : MAX_DELAY_SECONDS))
   done
 }
 
-# run_child PORT: until the daemon ends or the pod no longer leads; sets code and paused. The last errors are kept as the reason.
+# run_child PORT: runs until the daemon exits or the pod loses leadership. Sets `code` and `paused`, and saves the end of stderr.
 run_child() {
   local errors log
   exec {errors}> >(
@@ -115,10 +114,10 @@ run_child() {
   child=$!
   exec {errors}>&-
   : >"$TMPDIR/running"
-  while has_members && is_leader && kill -0 "$child" 2>/dev/null; do pause 0.5; done
+  while has_replicas && is_leader && kill -0 "$child" 2>/dev/null; do pause 0.5; done
   # The pod may be reelected while the daemon stops, which must not look like a crash.
   paused=
-  is_leader || { paused=true && end_child; }
+  is_leader || { paused=true && stop_child; }
   code=0
   wait "$child" || code=$?
   rm -f "$TMPDIR/running"
@@ -127,7 +126,7 @@ run_child() {
   wait "$log" || true
 }
 
-end_child() {
+stop_child() {
   local tries
   [[ -n $child ]] || return 0
   kill -TERM -- "-$child" 2>/dev/null || true

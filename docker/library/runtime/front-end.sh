@@ -1,28 +1,27 @@
 # shellcheck shell=bash
-# Commands in the front-end's pod for a Job beside it, through the pod's SSH server. OPENNEBULA_FRONT_END is its host.
+# Lets a Job run commands over SSH in the front-end's pod, at OPENNEBULA_FRONT_END.
 
 load identity/credentials
 
 readonly FRONT_END_HOST_KEY=/etc/opennebula/hostkey/ssh_host_key.pub
-# The Job starts after the front-end, so it needn't wait for long.
+# Jobs start after the front-end, so a short timeout is enough.
 readonly WAIT_SECONDS=${OPENNEBULA_WAIT_SECONDS:-240}
 
-# write_identity: ssh reads keys only from files, and a private key only with a newline at its end
+# write_identity: ssh requires key files, and a final newline in private keys
 write_identity() {
   local host_key file
   [[ -n ${OPENNEBULA_FRONT_END:-} ]] || stop "OPENNEBULA_FRONT_END is empty. Set it to the front-end's hostname."
-  { secret "$CREDENTIALS/ssh-private-key" && echo; } | write_secret "$TMPDIR/key"
-  host_key=$(secret "$FRONT_END_HOST_KEY")
+  { read_secret "$CREDENTIALS/ssh-private-key" && echo; } | write_secret "$TMPDIR/key"
+  host_key=$(read_secret "$FRONT_END_HOST_KEY")
   write_secret "$TMPDIR/known_hosts" <<<"front-end $host_key"
   # An update that failed may have left the front-end with one of the next keys.
   for file in "$CREDENTIALS"/next-ssh-private-key-*; do
-    [[ ! -s $file ]] || { secret "$file" && echo; } | write_secret "$TMPDIR/${file##*/}"
+    [[ ! -s $file ]] || { read_secret "$file" && echo; } | write_secret "$TMPDIR/${file##*/}"
   done
   [[ ! -s $CREDENTIALS/next-host-keys ]] || sed 's/^/front-end /' "$CREDENTIALS/next-host-keys" >>"$TMPDIR/known_hosts"
 }
 
-# front_end COMMAND...
-front_end() {
+run_in_front_end() {
   local file identities=(-i "$TMPDIR/key")
   for file in "$TMPDIR"/next-ssh-private-key-*; do [[ ! -s $file ]] || identities+=(-i "$file"); done
   ssh -F /dev/null "${identities[@]}" -o IdentitiesOnly=yes -o BatchMode=yes -o ConnectTimeout="${CONNECT_SECONDS:-10}" \
@@ -31,11 +30,10 @@ front_end() {
     "oneadmin@$OPENNEBULA_FRONT_END" "$@"
 }
 
-# reach_front_end: waits until oneadmin can log in
-reach_front_end() {
+wait_for_front_end() {
   local start=$SECONDS
   write_identity
-  until front_end true </dev/null 2>"$TMPDIR/ssh.log"; do
+  until run_in_front_end true </dev/null 2>"$TMPDIR/ssh.log"; do
     ((SECONDS - start < WAIT_SECONDS)) ||
       stop "oneadmin can't log in to $OPENNEBULA_FRONT_END over SSH: $(cause "$TMPDIR/ssh.log") Check the log of the front-end's sshd container, and whether it has restarted since its Secrets changed."
     say "waiting until oneadmin can log in to $OPENNEBULA_FRONT_END over SSH"
@@ -43,15 +41,15 @@ reach_front_end() {
   done
 }
 
-# insist TIMES COMMAND...: runs what needs the front-end, and again if the connection breaks
-insist() {
+# run_with_reconnect MAX_ATTEMPTS COMMAND...
+run_with_reconnect() {
   local times=$1 attempt code
   shift
   for ((attempt = 1; ; attempt++)); do
-    reach_front_end
+    wait_for_front_end
     code=0
     "$@" || code=$?
-    # With 255, ssh has lost the connection.
+    # ssh exits with 255 if the connection is lost.
     ((code == 255 && attempt < times)) || return "$code"
     say "lost the connection to the front-end; retrying"
     sleep 5

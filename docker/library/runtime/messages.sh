@@ -1,26 +1,26 @@
 # shellcheck shell=bash
-# Messages of a role: on stderr, after its name.
+# Logging and fatal errors.
 
-# A stop within $( ) ends the role too.
+# Makes `set -e` apply inside $(...).
 shopt -s inherit_errexit
 
 say() {
   echo "$ROLE: $*" >&2
 }
 
-# say_once TEXT: not again while nothing changes
-said=
+# say_once TEXT: suppresses consecutive duplicates
+last_message=
 say_once() {
-  [[ $said == "$1" ]] || say "$1"
-  said=$1
+  [[ $last_message == "$1" ]] || say "$1"
+  last_message=$1
 }
 
-# cause LOG: cause of a failure, in one line
+# cause LOG: prints a one-line summary of the error
 cause() {
   ruby --disable=gems "$LIBRARY/runtime/cause.rb" "$1"
 }
 
-# exit_with CODE TEXT...: the text also goes into the container's status
+# exit_with CODE TEXT...: also sets the container's termination message
 exit_with() {
   local code=$1
   shift
@@ -29,13 +29,12 @@ exit_with() {
   exit "$code"
 }
 
-# stop TEXT...: ends the role with the problem, its cause and advice. Another try can't help, so the role start doesn't
-# wait for one.
+# stop TEXT...: exits with a permanent error, so the start Job doesn't wait for a retry
 stop() {
   exit_with 1 "$@"
 }
 
-# stop_for_now TEXT...: the same if another try may help
+# stop_for_now TEXT...: exits with a temporary error (EX_TEMPFAIL)
 stop_for_now() {
   exit_with 75 "$@"
 }

@@ -1,5 +1,4 @@
 # shellcheck shell=bash
-# The pod's network.
 
 # has_ipv6: reads the address list, because files in /proc always report a size of 0
 has_ipv6() {

@@ -2,7 +2,7 @@
 # Runs oned, and tells a slow node from a broken driver. oned exits with 255 in both cases, and the lines that it logs while it
 # shuts down push the cause out of the container's status.
 
-load runtime/hanging runtime/waiting storage/vm-logs
+load runtime/watchdog runtime/waiting storage/vm-logs
 
 # The line with which oned gives up on a driver, and its reason after the fixed 10 s: DriverManager.h and Driver.h.
 readonly DRIVER_FAILURE='^[^[]*\[Z[0-9]*\]\[DrM\]\[E\]: Unable to start driver ' DRIVER_TIMEOUT='Driver initialization time out'
@@ -17,7 +17,7 @@ supervise_oned() {
   oned=$!
   trap 'kill -TERM "$oned" 2>/dev/null || true' TERM INT
   exec {log}>&-
-  end_hanging &
+  kill_hung_oned &
   guard=$!
   # A signal interrupts `wait`.
   while kill -0 "$oned" 2>/dev/null; do wait "$oned" || true; done

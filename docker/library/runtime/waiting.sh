@@ -4,20 +4,20 @@ load runtime/ports
 
 readonly WAIT_SECONDS=${OPENNEBULA_WAIT_SECONDS:-600}
 
-# pause SECONDS: like sleep, but without a process, for loops that run all the time
+# pause SECONDS: sleeps without forking, for polling loops
 pause() {
-  [[ -n ${nothing:-} ]] || exec {nothing}<> <(:)
-  read -rt "$1" -u "$nothing" || true
+  [[ -n ${idle_fd:-} ]] || exec {idle_fd}<> <(:)
+  read -rt "$1" -u "$idle_fd" || true
 }
 
-# wait_for WHAT COMMAND...: until the command succeeds; WHAT names the missing thing, and who makes it
+# wait_for DESCRIPTION COMMAND...: retries until the command succeeds, and exits on timeout
 wait_for() {
-  local what=$1 start=$SECONDS
+  local description=$1 start=$SECONDS
   shift
   "$@" && return
-  say "waiting for $what"
+  say "waiting for $description"
   until "$@"; do
-    ((SECONDS - start < WAIT_SECONDS)) || stop_for_now "timed out after $WAIT_SECONDS s waiting for $what."
+    ((SECONDS - start < WAIT_SECONDS)) || stop_for_now "timed out after $WAIT_SECONDS s waiting for $description."
     sleep 0.5
   done
 }
@@ -27,13 +27,13 @@ port_open() {
   nc -z -w 2 "$1" "$2" 2>/dev/null
 }
 
-# wait_for_auth_file NAME: the login of a daemon, which changes before oned starts if serveradmin gets another password
+# wait_for_auth_file NAME: also waits for a pending serveradmin rotation
 wait_for_auth_file() {
   wait_for "$HOME/.one/$1, which oned writes on its first start" test -s "$HOME/.one/$1"
   wait_for "the new serveradmin password, which the oned container sets" test ! -e "$HOME/.opennebula-kubernetes/serveradmin.next"
 }
 
-oned_answers() {
+is_oned_ready() {
   /usr/local/bin/healthy oned 2>/dev/null
 }
 

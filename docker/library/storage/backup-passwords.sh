@@ -13,7 +13,7 @@ exchange_backup_passwords() {
   # The file is outside the directories that a backup or a clone contains.
   local merge='cd /var/lib/one && umask 077 && touch .backup-passwords && sort -u .backup-passwords - >.backup-passwords.new &&
     sync .backup-passwords.new && mv .backup-passwords.new .backup-passwords && cat .backup-passwords'
-  if awk 1 "${files[@]}" | front_end "flock /var/lib/one/.backup-passwords.lock -c '$merge'" | write_secret "$recovered"; then
+  if awk 1 "${files[@]}" | run_in_front_end "flock /var/lib/one/.backup-passwords.lock -c '$merge'" | write_secret "$recovered"; then
     export OPENNEBULA_RECOVERED_PASSWORDS=$recovered
   else
     say "the backup passwords can't be stored on the data volume, for the reason above. The backup continues."

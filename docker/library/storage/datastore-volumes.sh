@@ -12,7 +12,7 @@ readonly LIST_FILES="find . -ignore_readdir_race -name lost+found -prune -o -typ
 datastore_volumes=()
 for each in "$DATASTORE_VOLUMES"/*; do [[ ! -d $each ]] || datastore_volumes+=("${each##*/}"); done
 
-# list_missing_files VOLUME: of the files that LIST_FILES has printed to stdin, those that the volume lacks or has only in part
+# list_missing_files VOLUME: reads LIST_FILES output from stdin, and prints the files that are missing or truncated on the volume
 list_missing_files() {
   local present
   present=$(cd "$1" && eval "$LIST_FILES")
@@ -20,8 +20,8 @@ list_missing_files() {
     !(name in size) || size[name] < $1 + 0 { print name }' <(echo "$present") -
 }
 
-# refuse_missing_files ID FILES
-refuse_missing_files() {
+# reject_missing_files ID FILES
+reject_missing_files() {
   [[ -z $2 ]] ||
     stop "pod.volumes: the volume of datastore $1 lacks $(wc -l <<<"$2") of the datastore's files, such as ${2%%$'\n'*}, and would hide them. Copy all of /var/lib/one/datastores/$1 to the volume first, with rsync -a."
 }
@@ -56,9 +56,9 @@ attach_datastore_volume() {
     [[ $2 == *.ro ]] || copy_late_files "$covered" "$volume"
   else
     missing=$(cd "$covered" && eval "$LIST_FILES" | list_missing_files "$volume")
-    refuse_missing_files "$id" "$missing"
+    reject_missing_files "$id" "$missing"
     [[ $2 != *.ro ]] || return 0
-    marker=.volume-$(random_hex 8)
+    marker=.volume-$(generate_hex 8)
     : >"$volume/$marker"
     ln -sfn "$marker" "$covered/.volume"
   fi
@@ -68,12 +68,12 @@ attach_datastore_volume() {
 
 # copy_late_files COVERED VOLUME: during a rollout, the leader writes to the covered directory until it restarts. The first pod is last.
 copy_late_files() {
-  has_members && is_first_pod || return 0
+  has_replicas && is_first_pod || return 0
   (cd "$1" && find . -type f -cnewer .volume -print0) | rsync -lS --ignore-existing --from0 --files-from=- "$1/" "$2/" ||
     stop "pod.volumes: failed to copy the newest files of datastore ${1##*/} to its volume, for the reason above."
 }
 
-# replace_datastore_volumes DATASTORES: a restore may fill a new volume, in the place of one that was lost
+# replace_datastore_volumes DATASTORES: lets a restore adopt new volumes in place of lost ones
 replace_datastore_volumes() {
   local name marker
   for name in "${datastore_volumes[@]}"; do

@@ -1,61 +1,60 @@
 # shellcheck shell=bash
-# The separate volume of the datastores. A file on this volume and one on the data volume have the same ID, which shows that
-# they belong together. Before all images are copied from the data volume, the ID begins with "moving".
+# Manages the dedicated datastores volume. Marker files with the same ID pair it with the data volume. The ID is prefixed with "moving"
+# until all images are copied.
 
 load storage/volume identity/credentials runtime/messages runtime/replicas
 
 readonly DATASTORES=/datastores DATASTORES_MARK=.opennebula-kubernetes
 
-# mount_datastores HOME: makes sure that all images are where OpenNebula looks for them
+# mount_datastores HOME: verifies the volume, and moves any images onto it
 mount_datastores() {
-  local images=$1/datastores own=$1/.opennebula-kubernetes/datastores theirs=$DATASTORES/$DATASTORES_MARK
+  local images=$1/datastores data_marker=$1/.opennebula-kubernetes/datastores datastores_marker=$DATASTORES/$DATASTORES_MARK
   local first
   first=$(find "$images" -type f -print -quit 2>/dev/null) || true
   if [[ ! -d $DATASTORES ]]; then
-    # If all images are still here, the move to the volume never ended.
-    [[ ! -e $own || -n $first ]] ||
+    # Images on the data volume mean that the move never finished.
+    [[ ! -e $data_marker || -n $first ]] ||
       stop "this front-end's images and disks are on a dedicated volume that isn't mounted. Configure storage.datastores again."
     return 0
   fi
   [[ -w $DATASTORES ]] ||
     stop "the storage.datastores volume isn't writable. Make user or group 9869 the owner of its root directory: with chown 9869:9869 on an NFS server, or with the uid and gid parameters of an EFS or Azure Files StorageClass."
   if is_first_pod; then
-    [[ -z $first ]] || move_datastores "$1" "$images" "$own" "$theirs"
-    begin_volume "$own" "$theirs"
+    [[ -z $first ]] || move_datastores "$1" "$images" "$data_marker" "$datastores_marker"
+    initialize_volume "$data_marker" "$datastores_marker"
   else
-    remember_volume "$own" "$theirs"
+    pair_volume "$data_marker" "$datastores_marker"
   fi
 }
 
-# find_datastores_directory HOME: the directory that oned's container has as /var/lib/one/datastores
+# find_datastores_directory HOME: prints the directory that oned mounts at /var/lib/one/datastores
 find_datastores_directory() {
   if [[ -d $DATASTORES ]]; then echo "$DATASTORES"; else echo "$1/datastores"; fi
 }
 
-# id_in FILE: nothing if there is no such file
-id_in() {
+read_volume_id() {
   [[ ! -e $1 ]] || cat "$1"
 }
 
-# begin_volume OWN THEIRS: gives a new volume its ID. Only the first pod does, since it may have images from the time when it was
-# the only one.
-begin_volume() {
+# initialize_volume DATA_MARKER DATASTORES_MARKER: assigns the ID. Only the first pod does, because it may have images from before a
+# scale-up.
+initialize_volume() {
   local id
-  id=$(id_in "$2")
+  id=$(read_volume_id "$2")
   if [[ -z $id && ! -e $1 ]]; then
-    id=$(random_hex 16)
+    id=$(generate_hex 16)
     write_secret "$2" <<<"$id"
   elif [[ $id == "moving "* ]]; then
-    # All images are copied, but the start ended before it wrote that.
+    # The previous start copied all images, but was interrupted before updating the marker.
     write_secret "$2" <<<"${id#moving }"
   fi
-  remember_volume "$1" "$2"
+  pair_volume "$1" "$2"
 }
 
-# remember_volume OWN THEIRS: a new pod takes the ID of a volume that has one
-remember_volume() {
+# pair_volume DATA_MARKER DATASTORES_MARKER: verifies the ID, which a new pod adopts
+pair_volume() {
   local id
-  id=$(id_in "$2")
+  id=$(read_volume_id "$2")
   id=${id#moving }
   if [[ -z $id ]]; then
     [[ ! -e $1 ]] ||
@@ -63,46 +62,46 @@ remember_volume() {
     return 0
   fi
   [[ -e $1 ]] || write_secret "$1" <<<"$id"
-  [[ $(id_in "$1") == "$id" ]] ||
+  [[ $(read_volume_id "$1") == "$id" ]] ||
     stop "the storage.datastores volume belongs to another front-end. Set storage.datastores.existingClaim to the PVC that contains this front-end's images."
 }
 
-# replace_datastores HOME: a restore brings its images to a new volume, in the place of one that was lost
+# replace_datastores HOME: lets a restore adopt a new volume in place of a lost one
 replace_datastores() {
-  local own=$1/.opennebula-kubernetes/datastores theirs=$DATASTORES/$DATASTORES_MARK
-  [[ ! -d $DATASTORES || ! -s $own || -e $theirs ]] || write_secret "$theirs" <"$own"
+  local data_marker=$1/.opennebula-kubernetes/datastores datastores_marker=$DATASTORES/$DATASTORES_MARK
+  [[ ! -d $DATASTORES || ! -s $data_marker || -e $datastores_marker ]] || write_secret "$datastores_marker" <"$data_marker"
 }
 
-# move_datastores HOME IMAGES OWN THEIRS: copies and compares the images, and keeps the former ones in the backups
+# move_datastores HOME IMAGES DATA_MARKER DATASTORES_MARKER: keeps the originals in `backups`
 move_datastores() {
-  local home=$1 images=$2 own=$3 theirs=$4 kept
-  [[ -e $own && $(id_in "$theirs") == "moving $(id_in "$own")" ]] || begin_move "$own" "$theirs"
-  check_room "$images"
+  local home=$1 images=$2 data_marker=$3 datastores_marker=$4 archive
+  [[ -e $data_marker && $(read_volume_id "$datastores_marker") == "moving $(read_volume_id "$data_marker")" ]] || start_move "$data_marker" "$datastores_marker"
+  check_free_space "$images"
   copy_images "$images"
-  kept=$home/backups/datastores-$(date -u +%Y%m%dT%H%M%SZ)
+  archive=$home/backups/datastores-$(date -u +%Y%m%dT%H%M%SZ)
   mkdir -p "$home/backups"
-  mv "$images" "$kept"
+  mv "$images" "$archive"
   mkdir -m 0750 "$images"
-  say "images and disks are now on the storage.datastores volume. Delete ${kept/$VOLUME\/home//var/lib/one} when you no longer need it"
+  say "images and disks are now on the storage.datastores volume. Delete ${archive/$VOLUME\/home//var/lib/one} when you no longer need it"
 }
 
-# begin_move OWN THEIRS: marks an empty volume as the target to which this pod copies its images
-begin_move() {
-  local own=$1 theirs=$2 found id
-  id=$(id_in "$theirs")
-  # A start that was killed may have left an incomplete mark beside the mark.
+# start_move DATA_MARKER DATASTORES_MARKER: marks an empty volume as the target
+start_move() {
+  local data_marker=$1 datastores_marker=$2 found id
+  id=$(read_volume_id "$datastores_marker")
+  # An interrupted start may have left a temporary marker file.
   found=$(find "$DATASTORES" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name "$DATASTORES_MARK*" -print -quit)
-  [[ $id != "moving "* ]] || found=${found:-$theirs}
+  [[ $id != "moving "* ]] || found=${found:-$datastores_marker}
   [[ -z $found ]] ||
     stop "the storage.datastores volume already contains files (${found##*/}), and the data volume also has images. Provide an empty volume to copy the images to."
-  # With earlier images, another pod gave the empty volume an ID and has kept it, so this pod takes it too.
-  [[ -n $id ]] || id=$(id_in "$own")
-  id=${id:-$(random_hex 16)}
-  write_secret "$own" <<<"$id"
-  write_secret "$theirs" <<<"moving $id"
+  # With earlier container images, another replica may already have assigned and recorded an ID.
+  [[ -n $id ]] || id=$(read_volume_id "$data_marker")
+  id=${id:-$(generate_hex 16)}
+  write_secret "$data_marker" <<<"$id"
+  write_secret "$datastores_marker" <<<"moving $id"
 }
 
-check_room() {
+check_free_space() {
   local need free have
   need=$(du -sk "$1" | cut -f 1)
   free=$(df --output=avail -k "$DATASTORES" | tail -n 1)
@@ -113,7 +112,7 @@ check_room() {
   say "copying $((need / 1024)) MiB of images and disks to the storage.datastores volume; if interrupted, the copy resumes at the next start"
 }
 
-# copy_images FOLDER: name by name, since the root of the volume may belong to another user. It deletes incomplete copies.
+# copy_images DIRECTORY: copies the entries, because another user may own the volume's root. Deletes partial copies.
 copy_images() (
   shopt -s dotglob nullglob
   cd "$1" || exit

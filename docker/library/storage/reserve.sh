@@ -1,36 +1,36 @@
 # shellcheck shell=bash
-# Room on the data volume. Without any, OpenNebula can't even delete an image. So a file keeps some free, and goes when the volume
-# is full.
+# Reserves space on the data volume with a file that is deleted when the volume fills up. On a full volume, OpenNebula can't even delete an
+# image.
 
 load runtime/waiting
 
 readonly RESERVE_MEGABYTES=64
-# In the volume of /run, which has room.
+# In /run, which stays writable.
 readonly WAS_FULL=/run/one/volume-full
 
-# write_error HOME: nothing if the volume can be written. A tiny file may fit even into a full one, so this one is larger.
-write_error() {
+# get_write_error HOME: prints nothing on success. Writes 256 KiB, because a tiny file may fit on a full volume.
+get_write_error() {
   local probe=$1/.opennebula-kubernetes/raft-probe
   { mkdir -p "${probe%/*}" && head -c 262144 /dev/urandom >"$probe"; } 2>&1 || true
   rm -f "$probe" 2>/dev/null || true
 }
 
 is_full() {
-  [[ $(write_error "$1") =~ 'No space left'|'quota exceeded' ]]
+  [[ $(get_write_error "$1") =~ 'No space left'|'quota exceeded' ]]
 }
 
-# use_reserve HOME: fails if there is none
-use_reserve() {
+# release_reserve HOME: fails if there is none
+release_reserve() {
   [[ -e $1/reserve ]] || return 1
   rm -f "$1/reserve"
   say "the data volume is full: OpenNebula is now using the $RESERVE_MEGABYTES MB reserve. Delete images, or increase storage.size."
 }
 
-# keep_reserve HOME: where the volume has much more room than that
-keep_reserve() {
+# maintain_reserve HOME: releases the reserve on a full volume, and recreates it when there is ample space
+maintain_reserve() {
   local free
   if is_full "$1"; then
-    use_reserve "$1" || true
+    release_reserve "$1" || true
   elif [[ ! -e $1/reserve ]]; then
     free=$(df --output=avail -BM "$1" | tail -n 1)
     ((${free//[ M]/} < 10 * RESERVE_MEGABYTES)) || fallocate -l "${RESERVE_MEGABYTES}M" "$1/reserve" 2>/dev/null ||
@@ -38,11 +38,10 @@ keep_reserve() {
   fi
 }
 
-# wait_for_room HOME: ends once with the reason, which `status` then shows. From then on it waits here, since the kubelet would
-# wait longer each time.
-wait_for_room() {
+# wait_for_free_space HOME: exits the first time, so that `status` shows the reason. After that, polls to avoid the kubelet's backoff.
+wait_for_free_space() {
   local start=$SECONDS reason="the data volume is full, so OpenNebula can't start. Increase storage.size, or delete files from the volume."
-  while is_full "$1" && ! use_reserve "$1"; do
+  while is_full "$1" && ! release_reserve "$1"; do
     if [[ ! -e $WAS_FULL ]] || ((SECONDS - start >= WAIT_SECONDS)); then
       mkdir -p "${WAS_FULL%/*}"
       : >"$WAS_FULL"

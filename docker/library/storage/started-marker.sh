@@ -6,17 +6,17 @@ load runtime/cluster runtime/replicas
 
 # write_started_marker: the StatefulSet owns the ConfigMap, so that a new front-end of the same name may start empty
 write_started_marker() {
-  local place
-  place=$(namespace) || return
-  ask_cluster GET "/apis/apps/v1/namespaces/$place/statefulsets/$OPENNEBULA_STATEFULSET" |
+  local namespace
+  namespace=$(get_namespace) || return
+  call_kubernetes GET "/apis/apps/v1/namespaces/$namespace/statefulsets/$OPENNEBULA_STATEFULSET" |
     jq -c --arg name "$OPENNEBULA_STARTED_MARKER" '{apiVersion: "v1", kind: "ConfigMap", data: {name: $name},
       metadata: {name: $name, ownerReferences: [{apiVersion, kind} + (.metadata | {name, uid})]}}' |
-    REPORTER=opennebula-start apply "/api/v1/namespaces/$place/configmaps/$OPENNEBULA_STARTED_MARKER"
+    REPORTER=opennebula-start apply_object "/api/v1/namespaces/$namespace/configmaps/$OPENNEBULA_STARTED_MARKER"
 }
 
 # reject_replaced_volume: for an empty database. A new cloud would reuse the IDs of VMs that are still running.
 reject_replaced_volume() {
   [[ -n ${OPENNEBULA_STARTED_MARKER:-} && ! -s $HOME/.one/one_key ]] || return 0
-  has_members ||
+  has_replicas ||
     stop "the data volume is empty, but this front-end has run before, so its PVC was deleted or replaced. Reattach the previous PersistentVolume, or restore a backup. To start an empty cloud, run: kubectl delete configmap $OPENNEBULA_STARTED_MARKER"
 }

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# FireEdge keeps each uploaded image for oned, which copies it, and neither deletes it.
+# Cleans up uploaded images, which neither FireEdge nor oned deletes.
 
 load database/live
 
-# A directory of the volume for images, which both containers mount.
+# On the image volume, and mounted by both containers.
 readonly UPLOADS=${UPLOADS:-/var/tmp/sunstone}
 # A directory on the node's disk, for uploads that are too large for that volume.
 readonly NODE_UPLOADS=${NODE_UPLOADS:-/var/tmp/uploads}

@@ -44,8 +44,8 @@ prune_vm_logs() {
     awk -v limit="$VM_LOGS_BYTES" '(used += $2 * 1024) > limit { print $3 }' | xargs -r rm -f
 }
 
-# keep_vm_logs: never returns
-keep_vm_logs() {
+# collect_vm_logs: never returns
+collect_vm_logs() {
   local pruned=-60
   while sleep 1; do
     [[ -s $VM_LOG_SPOOL || -e $VM_LOG_SPOOL.batch ]] || continue

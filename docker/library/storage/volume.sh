@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# Folders of the data volume and the pod, and the files that the Secrets' content goes into.
+# Creates the pod's directories, and installs credentials from its Secrets.
 
 load identity/credentials runtime/replicas storage/lock storage/reserve
 
-# Files of OpenNebula's packages whose folders a pod mounts volumes at.
+# The packaged contents of directories that volume mounts hide.
 readonly PRISTINE=/usr/share/opennebula-kubernetes
 readonly VOLUME=/data
 readonly FORCED_OWNER_HINT="On storage that forces one owner, set that owner to 9869: uid and gid of an EFS StorageClass or SMB mount, or anonuid and anongid of an NFS export with all_squash."
@@ -14,20 +14,20 @@ require_oneadmin() {
     stop "the pod runs as UID $EUID, but OpenNebula needs oneadmin's UID 9869, as on the hosts. Exempt the namespace from the policy that assigns UIDs. On OpenShift, grant the SCC nonroot-v2."
 }
 
-# make_home: sshd and ssh refuse keys if a folder above them has another owner or is writable for others
-make_home() {
+# create_home: OpenSSH rejects keys if a parent directory is owned or writable by another user
+create_home() {
   mkdir -p "$VOLUME/home" "$VOLUME/log" 2>/dev/null ||
     stop "$VOLUME isn't writable. Mount the data volume at that path, writable by user or group 9869 (fsGroup: 9869). $FORCED_OWNER_HINT"
   [[ -O $VOLUME/home && -O $VOLUME/log ]] ||
     stop_on_data_volume "$VOLUME/home or $VOLUME/log is owned by another user. Change the owner of both directories to 9869:9869 (chown -R). $FORCED_OWNER_HINT"
-  wait_for_room "$VOLUME/home"
-  hold_volume "$VOLUME/home"
-  # Files that exist belong to the user.
+  wait_for_free_space "$VOLUME/home"
+  lock_volume "$VOLUME/home"
+  # Preserve the user's changes.
   rsync -a --ignore-existing "$PRISTINE/home/" "$VOLUME/home/" ||
     stop_on_data_volume "failed to copy oneadmin's home directory to the data volume, for the reason above."
   mkdir -p "$VOLUME/home/"{backups,vms}
   chmod u=rwx,g=rx,o= "$VOLUME/home" "$VOLUME/log"
-  # With fsGroup, Kubernetes may have made them writable for the group.
+  # fsGroup may have made these directories group-writable.
   chmod 0700 "$VOLUME/home/.one" "$VOLUME/home/.ssh"
   find "$VOLUME/home/.one" "$VOLUME/home/.ssh" -type f -exec chmod go= {} +
 }
@@ -68,11 +68,11 @@ route_members() {
   done
 }
 
-# write_members: the variables by which SSH sessions find the other pods
+# write_members: saves the variables that SSH sessions need to find the replicas
 write_members() {
   rm -f /run/one/members
   route_members
-  has_members || return 0
+  has_replicas || return 0
   local name
   for name in OPENNEBULA_REPLICAS OPENNEBULA_HEADLESS OPENNEBULA_POD; do
     printf '%s=%q\n' "$name" "${!name}"
@@ -82,11 +82,11 @@ write_members() {
 # announce_tls: the other pods read this in the pod's status, and then never use plaintext with this pod (raft/directory.rb). It must be
 # the last step, because it would hide the cause of a later failure.
 announce_tls() {
-  ! has_members || [[ ! -w /dev/termination-log ]] || echo "replication: TLS" >/dev/termination-log
+  ! has_replicas || [[ ! -w /dev/termination-log ]] || echo "replication: TLS" >/dev/termination-log
 }
 
-# fill FROM TO: replaces the content of a folder, but not the folder, which may be the root of a volume
-fill() {
+# replace_contents FROM TO: keeps the directory itself, which may be a mount point
+replace_contents() {
   [[ -w $2 ]] ||
     stop "$2 isn't writable. Mount a volume at that path that is owned by user or group 9869."
   find "$2" -mindepth 1 -delete
@@ -95,40 +95,40 @@ fill() {
 
 write_ssh_files() {
   local ssh=$VOLUME/home/.ssh public further=$CREDENTIALS/further-ssh-public-keys
-  public=$(secret "$CREDENTIALS/ssh-public-key")
-  [[ $(cut -d ' ' -f 2 "$ssh/id_rsa.pub" 2>/dev/null) == "$(cut -d ' ' -f 2 <<<"$public")" ]] || keep_former_key "$ssh"
-  { secret "$CREDENTIALS/ssh-private-key" && echo; } | write_secret "$ssh/id_rsa"
-  # Without the comment, which only one of the two may have.
+  public=$(read_secret "$CREDENTIALS/ssh-public-key")
+  [[ $(cut -d ' ' -f 2 "$ssh/id_rsa.pub" 2>/dev/null) == "$(cut -d ' ' -f 2 <<<"$public")" ]] || archive_ssh_key "$ssh"
+  { read_secret "$CREDENTIALS/ssh-private-key" && echo; } | write_secret "$ssh/id_rsa"
+  # Ignore the key comments, which may differ.
   [[ $(ssh-keygen -y -P '' -f "$ssh/id_rsa" 2>/dev/null | cut -d ' ' -f 1,2) == "$(cut -d ' ' -f 1,2 <<<"$public")" ]] ||
     stop "$CREDENTIALS: ssh-private-key has a passphrase or doesn't match ssh-public-key. Provide a matching key pair without a passphrase."
   write_secret "$ssh/id_rsa.pub" <<<"$public"
-  # The front-end copies images to itself with its own key. Hypervisors may still have a former one.
-  { echo "$public" && { [[ ! -e $further ]] || secret "$further"; }; } | write_secret "$ssh/authorized_keys"
+  # The front-end copies images to itself over SSH. Hosts may still use a previous key.
+  { echo "$public" && { [[ ! -e $further ]] || read_secret "$further"; }; } | write_secret "$ssh/authorized_keys"
   [[ -e $ssh/config || ! -e /usr/share/one/ssh/config ]] || install -m 0600 /usr/share/one/ssh/config "$ssh/config"
-  own_address | write_secret "$ssh/front-end.conf"
-  include "$ssh/config" hypervisors.conf
-  include "$ssh/config" front-end.conf
+  print_loopback_ssh_config | write_secret "$ssh/front-end.conf"
+  add_ssh_include "$ssh/config" hypervisors.conf
+  add_ssh_include "$ssh/config" front-end.conf
   # Only a restore at a second site creates this file.
-  include "$ssh/config" hypervisors.first-site
+  add_ssh_include "$ssh/config" hypervisors.first-site
 }
 
-# own_address: drivers connect to the front-end's own address too, which may lead to a load balancer that doesn't let this pod
-# in. For a name, the pod's /etc/hosts has the address.
-own_address() {
+# print_loopback_ssh_config: drivers also connect to the front-end's own IP address, whose load balancer may reject this pod. /etc/hosts
+# covers hostnames.
+print_loopback_ssh_config() {
   [[ ${OPENNEBULA_HOSTNAME:-} == *:* || ${OPENNEBULA_HOSTNAME:-} =~ ^[0-9.]+$ ]] || return 0
   printf 'Host %s\n  HostName 127.0.0.1\n  HostKeyAlias %s\n' "$OPENNEBULA_HOSTNAME" "$OPENNEBULA_HOSTNAME"
 }
 
-# include CONFIG FILE: as first line, because ssh uses the first value that it finds. The role enrol writes hypervisors.conf.
-include() {
+# add_ssh_include CONFIG FILE: prepends, because ssh uses the first match. The enrol role writes hypervisors.conf.
+add_ssh_include() {
   local line="Include $2"
   [[ -e $1 ]] || : >"$1"
   grep -qxF "$line" "$1" || { echo "$line" && cat "$1"; } | write_secret "$1"
 }
 
-# write_first_auth: only if there is none, since the role database changes passwords
-write_first_auth() {
+# write_initial_auth: never overwrites, because the database role handles password changes
+write_initial_auth() {
   local auth=$VOLUME/home/.one password
-  password=$(declared_password)
+  password=$(read_oneadmin_password)
   [[ -s $auth/one_auth ]] || write_secret "$auth/one_auth" <<<"oneadmin:$password"
 }

@@ -10,7 +10,7 @@ const script = `export LIBRARY=/usr/local/lib/opennebula-kubernetes REMOTES=/var
   . $LIBRARY/load configuration/patches configuration/remotes
   mkdir -p $REMOTES /dev/vg-one-0 /var/lock/one
   cp -a /usr/share/opennebula-kubernetes/remotes/. $REMOTES
-  add_probe $REMOTES
+  install_host_scripts $REMOTES
   patch_drivers $REMOTES
   sed -i '/^export PATH=/d' /usr/lib/one/sh/scripts_common.sh $REMOTES/scripts_common.sh
   STUB_VOLUMES=1 ruby /fixtures/packaged.rb`;

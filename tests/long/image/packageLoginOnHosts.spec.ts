@@ -262,7 +262,10 @@ for (const [manager, commands] of Object.entries(managers)) {
 
     it("warns during patching if the repository no longer accepts the login", async () => {
       repository.login = sampleLogins.withSpaces;
-      const functions = readScript("maintenance/patch-host").replace(/^refuse_node\n[^]*/m, "");
+      const functions = readScript("maintenance/patch-host").replace(
+        /^reject_kubernetes_node\n[^]*/m,
+        "",
+      );
       const text = await expectSuccess(
         `action=count\n${readScript("enrolment/host-packages")}${functions}carry_on ${commands.patch}`,
       );

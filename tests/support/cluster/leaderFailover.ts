@@ -109,7 +109,7 @@ export interface FailoverTimes {
 const waitUntilFollower = `
   export HOME=/var/lib/one LIBRARY=/usr/local/lib/opennebula-kubernetes
   . $LIBRARY/load raft/status
-  until read -r state _ < <(raft_status 127.0.0.1:2633) && ((state == FOLLOWER)); do sleep 0.2; done`;
+  until read -r state _ < <(get_raft_status 127.0.0.1:2633) && ((state == FOLLOWER)); do sleep 0.2; done`;
 
 /** Exits when the pod has caught up with the leader. */
 const waitUntilCaughtUp = "until healthy member; do sleep 0.5; done";

@@ -9,7 +9,7 @@ const infallibleCommands = [
 ];
 
 /** Commands that show their arguments to a user, where an empty value is harmless. */
-const messageCommands = /^(say|stop|exit_with|abandon|warn|event$|write_events$)/;
+const messageCommands = /^(say|stop|exit_with|abort_|warn|write_events?$)/;
 
 /** Functions that summarize a log for a message about a failure that was already noticed. */
 const summaryCommands = /(^|_)cause$/;

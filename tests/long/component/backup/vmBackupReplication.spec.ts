@@ -29,7 +29,7 @@ describe("VM backup replication", function () {
     scripts.run(
       `mkdir -p /etc/opennebula/copy /tmp/job
       printf %s "$SETTINGS" >/etc/opennebula/copy/settings.json
-      echo 'front_end() { printf %s "$BACKUPS"; }' >>"$LIBRARY/runtime/front-end.sh"
+      echo 'run_in_front_end() { printf %s "$BACKUPS"; }' >>"$LIBRARY/runtime/front-end.sh"
       TMPDIR=/tmp/job ROLE=vm-backup-copy bash "$LIBRARY/roles/vm-backup-copy"`,
       { SETTINGS: JSON.stringify(buildSettings()), BACKUPS: backups },
       timeoutSeconds,

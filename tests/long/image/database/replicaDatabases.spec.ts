@@ -25,7 +25,7 @@ ${formatExports(buildEnvironment(1))}
 rm -rf $TMPDIR && mkdir -p $TMPDIR $HOME/.opennebula-kubernetes $HOME/.one $HOME/.ssh $HOME/backups && cd
 . $LIBRARY/load raft/members raft/member-database raft/copy-database raft/log raft/catch-up
 use() { echo "$1" >/run/one/database.cnf.name; }
-run_in() { use opennebula && bash -s; use opennebula_1; }
+run_in_replica() { use opennebula && bash -s; use opennebula_1; }
 cloud_of() { echo "$1" >$HOME/.one/one_key; }
 use opennebula_1
 `;
@@ -81,11 +81,11 @@ describe("per-replica databases on a MariaDB server", () => {
       await runScript(`
       run_statements <<<"${logdb} CREATE OR REPLACE TABLE users (name VARCHAR(9) UNIQUE);
         INSERT INTO logdb VALUES (0, 0, '', 0, 0, 1), (9, 2, '', 0, 0, 1), (10, 2, '', 0, 0, 0), (11, 3, '', 0, 0, 0);"
-      open_records
-      last_record
+      list_log_tail
+      get_last_record
       ! has_skipped_record
-      cut_log 10
-      records_from 9 4 | cut -d ' ' -f 1,2
+      truncate_raft_log 10
+      list_records 9 4 | cut -d ' ' -f 1,2
       sql='${encodeRaftSql("INSERT INTO users VALUES ('it\\'s')")}'
       run_statements <<<"INSERT INTO logdb VALUES (10, 3, '$sql', 0, 0, 0), (11, 3, '$sql', 0, 0, 0)"
       apply_log 2>/dev/null
@@ -130,14 +130,14 @@ describe("per-replica databases on a MariaDB server", () => {
     await asRoot("DROP DATABASE opennebula_1; CREATE DATABASE opennebula_1 CHARACTER SET utf8mb4");
     expect(
       await runScript(`${createLeaderData}
-      run_statements <<<"CREATE TABLE opennebula_kubernetes_cloud SELECT '$(cloud)' AS cloud"
-      { copy_from 0 && use_copy 12ab; } 2>/dev/null
+      run_statements <<<"CREATE TABLE opennebula_kubernetes_cloud SELECT '$(get_cloud_id)' AS cloud"
+      { download_database 0 && install_copy 12ab; } 2>/dev/null
       ask_live "SHOW TABLES"
       ask_live "SELECT name, @@character_set_database FROM user_pool"
       cat .opennebula-kubernetes/raft
       grep -o 'TABLE .custom.' backups/set-aside/database.sql | sort -u
       has_database && echo "it belongs here"
-      echo elsewhere >$IN_USE
+      echo elsewhere >$DATABASE_MARKER
       has_database || echo "it doesn't"`),
     ).to.deep.equal([
       "custom",
@@ -154,7 +154,7 @@ describe("per-replica databases on a MariaDB server", () => {
   it("aren't overwritten if they belong to another front-end", async () => {
     await asRoot("DROP DATABASE opennebula_1; CREATE DATABASE opennebula_1 CHARACTER SET utf8mb4");
     const { code, stderr } = await pod.runScript(`${joinPrelude}${createLeaderData}
-      copy_from 0 && use_copy 12ab`);
+      download_database 0 && install_copy 12ab`);
     expect(code).to.equal(1);
     expect(stderr).to.contain(
       "opennebula_1, which is assigned to this pod, contains another front-end's",

@@ -8,7 +8,7 @@ describe("the attempt counter that makes the next `up` rerun the enrollment Job"
   useTools("bash", "sed", "jq");
   const roleScript = join(packageRoot(), "docker/library/roles/hypervisors");
   const getAttempt = (digest: string, host: object): unknown => {
-    const script = `eval "$(sed -n '/^numbered()/,/^}/p' "$0")"; numbered "$1"`;
+    const script = `eval "$(sed -n '/^add_attempt_number()/,/^}/p' "$0")"; add_attempt_number "$1"`;
     const env = { ...process.env, OPENNEBULA_SETTINGS_DIGEST: digest };
     const args = ["-c", script, roleScript, JSON.stringify([{}, host])];
     const result = spawnSync("bash", args, { env, encoding: "utf8" });

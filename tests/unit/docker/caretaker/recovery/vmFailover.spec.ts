@@ -191,7 +191,7 @@ describe("VM failover and OpenNebula's drivers", () => {
       dead=$!
       connect alive.invalid migrate dead.invalid &
       alive=$!
-      (. $LIBRARY/load recovery/connections && refuse_dead_hosts) &
+      (. $LIBRARY/load recovery/connections && watch_failed_hosts) &
       role=$!
       ruby -r $LIBRARY/runtime/command -r $LIBRARY/recovery/connections -e '
         connections = Recovery::Connections.new("dead.invalid")

@@ -30,7 +30,7 @@ describe("The front-end backup", function () {
   it("initializes a single repository when several front-ends start concurrently", async () => {
     const all = `
       cat >>"$LIBRARY/runtime/front-end.sh" <<'END'
-      front_end() { if [[ $1 == flock* ]]; then echo yours && cat >/dev/null; else tar -C /tmp/given -cf - .; fi; }
+      run_in_front_end() { if [[ $1 == flock* ]]; then echo yours && cat >/dev/null; else tar -C /tmp/given -cf - .; fi; }
 END
       for each in 1 2; do
         mkdir /tmp/$each

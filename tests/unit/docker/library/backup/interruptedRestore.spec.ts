@@ -14,7 +14,7 @@ const prelude = `
   echo 7.4.0 >/usr/share/opennebula-kubernetes/remotes/VERSION
   sed -i "s,VOLUME=/data,VOLUME=/tmp/data," $LIBRARY/storage/volume.sh
   cat >>$LIBRARY/backup/repository.sh <<'END'
-  repository() { [[ $1 != fetch ]] || { cp -a /tmp/given/. "$2" && echo 0a1b2c3d; }; }
+  run_repository_task() { [[ $1 != fetch ]] || { cp -a /tmp/given/. "$2" && echo 0a1b2c3d; }; }
 END
   tables() {
     sqlite3 "$1" "CREATE TABLE user_pool (oid INTEGER PRIMARY KEY, name); INSERT INTO user_pool VALUES (0, '$2');

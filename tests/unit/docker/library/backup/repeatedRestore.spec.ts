@@ -25,8 +25,8 @@ describe("A restore of an old snapshot", function () {
   const restore = (restoreRequest: string) =>
     scripts.run(
       `. "$LIBRARY/load" backup/restoring
-      fetch_wanted /tmp/restored "${restoreRequest}"
-      cat /tmp/restored/home/.one/one_auth; echo "$AGAIN"`,
+      fetch_requested_backup /tmp/restored "${restoreRequest}"
+      cat /tmp/restored/home/.one/one_auth; echo "$REPEATED_RESTORE"`,
       { OPENNEBULA_RESTORE_SNAPSHOT: old },
     );
 

@@ -7,7 +7,7 @@ const prelude = `
   mkdir -p /usr/share/opennebula-kubernetes/remotes /tmp/given/home/{.one,.ssh} /tmp/data/home
   echo 7.4.0 >/usr/share/opennebula-kubernetes/remotes/VERSION
   sed -i "s,VOLUME=/data,VOLUME=/tmp/data," $LIBRARY/storage/volume.sh
-  echo 'repository() { [[ $1 != fetch ]] || { cp -a /tmp/given/. "$2" && echo 0a1b2c3d; }; }' >>$LIBRARY/backup/repository.sh
+  echo 'run_repository_task() { [[ $1 != fetch ]] || { cp -a /tmp/given/. "$2" && echo 0a1b2c3d; }; }' >>$LIBRARY/backup/repository.sh
   echo key >/tmp/given/home/.one/one_key
   host() { echo "($1, 2, '<HOST><ID>$1</ID><NAME>$2</NAME><STATE>2</STATE><TEMPLATE></TEMPLATE></HOST>')"; }
   store() { echo "($1, '<DATASTORE><ID>$1</ID><DS_MAD>$3</DS_MAD><TM_MAD>$4</TM_MAD><TYPE>$2</TYPE><STATE>0</STATE><TEMPLATE>$5</TEMPLATE></DATASTORE>')"; }

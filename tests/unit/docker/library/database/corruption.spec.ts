@@ -6,8 +6,8 @@ describe("A corrupt SQLite database", () => {
 
   it("is reported when oned restarts, but isn't checked at a pod's first start", async () => {
     const { stdout, stderr } = await scripts.script(`
-      . $LIBRARY/load database/file
-      start() { (refuse_damaged) && echo started || echo $?; }
+      . $LIBRARY/load database/sqlite
+      start() { (reject_corrupt_sqlite) && echo started || echo $?; }
       sqlite3 $HOME/one.db "CREATE TABLE users (body TEXT); WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 9999)
         INSERT INTO users SELECT hex(randomblob(40)) FROM n"
       start; start
@@ -20,10 +20,10 @@ describe("A corrupt SQLite database", () => {
   it("isn't treated as empty by the migration to a database server", async () => {
     const { stdout } = await scripts.script(`
       export OPENNEBULA_DB_BACKEND=mysql OPENNEBULA_DB_HOST=db
-      . $LIBRARY/load database/move
-      file_users
+      . $LIBRARY/load database/sqlite-migration
+      count_sqlite_users
       echo damaged >$HOME/one.db
-      (file_users) 2>/dev/null || echo refused`);
+      (count_sqlite_users) 2>/dev/null || echo refused`);
     expect(stdout).to.equal("0\nrefused\n");
   });
 });

@@ -7,7 +7,7 @@ const prelude = `
   export OPENNEBULA_DB_BACKEND=mysql OPENNEBULA_DB_HOST=db
   cat >/tmp/dump
   . $LIBRARY/load database/dump
-  in_database() {
+  query_database() {
     local statement
     statement=$(cat)
     case $statement in
@@ -30,7 +30,7 @@ describe("Database dump conversion", () => {
   const scripts = ScriptSandbox.forSuite();
 
   async function convertDump(dump: string, known: string): Promise<string> {
-    const script = `${prelude}known="${known}"; fitted_dump /tmp/dump`;
+    const script = `${prelude}known="${known}"; adapt_dump /tmp/dump`;
     const { code, stdout, stderr } = await scripts.script(script, dump);
     expect(code, stderr).to.equal(0);
     return stdout;

@@ -8,13 +8,13 @@ const prelude = `
   mkdir -p $HOME/.opennebula-kubernetes
   printf '[client]\\nsocket=%s\\nuser=root\\ndefault-character-set=utf8mb4\\n' "$SOCKET" >/tmp/client.cnf
   sqlite3 $HOME/one.db "CREATE TABLE user_pool (oid INT, body TEXT); INSERT INTO user_pool VALUES (0, NULL), (1, 'jürgen''s \\b 🙂')"
-  . $LIBRARY/load database/move
+  . $LIBRARY/load database/sqlite-migration
   client() { "$1" --defaults-file=/tmp/client.cnf "\${@:2}"; }
-  make_tables() { ask opennebula <<<"CREATE TABLE opennebula_kubernetes (made INT)"; }
+  create_tables() { query_server opennebula <<<"CREATE TABLE opennebula_kubernetes (made INT)"; }
   schema() { echo current; }
-  ask <<<"DROP DATABASE IF EXISTS opennebula; CREATE DATABASE opennebula CHARACTER SET utf8mb4; USE opennebula;
+  query_server <<<"DROP DATABASE IF EXISTS opennebula; CREATE DATABASE opennebula CHARACTER SET utf8mb4; USE opennebula;
     CREATE TABLE user_pool (oid INT, body MEDIUMTEXT); INSERT INTO user_pool VALUES (0, 'theirs')"
-  users() { ask opennebula <<<"SELECT * FROM user_pool ORDER BY oid"; }
+  users() { query_server opennebula <<<"SELECT * FROM user_pool ORDER BY oid"; }
 `;
 
 // The long tests use OpenNebula's real schema and cover the failure cases.
@@ -27,14 +27,14 @@ describe("The migration from SQLite to a database server", () => {
 
   it("preserves all characters, and keeps the SQLite file in the backups directory", async () => {
     const { stdout, stderr } = await run(`
-      ask opennebula <<<"DELETE FROM user_pool"
-      move_from_file
+      query_server opennebula <<<"DELETE FROM user_pool"
+      migrate_from_sqlite
       users; ls $HOME/one.db 2>/dev/null || sqlite3 $HOME/backups/before-move-*.db "SELECT COUNT(*) FROM user_pool"`);
     expect(stdout, stderr).to.equal("0\tNULL\n1\tjürgen's \\b 🙂\n2\n");
   });
 
   it("doesn't overwrite existing users", async () => {
-    const { stdout, stderr } = await run("(move_from_file) || users; ls $HOME/one.db");
+    const { stdout, stderr } = await run("(migrate_from_sqlite) || users; ls $HOME/one.db");
     expect(stdout).to.match(/^0\ttheirs\n\S+one\.db\n$/);
     expect(stderr).to.contain("already have users");
   });

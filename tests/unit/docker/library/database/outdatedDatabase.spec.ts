@@ -34,7 +34,7 @@ describe("The database check at startup", () => {
   }
 
   const recordIds =
-    "(. $LIBRARY/load database/age; note_numbers || note_numbers); cat $kept/given\n";
+    "(. $LIBRARY/load database/outdated; record_last_ids || record_last_ids); cat $kept/given\n";
 
   it("treats a database that was rolled back as restored, once", async () => {
     const output = await run(`${recordIds}
@@ -64,14 +64,14 @@ describe("The database check at startup", () => {
 
   /** Rolls the database back under a running oned, whose statements SQLite executes directly here. */
   const live = `
-    . $LIBRARY/load database/age
+    . $LIBRARY/load database/outdated
     ruby() { [[ $* == *through_oned.rb ]] && query "$(cat)"; }
-    note_numbers || note_numbers
+    record_last_ids || record_last_ids
     query "UPDATE pool_control SET last_oid = 4 WHERE tablename = 'vm_pool'"`;
 
   it("doesn't reuse IDs after a rollback while oned is running", async () => {
     const output = await run(`${live}
-      note_numbers; note_numbers; cat $kept/given; note_numbers || note_numbers; cat $kept/given; numbers_now`);
+      record_last_ids; record_last_ids; cat $kept/given; record_last_ids || record_last_ids; cat $kept/given; numbers_now`);
     expect(output).to.match(
       /^image_pool 3\nvm_pool 7\nimage_pool 10003\nvm_pool 10007\n10003\n10007\n.*<RESTORED_BACKUP>/,
     );
@@ -80,8 +80,8 @@ describe("The database check at startup", () => {
   it("leaves the correction of a rolled-back database to the leader", async () => {
     const output = await run(`${live}
       touch /run/one/members
-      note_numbers; note_numbers; cat $kept/given; numbers_now
-      touch /run/one/leader; note_numbers || note_numbers; numbers_now`);
+      record_last_ids; record_last_ids; cat $kept/given; numbers_now
+      touch /run/one/leader; record_last_ids || record_last_ids; numbers_now`);
     expect(output).to.match(/^image_pool 3\nvm_pool 7\n3\n4\n[^\n]*\n10003\n10007\n/);
   });
 
@@ -90,32 +90,32 @@ describe("The database check at startup", () => {
       load raft/running
       mkdir -p $RAFT_RUN; touch /run/one/members
       query "CREATE TABLE logdb (applied)"
-      note_numbers; cat $UNFIT 2>/dev/null || note_numbers; cat $UNFIT; rm $UNFIT
-      raft_status() { echo "$(cat /run/one/state) 5 9 9"; }
+      record_last_ids; cat $RESTART_REQUEST 2>/dev/null || record_last_ids; cat $RESTART_REQUEST; rm $RESTART_REQUEST
+      get_raft_status() { echo "$(cat /run/one/state) 5 9 9"; }
       echo 2 >/run/one/state
-      notice_age; sleep 1.5; ls $OLDER; numbers_now
+      detect_outdated_replica; sleep 1.5; ls $OUTDATED_MARKER; numbers_now
       echo 3 >/run/one/state
-      for ((i = 0; i < 100; i++)); do [[ -e $OLDER ]] || break; sleep 0.1; done
-      numbers_now; ls $OLDER $UNFIT 2>&1 || true`);
+      for ((i = 0; i < 100; i++)); do [[ -e $OUTDATED_MARKER ]] || break; sleep 0.1; done
+      numbers_now; ls $OUTDATED_MARKER $RESTART_REQUEST 2>&1 || true`);
     expect(output).to.match(/^older\n\S+older\n3\n4\n[^\n]*\n10003\n10007\n.*<RESTORED_BACKUP>/);
     expect(output).to.match(/newer objects: restarting oned/);
   });
 
   it("doesn't mistake the ID of a failed allocation for a rollback", async () => {
     const output = await run(`
-      . $LIBRARY/load database/age
+      . $LIBRARY/load database/outdated
       last() { query "UPDATE pool_control SET last_oid = $1 WHERE tablename = 'vm_pool'"; }
-      note_numbers || note_numbers; last 8; note_numbers; last 7; note_numbers; note_numbers; cat $kept/given`);
+      record_last_ids || record_last_ids; last 8; record_last_ids; last 7; record_last_ids; record_last_ids; cat $kept/given`);
     expect(output).to.equal("image_pool 3\nvm_pool 7");
   });
 
   it("keeps the recorded IDs on a full volume", async () => {
     const output = await run(`
-      . $LIBRARY/load database/age
-      note_numbers || note_numbers
+      . $LIBRARY/load database/outdated
+      record_last_ids || record_last_ids
       ln -s /dev/full $kept/given.new
       query "UPDATE pool_control SET last_oid = 8 WHERE tablename = 'vm_pool'"
-      note_numbers || note_numbers || true
+      record_last_ids || record_last_ids || true
       head -c 40 $kept/given`);
     expect(output).to.match(/^(cat: .*\n)*image_pool 3\nvm_pool 7(\ncat: .*)*$/);
   });
@@ -124,7 +124,7 @@ describe("The database check at startup", () => {
     const output = await run(`
       (PLACE=$HOME; . $LIBRARY/load backup/restored-files
         mkdir -p $SET $HOME/.ssh; touch -d '1 hour ago' $kept/database
-        keep_former; echo second >$BEGUN
+        save_previous_data; echo second >$RESTORING_MARKER
         echo backup >$HOME/.one/one_key; echo backup >$HOME/one.db) 2>/dev/null
       role; cat $HOME/.one/one_key; ls $kept; numbers_now`);
     expect(output).to.equal(
@@ -135,7 +135,7 @@ describe("The database check at startup", () => {
   it("keeps a database that has been used since an interrupted restore", async () => {
     const output = await run(`
       (PLACE=$HOME; . $LIBRARY/load backup/restored-files
-        mkdir -p $SET $HOME/.ssh; keep_former; echo second >$BEGUN; touch -d '1 hour ago' $BEGUN) 2>/dev/null
+        mkdir -p $SET $HOME/.ssh; save_previous_data; echo second >$RESTORING_MARKER; touch -d '1 hour ago' $RESTORING_MARKER) 2>/dev/null
       query "UPDATE pool_control SET last_oid = 9 WHERE tablename = 'vm_pool'"
       role; ls $kept; numbers_now`);
     expect(output).to.equal("database\n3\n9\n<CLUSTER><TEMPLATE></TEMPLATE></CLUSTER>");

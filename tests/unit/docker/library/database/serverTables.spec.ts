@@ -72,7 +72,7 @@ describe("OpenNebula's tables on a database server", function () {
         . $LIBRARY/load database/dump twin/copy
         load_dump $dump 2>/dev/null
         query_as_oned "SELECT @@collation_database, body FROM user_pool"
-        keep_rows /tmp/rows
+        export_rows /tmp/rows
         ruby -r$LIBRARY/undo/database -e 'puts [$stdin.read.chomp].pack("H*"), Undo::ServerDatabase.new(ARGV[0], "opennebula").rows("user_pool")[0]["body"]' /tmp/client.cnf </tmp/rows/user_pool`);
       expect(output).to.equal(`${collation}\tÁngel 東京\nÁngel 東京\nÁngel 東京`);
     });
@@ -94,9 +94,9 @@ describe("OpenNebula's tables on a database server", function () {
     const output = await run(`
       query opennebula -e "CREATE TABLE network_pool (oid INT, body MEDIUMTEXT COLLATE utf8mb4_unicode_ci);
         INSERT INTO network_pool VALUES (4, '<VNET><AR_POOL><AR><SIZE>9</SIZE></AR></AR_POOL></VNET>')"
-      . $LIBRARY/load database/older
+      . $LIBRARY/load database/restore-sql
       asked() { query opennebula -e "$1"; }
-      later_addresses "" network_pool asked | query opennebula
+      print_skip_addresses_sql "" network_pool asked | query opennebula
       asked "SELECT body LIKE '%<NEXT_INDEX><![CDATA[4]]>%' FROM network_pool"
       ruby -r$LIBRARY/undo/database -e '
         Answer = Struct.new(:text) { def at_xpath(_path) = self }
@@ -115,7 +115,7 @@ describe("OpenNebula's tables on a database server", function () {
       echo of-the-file >$HOME/one.db
       mv $dump $kept/restoring.set/database.sql
       . $LIBRARY/load backup/restored-files
-      keep_former 2>/dev/null
+      save_previous_data 2>/dev/null
       restore_set
       machines
       query opennebula -e "SHOW TABLES; SELECT * FROM orders; SELECT last_oid FROM pool_control; SELECT body LIKE '%<RESTORED_BACKUP><![CDATA[1%' FROM cluster_pool"
@@ -140,10 +140,10 @@ describe("OpenNebula's tables on a database server", function () {
   it("are upgraded without affecting another application's tables", async () => {
     const output = await run(`${foreignTables}
       . $LIBRARY/load database/upgrade
-      make_database $SECOND && make_database $FORMER && query $SECOND <$dump
-      query $SECOND -e "CREATE TABLE migrated (a INT); UPDATE vm_pool SET name = 'upgraded'"
-      exchange
-      drop_copies
+      create_database $STAGING_DB && create_database $REPLACED_DB && query $STAGING_DB <$dump
+      query $STAGING_DB -e "CREATE TABLE migrated (a INT); UPDATE vm_pool SET name = 'upgraded'"
+      swap_upgraded_tables
+      drop_staging_databases
       machines; orders; query -e "SHOW DATABASES LIKE 'opennebula%'"`);
     expect(output).to.equal(
       "upgraded,upgraded\n2 cluster_pool migrated orders pool_control user_pool vm_pool\nopennebula",
@@ -153,7 +153,7 @@ describe("OpenNebula's tables on a database server", function () {
   it("are rolled back after an interrupted upgrade without losing another application's changes", async () => {
     const output = await run(`${foreignTables}
       . $LIBRARY/load database/upgrade
-      DUMP=$dump begin_change
+      DUMP=$dump set_upgrade_marker
       query opennebula -e "CREATE TABLE new_pool (oid INT, body TEXT); DROP TABLE user_pool; CREATE TABLE invoices (a INT)"
       clear_upgrade 2>/dev/null
       machines; orders`);
@@ -165,10 +165,10 @@ describe("OpenNebula's tables on a database server", function () {
   it("stay unchanged if a user has restored them after an interrupted upgrade", async () => {
     const output = await run(`
       . $LIBRARY/load database/upgrade
-      DUMP=$dump begin_change
+      DUMP=$dump set_upgrade_marker
       query opennebula -e "DROP TABLE opennebula_kubernetes_changing"
       clear_upgrade 2>&1 | cut -d ' ' -f 2-7; ls $kept; machines
-      DUMP=$dump begin_change; clear_upgrade 2>/dev/null; machines; query opennebula -e "SHOW TABLES LIKE '%changing'"`);
+      DUMP=$dump set_upgrade_marker; clear_upgrade 2>/dev/null; machines; query opennebula -e "SHOW TABLES LIKE '%changing'"`);
     expect(output).to.equal(
       "the database upgrade was interrupted, but\nrestoring.set\nweb,live\nweb,from the dump",
     );
@@ -178,9 +178,9 @@ describe("OpenNebula's tables on a database server", function () {
     const output = await run(`
       . $LIBRARY/load backup/restored-files
       mkdir -p $SET/home/.one; echo key >$SET/home/.one/one_key
-      own() { if has_own_server; then echo yes; else echo no; fi; }
-      own; query opennebula -e "$(HOME=$SET/home cloud | sed "s/.*/CREATE TABLE opennebula_kubernetes_cloud SELECT '&' AS cloud/")"; own
-      OPENNEBULA_RESTORE_FORCE=yes; own; AGAIN=yes; own
+      own() { if should_keep_server_database; then echo yes; else echo no; fi; }
+      own; query opennebula -e "$(HOME=$SET/home get_cloud_id | sed "s/.*/CREATE TABLE opennebula_kubernetes_cloud SELECT '&' AS cloud/")"; own
+      OPENNEBULA_RESTORE_FORCE=yes; own; REPEATED_RESTORE=yes; own
       touch $kept/database; own`);
     expect(output).to.equal("no\nyes\nno\nyes\nno");
   });
@@ -189,17 +189,17 @@ describe("OpenNebula's tables on a database server", function () {
   it("have upgrade copies and a marker table that only the upgrading front-end deletes", async () => {
     const output = await run(`
       . $LIBRARY/load database/upgrade
-      left() { query -e "SHOW DATABASES LIKE 'opennebula%'; SELECT COUNT(*) FROM information_schema.tables WHERE table_name = '$CHANGED'"; }
-      make_database $SECOND; changed "" | in_database; clear_upgrade; left
+      left() { query -e "SHOW DATABASES LIKE 'opennebula%'; SELECT COUNT(*) FROM information_schema.tables WHERE table_name = '$UPGRADE_TABLE'"; }
+      create_database $STAGING_DB; print_upgrade_marker_sql "" | query_database; clear_upgrade; left
       mkdir $SCRATCH; clear_upgrade; left; ls $HOME`);
     expect(output).to.equal("opennebula\nopennebula_upgrade\n1\nopennebula\n0\nbackups");
   });
 
   it("aren't reused while SQLite has newer data", async () => {
     const output = await run(`${interruptedMigration}
-      echo SQLite >$IN_USE
-      (move_from_file) || ls $HOME/one.db
-      rm $HOME/one.db; (move_from_file) && echo goes on`);
+      echo SQLite >$DATABASE_MARKER
+      (migrate_from_sqlite) || ls $HOME/one.db
+      rm $HOME/one.db; (migrate_from_sqlite) && echo goes on`);
     expect(output).to.match(
       /^\S+one\.db\ngoes on\n.*both database .* and .*one\.db already have users\. To migrate the file, empty the database/,
     );
@@ -212,7 +212,7 @@ describe("OpenNebula's tables on a database server", function () {
       rm /tmp/client.cnf; mv $dump $HOME/joining/one.db; echo key >$HOME/.one/one_key
       . $LIBRARY/load raft/member-database
       query() { live_client mysql -N -B -e "\${!#}"; }
-      put_copy
+      load_copy
       machines; orders`);
     expect(output).to.equal(
       "web,live\n2 cluster_pool opennebula_kubernetes_cloud orders pool_control user_pool vm_pool",
@@ -222,13 +222,13 @@ describe("OpenNebula's tables on a database server", function () {
   // Sets up a migration of two SQLite users that was killed when the server had one of them.
   const interruptedMigration = `
     sqlite3 $HOME/one.db "CREATE TABLE user_pool (oid INT); INSERT INTO user_pool VALUES (0), (1)"
-    . $LIBRARY/load database/move
+    . $LIBRARY/load database/sqlite-migration
     client() { "$1" --defaults-file=/tmp/client.cnf "\${@:2}"; }`;
 
   it("aren't used after a partial migration from SQLite", async () => {
     const output = await run(`${interruptedMigration}
       query opennebula -e "CREATE TABLE opennebula_kubernetes (made INT)"
-      (move_from_file) || ls $HOME/one.db`);
+      (migrate_from_sqlite) || ls $HOME/one.db`);
     expect(output).to.match(/^\S+one\.db\n.*contains only part of .*migrateFrom to "sqlite"/);
   });
 
@@ -250,8 +250,8 @@ describe("OpenNebula's tables on a database server", function () {
 
   it("count as fully migrated until SQLite is used again", async () => {
     const output = await run(`${interruptedMigration}
-      place >$MOVED; (OPENNEBULA_DB_BACKEND= move_from_file); ls $HOME
-      place >$MOVED; (move_from_file) 2>/dev/null; ls $HOME`);
+      get_database_address >$MIGRATED_MARKER; (OPENNEBULA_DB_BACKEND= migrate_from_sqlite); ls $HOME
+      get_database_address >$MIGRATED_MARKER; (migrate_from_sqlite) 2>/dev/null; ls $HOME`);
     expect(output).to.equal("backups\none.db\nbackups");
   });
 
@@ -261,12 +261,12 @@ describe("OpenNebula's tables on a database server", function () {
       . $LIBRARY/load database/check
       query opennebula -e "CREATE TABLE processes (id INT AUTO_INCREMENT PRIMARY KEY, host VARCHAR(99), db VARCHAR(64), time INT);
         INSERT INTO processes (host, db, time) VALUES ('198.51.100.1:5000', 'opennebula', 0)"
-      ask() { sed 's/information_schema.processlist/opennebula.processes/g; s/CONNECTION_ID()/1/' | query; }
+      query_server() { sed 's/information_schema.processlist/opennebula.processes/g; s/CONNECTION_ID()/1/' | query; }
       connect() { query opennebula -e "INSERT INTO processes (host, db, time) SELECT '$1', '$2', seq + $3 FROM seq_1_to_40"; }
       connect 198.51.100.1:1 opennebula 0; connect 198.51.100.2:1 other 0; connect 198.51.100.3:1 opennebula 60
-      other_front_end; echo nobody
+      find_other_front_end; echo nobody
       connect 2001:db8::4:1 opennebula 0
-      other_front_end
+      find_other_front_end
       SECONDS=0; pause() { SECONDS=61; }; (refuse_second) 2>&1 | cut -d ' ' -f 2-`);
     expect(output).to.match(
       /^nobody\n2001:db8::4\nwaiting for the client .*\ndatabase db:3306\/opennebula is in use by another front-end at 2001:db8::4, and/,

@@ -20,8 +20,8 @@ describe("TLS certificate reload", () => {
         done
       }
       make tls && make next
-      checksum=$(checksum_of_certificate)
-      follow_certificate "$checksum" &>/tmp/said &
+      checksum=$(hash_certificate)
+      watch_certificate "$checksum" &>/tmp/said &
       follower=$!
       rm tls.key
       until_said "isn't readable"

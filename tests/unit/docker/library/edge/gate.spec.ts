@@ -123,11 +123,11 @@ describe("A gate", () => {
 
   it("admits as many calls as MAX_CONN specifies, and leaves the pod its reserve", async () => {
     const { stdout, stderr } = await scripts.script(`. $LIBRARY/load edge/gate
-      keep_gate() { echo "$@" "$(grep -i '^ *MAX_CONN *=' /etc/one/oned.conf)"; }
+      supervise_gate() { echo "$@" "$(grep -i '^ *MAX_CONN *=' /etc/one/oned.conf)"; }
       for line in '#MAX_CONN = 15' 'MAX_CONN=15' ' max_conn = "240" # large' 'MAX_CONN = 0800'; do
         printf 'GRPC_PORT = 2634\nMAX_CONN_BACKLOG = 9\n%s' "$line" >/etc/one/oned.conf
         reserve_connections /etc/one/oned.conf
-        keep_oned_gate
+        supervise_oned_gate
       done`);
     expect(stdout.trim().split("\n"), stderr).to.deep.equal([
       "2633/xml-rpc/100 2634/grpc/100 MAX_CONN = 400",

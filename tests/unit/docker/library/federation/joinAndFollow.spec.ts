@@ -113,7 +113,7 @@ describe("A zone that joins a federation", () => {
       cat >~/.opennebula-kubernetes/serveradmin.next <<<serveradmin-paris:secret
       sqlite3 ~/one.db
       . $LIBRARY/load identity/serveradmin federation/follow federation/settings
-      is_member() { false; }
+      is_replicated() { false; }
       query() { sqlite3 ~/one.db "$1"; }
       ${steps}`,
       buildSchemaSql(...users),
@@ -163,7 +163,7 @@ describe("A zone that joins a federation", () => {
       OPENNEBULA_MASTER_ONED=http://127.0.0.1:1/RPC2 follow_master
       follow_master; query "UPDATE user_pool SET name = 'old' WHERE oid = 2; UPDATE logdb SET sqlcmd = 'lost'"
       follow_master; ${printUsers}
-      lead; lead; cat ~/.opennebula-kubernetes/zone
+      promote_to_master; promote_to_master; cat ~/.opennebula-kubernetes/zone
       query "SELECT log_index = fed_index FROM logdb WHERE fed_index < 1e19"
       query "SELECT oid FROM zone_pool WHERE body LIKE '%localhost:1/left%'"`,
       builtInUsers,
@@ -209,8 +209,8 @@ describe("A zone that joins a federation", () => {
   it("is forced to resync after its master has run without `federation`", async () => {
     const { stdout, stderr } = await follow(
       `query "INSERT INTO zone_pool VALUES (100, 'paris', ''); UPDATE logdb SET fed_index = log_index"
-      lead; go_alone; go_alone; cat ~/.opennebula-kubernetes/zone; own_zone
-      lead; lead; cat ~/.opennebula-kubernetes/zone
+      promote_to_master; mark_standalone; mark_standalone; cat ~/.opennebula-kubernetes/zone; get_zone_id
+      promote_to_master; promote_to_master; cat ~/.opennebula-kubernetes/zone
       query "SELECT COUNT(*), MIN(fed_index) FROM logdb WHERE fed_index < 1e19; SELECT body FROM zone_pool"`,
       builtInUsers,
     );

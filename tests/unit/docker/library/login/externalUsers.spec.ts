@@ -20,8 +20,8 @@ describe("External authentication", () => {
         sed -i 's,/etc/one/oned.conf,/etc/opennebula/oned.conf,' $LIBRARY/login/drivers.sh
         . $LIBRARY/load login/drivers
         wait_for_oned() { :; }
-        ignore_case_of_users
-        ignore_case_of_users
+        ignore_username_case
+        ignore_username_case
         for each in ${typed.join(" ")}; do ask_live "SELECT name, uid FROM user_pool WHERE name = '$each'"; done`,
       );
       expect(stderr).to.equal("");
@@ -47,7 +47,7 @@ describe("External authentication", () => {
       const { stdout, stderr } = await scripts.script(
         `. $LIBRARY/load login/drivers
         mkdir -p /tmp/one/{remotes,home} && echo "admins: 1" >/tmp/one/home/saml_groups_1.yaml
-        correct_drivers /tmp/one/remotes /tmp/one/home
+        install_auth_drivers /tmp/one/remotes /tmp/one/home
         stat -c %Y /tmp/one/home/saml_groups_1.yaml && cat /tmp/one/home/saml_groups_1.yaml`,
       );
       expect(stderr).to.equal("");

@@ -23,9 +23,9 @@ function createDatabase(home: string, rows: readonly Row[]): string {
 /** Simulates the leader with a second directory, and records the calls to its oned. */
 const prelude = `
   . $LIBRARY/load runtime/waiting database/live raft/log raft/catch-up
-  run_in() { echo part >>/tmp/calls && shift && HOME=/tmp/leader "$@"; }
-  raft_address() { echo "address-$1"; }
-  ordinal() { echo 2; }
+  run_in_replica() { echo part >>/tmp/calls && shift && HOME=/tmp/leader "$@"; }
+  get_raft_address() { echo "address-$1"; }
+  get_ordinal() { echo 2; }
   call_oned() { shift && echo $* >>/tmp/calls; }
 `;
 
@@ -71,7 +71,7 @@ describe("Raft log catch-up of a restarted replica", () => {
     const { users, calls } = await runCatchUp(
       [],
       leaderRows,
-      `eval "$(declare -f fetch_records catch_up | sed 's/\\$PART/2/; s/== PART/== 2/')"
+      `eval "$(declare -f fetch_records catch_up | sed 's/\\$BATCH_SIZE/2/; s/== BATCH_SIZE/== 2/')"
       fetch_records 0 7 && catch_up 0 12`,
     );
     expect(users).to.equal("seventh user-8 user-9 user-10 user-11 user-12");
@@ -92,7 +92,7 @@ describe("Raft log catch-up of a restarted replica", () => {
 
     it("asks for a copy of the database", async () => {
       const join = `load raft/compare-log
-        leader() { echo 0 3 4 11; }
+        find_leader() { echo 0 3 4 11; }
         write_marker() { echo "$*" >>/tmp/calls; }
         is_consistent 12ab >/dev/null || true`;
       const { users, calls } = await runCatchUp([], leaderRows, join);
@@ -112,9 +112,9 @@ describe("Raft log catch-up of a restarted replica", () => {
   describe("without a leader", () => {
     // The other follower has record 9, and knows that record 8 is committed.
     const join = `load raft/compare-log
-      others() { echo 0 1; }
-      may_elect() { false; }
-      raft_status() { [[ $1 == address-0 ]] && echo 2 5 9 8; }
+      list_peers() { echo 0 1; }
+      is_election_pending() { false; }
+      get_raft_status() { [[ $1 == address-0 ]] && echo 2 5 9 8; }
       is_consistent 12ab`;
     const others: readonly Row[] = [
       [8, 4, 1, "eighth"],

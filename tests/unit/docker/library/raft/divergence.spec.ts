@@ -39,10 +39,10 @@ describe("A replica's Raft log before oned starts", () => {
       `sqlite3 ~/one.db "CREATE TABLE logdb ${raftLogColumns};
         INSERT INTO logdb VALUES (0, 0, '', 0, 0, '1'), (9, 2, '', 0, 0, '1'), (10, 2, '', 0, 0, '0'), (11, 3, '', 0, 0, '0')"
       . $LIBRARY/load raft/log
-      open_records
+      list_log_tail
       ! has_skipped_record
-      cut_log 11
-      records_from 9 4 | cut -d ' ' -f 1,2
+      truncate_raft_log 11
+      list_records 9 4 | cut -d ' ' -f 1,2
       sqlite3 ~/one.db "INSERT INTO logdb VALUES (11, 3, '', 1, 0, '1')"
       has_skipped_record && echo skipped`,
     );

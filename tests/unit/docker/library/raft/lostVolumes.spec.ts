@@ -11,11 +11,11 @@ const prelude = `
     . /tmp/functions
     mkdir -p $RAFT_RUN
     echo 12ab >$RAFT_RUN/epoch
-    wants_restore() { [[ -n \${restore:-} ]]; }
-    leader() { false; }
-    run_in() { if [[ $2 == *standby* ]]; then [[ " $waiting " == *" $1 "* ]]; else (cd /tmp/pod$1 && bash -c "$2"); fi; }
-    make_zone() { say "makes a zone in the place of $1"; }
-    has_joined || true
+    is_restore_requested() { [[ -n \${restore:-} ]]; }
+    find_leader() { false; }
+    run_in_replica() { if [[ $2 == *standby* ]]; then [[ " $waiting " == *" $1 "* ]]; else (cd /tmp/pod$1 && bash -c "$2"); fi; }
+    create_zone() { say "makes a zone in the place of $1"; }
+    try_join || true
     [[ ! -e $STANDBY ]] || say "counts as ready"
   )
 `;
@@ -55,18 +55,18 @@ one-0: makes a zone in the place of 12ab`);
     const output = await run(`
       export OPENNEBULA_POD=one-0 HOME=/tmp/pod0 ROLE=one-0
       . /tmp/functions
-      wants_restore() { false; }
+      is_restore_requested() { false; }
       has_database() { true; }
-      refuse_foreign() { :; }
-      set_aside() { :; }
-      put_copy() { echo "replaces the database"; }
-      while_solo() { :; }
+      reject_foreign_database() { :; }
+      archive_database() { :; }
+      load_copy() { echo "replaces the database"; }
+      run_with_solo_oned() { :; }
       /usr/local/bin/entrypoint() { :; }
       record_epoch() { echo "names the zone"; }
       echo joined 12ab >$MARKER
-      mkdir -p $MARKER.new $JOINING $RAFT_RUN
-      use_copy 12ab || true
-      (make_zone 12ab || true) || true`);
+      mkdir -p $MARKER.new $INCOMING_DIR $RAFT_RUN
+      install_copy 12ab || true
+      (create_zone 12ab || true) || true`);
     expect(output).not.to.match(/replaces|names the zone/);
     expect(output).to.match(/failed to write \S+raft, for the reason above\./);
   });

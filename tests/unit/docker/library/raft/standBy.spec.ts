@@ -7,7 +7,7 @@ const prelude = `
   . $LIBRARY/load raft/stand-by
   mkdir -p $RAFT_RUN
   is_first_solo() { [[ $solo == yes ]]; }
-  run_in() { [[ $first == yes ]]; }
+  run_in_replica() { [[ $first == yes ]]; }
   has_servers() { return 0; }
   ready() { if [[ -e $STANDBY ]]; then echo ready; else echo waits; fi; }
 `;

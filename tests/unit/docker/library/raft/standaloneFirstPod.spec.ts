@@ -8,15 +8,15 @@ const prelude = `
   export OPENNEBULA_POD=one-1 OPENNEBULA_REPLICAS=3 OPENNEBULA_HEADLESS=one-headless
   for each in 0 1 2; do mkdir -p /tmp/pod$each/.opennebula-kubernetes; done
   export HOME=/tmp/pod1
-  . $LIBRARY/load raft/alone
+  . $LIBRARY/load raft/standalone
   mkdir -p $RAFT_RUN
   echo 'joined 12ab' | tee $MARKER >/tmp/pod2/.opennebula-kubernetes/raft
   echo machines >/tmp/pod0/one.db
   first() { echo "$1" >/tmp/pod0/.opennebula-kubernetes/raft; }
   silent=
-  run_in() { [[ -z $silent || $1 != 0 ]] && (cd /tmp/pod$1 && bash -c "$2"); }
-  leader() { [[ -n \${leads:-} ]]; }
-  asks() { asked_for=; if is_behind 12ab; then echo stands by; else echo goes on; fi; }
+  run_in_replica() { [[ -z $silent || $1 != 0 ]] && (cd /tmp/pod$1 && bash -c "$2"); }
+  find_leader() { [[ -n \${leads:-} ]]; }
+  asks() { checked_epoch=; if is_behind 12ab; then echo stands by; else echo goes on; fi; }
 `;
 
 describe("A replica after the first pod has run standalone", () => {
@@ -54,7 +54,7 @@ describe("A replica after the first pod has run standalone", () => {
 
   it("must be marked as outdated before the first pod creates a zone", async () => {
     const { stdout, stderr } = await scripts.script(`${prelude}
-      waits() { if others_are_behind 12ab; then echo makes a zone; else echo waits; fi; }
+      waits() { if are_peers_behind 12ab; then echo makes a zone; else echo waits; fi; }
       OPENNEBULA_POD=one-0
       waits
       for each in 1 2; do echo 12ab >/tmp/pod$each/.opennebula-kubernetes/raft-behind; done
@@ -75,12 +75,12 @@ describe("The first pod creating the next zone", () => {
       . /tmp/functions
       mkdir -p $RAFT_RUN
       echo 12ab | tee $RAFT_RUN/epoch /tmp/pod1/.opennebula-kubernetes/raft-behind >/tmp/pod2/.opennebula-kubernetes/raft-behind
-      run_in() { (cd /tmp/pod$1 && bash -c "$2"); }
-      leader() { false; }
-      make_zone() { write_marker seed 34cd; exit; }
+      run_in_replica() { (cd /tmp/pod$1 && bash -c "$2"); }
+      find_leader() { false; }
+      create_zone() { write_marker seed 34cd; exit; }
       record_epoch() { echo "the zone $1 takes the place of $2"; }
-      (has_joined)
-      has_joined || true`);
+      (try_join)
+      try_join || true`);
     expect(stdout, stderr).to.equal("the zone 34cd takes the place of 12ab\n");
   });
 });
@@ -97,10 +97,10 @@ describe("The first pod with a volume restored from a snapshot", () => {
         echo key >/tmp/pod$each/.one/one_key; echo vm_pool 40 >/tmp/pod$each/.opennebula-kubernetes/given
       done
       sqlite3 $HOME/one.db "CREATE TABLE pool_control (tablename, last_oid); INSERT INTO pool_control VALUES ('vm_pool', 7)"
-      . $LIBRARY/load raft/alone
-      run_in() { (cd /tmp/pod$1 && bash -c "$2"); }
+      . $LIBRARY/load raft/standalone
+      run_in_replica() { (cd /tmp/pod$1 && bash -c "$2"); }
       ${script}
-      refuse_older && echo makes a zone`);
+      reject_outdated_seed && echo makes a zone`);
     return `${stdout}${stderr}`.trim();
   }
 
@@ -136,7 +136,7 @@ describe("The first pod with a lost volume", () => {
     ],
     [
       "may restore a backup over databases that predate the scale-down",
-      "echo 12ab >/tmp/pod2/.opennebula-kubernetes/raft-handed; wants_restore() { true; }",
+      "echo 12ab >/tmp/pod2/.opennebula-kubernetes/raft-handed; is_restore_requested() { true; }",
       "goes on with 12ab",
     ],
   ] as const) {
@@ -146,10 +146,10 @@ describe("The first pod with a lost volume", () => {
         for each in 0 1 2; do mkdir -p /tmp/pod$each/.opennebula-kubernetes; done
         . $LIBRARY/load raft/new-zone
         echo 'joined 12ab' | tee /tmp/pod1/.opennebula-kubernetes/raft >/tmp/pod2/.opennebula-kubernetes/raft
-        run_in() { (cd /tmp/pod$1 && bash -c "$2"); }
+        run_in_replica() { (cd /tmp/pod$1 && bash -c "$2"); }
         record_epoch() { echo "goes on with $1"; }
         ${script}
-        (begin) || true`);
+        (initialize_epoch) || true`);
       expect(stdout + stderr).to.contain(expected);
     });
   }

@@ -150,7 +150,7 @@ describe("Failure cause extraction", () => {
 
   for (const [name, output, expected] of onecfgFailures) {
     it(`returns the cause of an onecfg failure in one line: ${name}`, async () => {
-      const script = ". $LIBRARY/load configuration/onecfg; cat >onecfg.log; refusal";
+      const script = ". $LIBRARY/load configuration/onecfg; cat >onecfg.log; get_onecfg_error";
       const { stdout } = await scripts.script(script, output);
       expect(stdout).to.equal(`${expected}\n`);
     });

@@ -22,9 +22,9 @@ END
       printf first >credentials/ssh-private-key; printf 'a host' >hostkey/ssh_host_key.pub
       . $LIBRARY/load runtime/front-end
       OPENNEBULA_FRONT_END=one-0
-      (write_identity; front_end true) || echo refused
+      (write_identity; run_in_front_end true) || echo refused
       printf second >credentials/next-ssh-private-key-0; echo 'other host' >credentials/next-host-keys
-      reach_front_end; echo in`,
+      wait_for_front_end; echo in`,
       "",
       { OPENNEBULA_WAIT_SECONDS: "0" },
     );

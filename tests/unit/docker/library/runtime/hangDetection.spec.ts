@@ -20,14 +20,14 @@ describe("An oned that doesn't accept calls yet", () => {
   ] as const) {
     it(title, async () => {
       const { stdout, stderr } = await scripts.script(`
-        . $LIBRARY/load runtime/hanging
+        . $LIBRARY/load runtime/watchdog
         states=(${states})
         port_open() { ((\${#states[@]} == 0)); }
-        hook_driver_runs() { [[ $states != no ]]; }
-        newest_driver() { echo "$states"; }
+        is_hook_driver_running() { [[ $states != no ]]; }
+        get_newest_driver_pid() { echo "$states"; }
         pause() { states=("\${states[@]:1}"); ((SECONDS += 7)); }
         pkill() { echo "$@"; }
-        end_hanging`);
+        kill_hung_oned`);
       expect(stdout, stderr).to.equal(killed ? "-KILL -x oned\n" : "");
     });
   }

@@ -33,7 +33,7 @@ describe("The health probes", () => {
   async function expectDaemonProbe(port: number, expected: number): Promise<void> {
     const { code, stderr } = await scripts.script(
       `. $LIBRARY/load runtime/daemon
-      answers ${port}`,
+      is_healthy ${port}`,
     );
     expect(code, stderr).to.equal(expected);
   }
@@ -50,7 +50,7 @@ describe("The health probes", () => {
     const openGate = async (port: number, seconds: number) => {
       const script = `. $LIBRARY/load runtime/daemon
         print_gate_configuration() { echo open >&3 && exit; }
-        read -rt ${seconds} state < <(keep_gate ${port}/rest/1 3>&1) || kill $!
+        read -rt ${seconds} state < <(supervise_gate ${port}/rest/1 3>&1) || kill $!
         printf %s "\${state:-closed}"`;
       return (await scripts.script(script)).stdout;
     };

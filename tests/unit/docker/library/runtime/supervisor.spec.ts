@@ -13,7 +13,7 @@ describe("The supervisor of oned", () => {
   const supervise = (oned: string) =>
     scripts.script(
       `. $LIBRARY/load runtime/supervisor
-      end_hanging() { :; }
+      kill_hung_oned() { :; }
       supervise_oned bash -c "$ONED"`,
       "",
       { ONED: oned },
@@ -35,9 +35,9 @@ describe("The supervisor of oned", () => {
       `sed -i 's|supervise_oned [^ ]* -f|supervise_oned bash -c "$ONED"|' $LIBRARY/raft/solo.sh
       . $LIBRARY/load raft/solo
       : >/etc/one/oned.conf
-      end_hanging() { :; }
+      kill_hung_oned() { :; }
       port_open() { false; }
-      while_solo true`,
+      run_with_solo_oned true`,
       "",
       { ONED: timeOut },
     );

@@ -13,10 +13,10 @@ describe("The readiness check for the default datastore", () => {
   ] as const) {
     it(`${code === 0 ? "passes" : "fails"} if ${condition}`, async () => {
       const result = await scripts.script(`
-        . $LIBRARY/load storage/room
+        . $LIBRARY/load storage/readiness
         ps() { ${ps}; }
         ask_live() { ${query}; }
-        is_measured`);
+        is_datastore_monitored`);
       expect([result.code, result.stderr]).to.deep.equal([code, ""]);
     });
   }

@@ -29,8 +29,8 @@ describe("The database of a clone", () => {
       `. "$LIBRARY/load" twin/copy
       mkdir -p /etc/opennebula/credentials && echo a-password-1 >/etc/opennebula/credentials/oneadmin-password
       sqlite3 ~/one.db "${tables}${otherTables}"
-      make_logins ~/.one; keep_rows ~/rows; take_over
-      password_in ~/.one/one_auth | sha256sum; password_in ~/.one/sunstone_auth | sha256sum
+      create_credentials ~/.one; export_rows ~/rows; isolate_database
+      read_password ~/.one/one_auth | sha256sum; read_password ~/.one/sunstone_auth | sha256sum
       sqlite3 ~/one.db 'SELECT body FROM user_pool; SELECT done FROM schedaction_pool; SELECT body FROM zone_pool; SELECT sqlcmd FROM logdb'
       wc -l <~/rows/vm_pool`,
     );
@@ -78,7 +78,7 @@ describe("Credential scrubbing for a clone", () => {
   it("removes passwords, tokens and keys from every table of a SQLite file", async () => {
     const { stdout, stderr } = await scripts.script(
       `${prelude}; cd /tmp/set; sqlite3 database.sqlite "CREATE TABLE any_pool (oid INTEGER, body MEDIUMTEXT); INSERT INTO any_pool VALUES (7, CAST(readfile('/tmp/body') AS TEXT))"
-      forget_credentials /tmp/set; sqlite3 database.sqlite 'SELECT body FROM any_pool WHERE oid = 7'; tr -d '\\000' <database.sqlite; echo; ls`,
+      scrub_credentials /tmp/set; sqlite3 database.sqlite 'SELECT body FROM any_pool WHERE oid = 7'; tr -d '\\000' <database.sqlite; echo; ls`,
       body,
     );
     expectScrubbed(stdout, stderr);
@@ -89,7 +89,7 @@ describe("Credential scrubbing for a clone", () => {
     const quoted = body.replaceAll(/[\\'"]/g, String.raw`\$&`).replaceAll("\n", String.raw`\n`);
     const line = `INSERT INTO \`user_pool\` VALUES (1,'it''s','${quoted}'),(2,'b','<A/>');`;
     const { stdout, stderr } = await scripts.script(
-      `${prelude}; mv /tmp/body /tmp/set/database.sql; forget_credentials /tmp/set; cat /tmp/set/database.sql`,
+      `${prelude}; mv /tmp/body /tmp/set/database.sql; scrub_credentials /tmp/set; cat /tmp/set/database.sql`,
       `${line}\n-- Dump completed`,
     );
     expectScrubbed(stdout, stderr);
