@@ -260,9 +260,8 @@ describe("Migrating a package installation with SQLite", function () {
       );
       await migration.succeed("back", "--to", server.location, "--yes");
     });
-    expect((await migration.migrate(["back", "--yes"])).output).to.contain(
-      `was handed to ${server.location}`,
-    );
+    const second = await migration.migrate(["back", "--to", host.host.address, "--yes"]);
+    expect(second.output).to.contain(`was handed to ${server.location}`);
     await eventually(
       "the host is monitored",
       async () => (await server.run("onehost list --no-header -l STAT")) === "on",
