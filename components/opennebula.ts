@@ -14,6 +14,7 @@ import { createDatabase } from "./database";
 import { listExternalServers } from "./externalServers";
 import { buildDatastoreAccess } from "./extras";
 import { type HypervisorState, listFencingRoles } from "./hypervisors";
+import { listMigratorsMounts } from "./image";
 import { createScope } from "./kubernetes";
 import { createNetwork } from "./network";
 import { buildOutputs, type ProviderConfig, type ResourceNames } from "./outputs";
@@ -112,7 +113,8 @@ export class OpenNebula extends pulumi.ComponentResource {
     // A restore needs the backup passwords, and supplies the credentials of the restored cloud.
     const backupPasswords = createBackupPasswords(scope, settings.backup, settings.keyRotation);
     const generatedVmPassword = createVmBackupPassword(scope, settings.vmBackup);
-    const restoreTarget = { volumes, database, replicas, backupPasswords };
+    const migratorsMounts = listMigratorsMounts(settings);
+    const restoreTarget = { volumes, database, replicas, backupPasswords, migratorsMounts };
     const restore = createRestore(afterPreflight, runtime, settings, restoreTarget);
     const credentials = createCredentials(scope, settings, restore.credentials);
     const secrets = createCredentialSecrets(scope, settings, credentials);

@@ -43,6 +43,8 @@ export interface RestorePart extends PodPart {
 
 /** Parts of the pod that a restore depends on. */
 interface RestoreDependencies {
+  /** `migrate` tests the upgrade of the database in the restore container. */
+  readonly migratorsMounts: readonly k8s.types.input.core.v1.VolumeMount[];
   readonly volumes: PodVolumes;
   readonly database: ContainerAccess;
   readonly replicas: PodPart;
@@ -173,7 +175,7 @@ function buildRestoreContainer(
   runtime: Runtime,
   { force }: RestoreSettings,
   { secretName, env, volumeMounts }: RestoreSource,
-  { volumes, database, replicas }: RestoreDependencies,
+  { volumes, database, replicas, migratorsMounts }: RestoreDependencies,
 ): k8s.types.input.core.v1.Container {
   const snapshot = { secretKeyRef: { name: secretName, key: "snapshot" } };
   const replicaEnv = replicas.prepare?.env ?? [];
@@ -193,6 +195,7 @@ function buildRestoreContainer(
       tmpMount,
       credentialsMount,
       ...database.volumeMounts,
+      ...migratorsMounts,
       ...volumeMounts,
     ],
   };

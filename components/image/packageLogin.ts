@@ -100,26 +100,30 @@ export function createPackageLoginSecret(
   return createSecret(scope, `${scope.name}-package-login`, buildSecretData(login));
 }
 
-interface MigratorsSettings {
+export interface MigratorsSettings {
+  readonly version: string;
   readonly image: { readonly build?: object; readonly reference?: pulumi.Input<string> };
   readonly packageLogin: PackageLoginSettings | undefined;
+}
+
+/** Lists the mounts of a container that may have to download the database migrators. */
+export function listMigratorsMounts({ version, image, packageLogin }: MigratorsSettings) {
+  // A built image includes the migrators, and the published image downloads them from the Community Edition.
+  const isCustom = image.build === undefined && image.reference !== findPublishedImage(version);
+  return packageLogin !== undefined && isCustom ? [packageLoginMount] : [];
 }
 
 /**
  * Stores the login for the front-end pod, whose image may have to download the database migrators. The pod refers to
  * the Secret by a constant name, so that rotating the login restarts nothing.
  */
-export function createMigratorsLogin(
-  scope: Scope,
-  { image, packageLogin: login }: MigratorsSettings,
-) {
-  // A built image includes the migrators, and the published image downloads them from the Community Edition.
-  const isCustom =
-    image.build === undefined && image.reference !== findPublishedImage(scope.version);
-  if (login === undefined || !isCustom) return { secret: undefined, podPart: {} };
+export function createMigratorsLogin(scope: Scope, settings: MigratorsSettings) {
+  const login = settings.packageLogin;
+  const volumeMounts = listMigratorsMounts(settings);
+  if (login === undefined || volumeMounts.length === 0) return { secret: undefined, podPart: {} };
   const name = `${scope.name}-migrators-login`;
   const args = { metadata: buildObjectMetadata(name, scope), stringData: buildSecretData(login) };
   const secret = new k8s.core.v1.Secret(name, args, scope.opts);
   const volumes = [buildSecretVolume(packageLoginMount.name, name)];
-  return { secret, podPart: { volumes, oned: { volumeMounts: [packageLoginMount] } } };
+  return { secret, podPart: { volumes, oned: { volumeMounts } } };
 }

@@ -46,6 +46,8 @@ describe("the packageLogin input", () => {
       args: {
         packageLogin: { ...packageLogin, repository: `${mirror}/` },
         image: { reference: "registry.example.net/one:7.4" },
+        backup: {},
+        restore: { password: "canary-backup-password" },
       },
       objects: {
         "Secret one-migrators-login": {
@@ -55,6 +57,7 @@ describe("the packageLogin input", () => {
         "StatefulSet one": {
           "pod.volumes": /"one-migrators-login"/,
           "containers.oned.volumeMounts": /package-login/,
+          "containers.restore.volumeMounts": /package-login/,
         },
       },
     },
