@@ -163,11 +163,6 @@ query_backup() {
   if uses_mysql; then query_database <<<"$1"; else sqlite3 -bail -separator ' ' "$SET/database.sqlite" "$1"; fi
 }
 
-# skip_ids [FILE]: skips the IDs of objects created after the backup
-skip_ids() {
-  update_sqlite_file "${1:-$PLACE/one.db}" print_skip_ids_sql
-}
-
 # prepare_sqlite_file: checks and adapts the downloaded database, then renames it to one.db
 prepare_sqlite_file() {
   local corruption file=$SET/database.sqlite

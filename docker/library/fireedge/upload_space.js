@@ -46,8 +46,8 @@ async function measureDirectory(directory, { copies = 1, keptShare = 0, limit = 
 async function measureNodeDisk() {
   // This container's /var/tmp is oned's /var/tmp/uploads. The link gives a file the same path in both.
   await symlink(".", nodeDirectory).catch(tolerate("EEXIST"));
-  const limits = ["ONED", "FIREEDGE"].map(
-    (container) => Number(process.env[`OPENNEBULA_${container}_EPHEMERAL_MIB`]) || Infinity,
+  const limits = ["OPENNEBULA_ONED_EPHEMERAL_MIB", "OPENNEBULA_FIREEDGE_EPHEMERAL_MIB"].map(
+    (name) => Number(process.env[name]) || Infinity,
   );
   let limit = Math.min(...limits) * mebibyte;
   for (const name of await readdir(nodeDirectory)) {
