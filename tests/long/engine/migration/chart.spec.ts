@@ -25,7 +25,7 @@ const namespace = "migration-release";
 const pod = "cloud-opennebula-0";
 // In latin1, the second byte of "Á" is an unassigned character.
 const group = "Ángel-東京";
-const listGroups = "onegroup list -x";
+const listGroups = "LANG=C.UTF-8 onegroup list -x";
 
 function toEnv(variables: Readonly<Record<string, string>>) {
   return Object.entries(variables).map(([name, value]) => ({ name, value }));
@@ -164,8 +164,9 @@ describe("Migrating a release of the Helm chart", function () {
       "1 VM, 1 network and 2 users are unchanged",
     );
     await migration.expectNoLostWrite(await readAddress(pod), migration.address, async () => {
-      expect(await migration.succeed("cutover", "--yes")).to.contain(
-        "Verified: 1 image file, 1 host, 1 VM",
+      // The host counts only until the source has noticed that its key is rejected.
+      expect(await migration.succeed("cutover", "--yes")).to.match(
+        /Verified: 1 image file, (1 host|0 hosts), 1 VM/,
       );
     });
     expect(
