@@ -15,6 +15,7 @@ const brokerOptions = [
   ["-F", "none", "-T", "-i", "/run/broker/key"],
   [
     "BatchMode=yes",
+    "IdentityAgent=none",
     "LogLevel=ERROR",
     "StrictHostKeyChecking=no",
     "UserKnownHostsFile=/dev/null",
