@@ -23,11 +23,11 @@ class FencingHandoverTest < Minitest::Test
   end
 
   def test_the_recovery_pod_passes_old_holds_on_with_their_age
-    functions = File.read("#{ENV.fetch('LIBRARY')}/roles/recovery-watch").scan(/^(?:uptime|plan)\(\) \{$.*?^\}$/m).join("\n")
+    functions = File.read("#{ENV.fetch('LIBRARY')}/roles/recovery-watch").scan(/^(?:read_uptime|print_plan)\(\) \{$.*?^\}$/m).join("\n")
     Dir.mktmpdir do |folder|
       File.write("#{folder}/plan", '{}')
       File.write("#{folder}/HOLDS", %(#{File.read('/proc/uptime').to_i - 40} {"age":2,"hosts":{"kvm1":"outage","kvm2":null}}\n))
-      out, = Open3.capture2({ 'TMPDIR' => folder, 'PLAN' => "#{folder}/plan", 'NOTICE' => '', 'FRESH' => '30' }, 'bash', '-euc', "#{functions}\nplan")
+      out, = Open3.capture2({ 'TMPDIR' => folder, 'PLAN' => "#{folder}/plan", 'NOTICE' => '', 'MAX_AGE_SECONDS' => '30' }, 'bash', '-euc', "#{functions}\nprint_plan")
       holds = JSON.parse(out).fetch('holds')
       assert_equal({ 'kvm1' => 'outage', 'kvm2' => nil }, holds['hosts'])
       assert_operator holds['age'], :>=, 42
