@@ -104,6 +104,11 @@ describe("today's code, compared with a release", () => {
         );
         const lines = await listCommandLines(release);
         expect(lines).to.include("failover --yes --json");
+        // Two equal failures would prove nothing.
+        for (const line of ["login", "status", "backup", "logs", "vm-backup list --from-restore"]) {
+          const result = await observeCommand(release, line, cluster, stack);
+          expect(result, line).to.have.nested.property("healthy.code", 0);
+        }
         const differences: string[] = [];
         for (const line of lines) {
           differences.push(

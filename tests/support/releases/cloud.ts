@@ -1,5 +1,6 @@
 import type { KubeApi } from "../../../cli/lib/kubernetes/client";
 import { isFrontEnd } from "../../../cli/lib/kubernetes/frontEnd";
+import { getName } from "../../../cli/lib/kubernetes/objects";
 import type { DesiredState } from "../../../cli/lib/pulumi/desiredState";
 import { getObject, getObjects, getStrings, type JsonObject } from "../../../cli/lib/util/json";
 import { buildKubeObject } from "../cli/desiredState";
@@ -12,6 +13,9 @@ export type Health = "healthy" | "degraded";
 /** Replaces the objects of a fake cluster with those of a running front-end, whose Jobs end at once. */
 export function resetCloud(cluster: FakeApiServer, stack: DesiredState, health: Health): void {
   const objects = buildLiveObjects(stack);
+  // A restore supplies the credentials, so the evaluation doesn't have them.
+  const credentials = objects.find((object) => getName(object)?.startsWith("one-credentials-"));
+  Object.assign(credentials ?? {}, { data: { "oneadmin-password": btoa("a-password") } });
   const template = getObject(objects.find(isFrontEnd), "spec", "template");
   const containerStatuses = getObjects(template, "spec", "containers").map(({ name = "" }) => ({
     name,
