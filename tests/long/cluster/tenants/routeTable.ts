@@ -30,6 +30,8 @@ export interface Route {
   readonly fails?: boolean;
   /** It would call a server outside the test, or end the session, so it is only called without a login. */
   readonly isSkipped?: boolean;
+  /** It keeps calling oned after its answer. Those calls must not count as the next user's. */
+  readonly outlastsAnswer?: boolean;
   /** The owner's call deletes the service. */
   readonly deletes?: boolean;
 }
@@ -157,7 +159,8 @@ function buildOneFlowRoutes({
   const changeService = { id: service, needs: manage("document", service) };
   const changeTemplate = { id: template, needs: manage("document", template) };
   return {
-    ...each("get /service; get /service_template; post /service_pool/purge_done", {}),
+    ...each("get /service; get /service_template", {}),
+    "post /service_pool/purge_done": { outlastsAnswer: true },
     "get /service/:id": { id: service, needs: use("document", service) },
     "post /service/:id/action": { ...changeService, body: { action: rename } },
     "put /service/:id": {

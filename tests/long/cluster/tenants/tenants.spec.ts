@@ -86,9 +86,11 @@ describe("A front-end with tenants", function () {
         user === undefined
           ? route.isPublic === true
           : route.needs === undefined || (await cloud.isAllowed(user, ...route.needs));
-      const [{ status, text }, calls] = await log.record(() =>
-        callRoute(cloud, user, server, key, route),
-      );
+      const [{ status, text }, calls] = await log.record(async () => {
+        const answer = await callRoute(cloud, user, server, key, route);
+        if (route.outlastsAnswer) await sleep(5000);
+        return answer;
+      });
       const problems = listForeignCalls(calls, user).filter(
         (call) => call !== `one.${route.readsAsServer} as user 1`,
       );
