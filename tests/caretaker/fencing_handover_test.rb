@@ -27,7 +27,8 @@ class FencingHandoverTest < Minitest::Test
     Dir.mktmpdir do |folder|
       File.write("#{folder}/plan", '{}')
       File.write("#{folder}/HOLDS", %(#{File.read('/proc/uptime').to_i - 40} {"age":2,"hosts":{"kvm1":"outage","kvm2":null}}\n))
-      out, = Open3.capture2({ 'TMPDIR' => folder, 'PLAN' => "#{folder}/plan", 'NOTICE' => '', 'MAX_AGE_SECONDS' => '30' }, 'bash', '-euc', "#{functions}\nprint_plan")
+      env = { 'TMPDIR' => folder, 'PLAN' => "#{folder}/plan", 'NOTICE' => '', 'MAX_AGE_SECONDS' => '30' }
+      out, = Open3.capture2(env, 'bash', '-euc', "#{functions}\nprint_plan")
       holds = JSON.parse(out).fetch('holds')
       assert_equal({ 'kvm1' => 'outage', 'kvm2' => nil }, holds['hosts'])
       assert_operator holds['age'], :>=, 42
