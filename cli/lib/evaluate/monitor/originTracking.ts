@@ -13,6 +13,7 @@ import { getResourceClass } from "../resources/registration";
 import { UnknownValues } from "./unknownValue";
 
 type Callback = (value: unknown) => unknown;
+type ConfigGetter = (this: pulumi.Config, key: string, options?: unknown) => unknown;
 type Resolver = (value: unknown, isKnown: boolean, ...rest: unknown[]) => void;
 
 /** An Output, with the parameters that the SDK omits from its type declarations. */
@@ -43,7 +44,10 @@ type FunctionName = (typeof promiseFunctions | typeof outputFunctions)[number];
 interface Sdk {
   readonly Output: { readonly prototype: Output; isInstance(value: unknown): value is Output };
   readonly StackReference: { readonly prototype: StackReference };
-  readonly Config: typeof pulumi.Config;
+  readonly Config: {
+    readonly prototype: Record<string, ConfigGetter>;
+    new (namespace: string): pulumi.Config;
+  };
   readonly runtime: Record<FunctionName, (token: string, ...rest: unknown[]) => unknown> & {
     getConfig(key: string): string | undefined;
   };
@@ -196,8 +200,7 @@ class OriginTracker {
   }
 
   patchConfig(): void {
-    type Getter = (this: pulumi.Config, key: string, options?: unknown) => unknown;
-    const getters = this.sdk.Config.prototype as unknown as Record<string, Getter>;
+    const getters = this.sdk.Config.prototype;
     const read = this.readMissingSetting.bind(this);
     const isGetter = (name: string) =>
       /^(get|require)(Secret)?(Boolean|Number|Object)?$/.test(name);

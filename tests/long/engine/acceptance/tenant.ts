@@ -52,7 +52,7 @@ export class Tenant {
 
   private async run(): Promise<void> {
     while (!this.isStopping || this.vm !== undefined) {
-      // The API is down during restarts. A lasting failure ends in `waitUntil`.
+      // The API is down during restarts. `waitUntil` reports a persistent failure.
       await this.takeStep().catch((error: unknown) => (this.status = String(error)));
       await sleep(2000);
     }
