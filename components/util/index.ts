@@ -3,7 +3,7 @@ export * from "./errors";
 export * from "./paths";
 export * from "./json";
 export { isOutput } from "./outputs";
-export { pollUntil } from "./polling";
+export { poll, pollUntil } from "./polling";
 export { shell } from "./shell";
 export * from "./versions";
 export { normalizeName, findNearestName } from "./suggestions";

@@ -1,5 +1,17 @@
 import { setTimeout } from "node:timers/promises";
 
+/** The time between two checks in milliseconds, or a function that waits. */
+type Interval = number | (() => Promise<unknown>);
+
+/** Calls `check` until it returns anything but undefined, and returns that value. To give up, `check` must throw. */
+export async function poll<T>(interval: Interval, check: () => Promise<T | undefined>): Promise<T> {
+  for (;;) {
+    const result = await check();
+    if (result !== undefined) return result;
+    await (typeof interval === "number" ? setTimeout(interval) : interval());
+  }
+}
+
 /** Calls `check`, at least once, until it returns a truthy value. Returns that value, or undefined after `seconds`. */
 export async function pollUntil<T>(
   seconds: number,
@@ -7,10 +19,10 @@ export async function pollUntil<T>(
   check: () => Promise<T> | T,
 ) {
   const deadline = Date.now() + seconds * 1000;
-  for (;;) {
-    const result = await check();
-    if (result) return result;
-    if (Date.now() >= deadline) return undefined;
-    await setTimeout(intervalMs);
-  }
+  const result = await poll(intervalMs, async () => {
+    const value = await check();
+    if (value) return value;
+    return Date.now() < deadline ? undefined : null;
+  });
+  return result ?? undefined;
 }

@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { CodedError, packageRoot } from "../../../components/util";
+import { CodedError, packageRoot, poll } from "../../../components/util";
 import { entrypoint } from "../../lib/frontend/entrypoint";
 import { unknownCommandExitCode } from "../../lib/frontend/output";
 import type { KubeApi, ObjectRef } from "../../lib/kubernetes/client";
@@ -57,7 +56,7 @@ bash "$LIBRARY/role" "$@"`;
 const blockedSeconds = 300;
 
 /** Polls a pod until `check` returns a result. Throws if the pod has failed, or is missing or blocked for 5 minutes. */
-export async function waitForPod<T>(
+export function waitForPod<T>(
   api: KubeApi,
   ref: ObjectRef,
   log: Log,
@@ -65,8 +64,7 @@ export async function waitForPod<T>(
 ): Promise<T> {
   const reported = new Set<string>();
   let since = Date.now();
-  for (;;) {
-    await sleep(250);
+  return poll(250, async () => {
     const pod = await api.find(ref);
     const isPresent = pod !== undefined && !isTerminating(pod);
     const result = isPresent ? await check(pod) : undefined;
@@ -81,8 +79,9 @@ export async function waitForPod<T>(
       const message = `Pod ${ref.name} in namespace ${ref.namespace ?? ""} doesn't start: ${blocker ?? problem?.text ?? ""}`;
       throw new CodedError("MigrationFailed", message);
     }
-    if (blocker === undefined || seconds < 20 || reported.has(blocker)) continue;
+    if (blocker === undefined || seconds < 20 || reported.has(blocker)) return undefined;
     reported.add(blocker);
     log(`Waiting for pod ${ref.name}: ${blocker}`);
-  }
+    return undefined;
+  });
 }

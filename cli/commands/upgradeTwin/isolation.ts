@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { CodedError } from "../../../components/util";
+import { CodedError, poll } from "../../../components/util";
 import { toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
 import { getStartBlocker, diagnosePod, isContainerRunning } from "../../lib/kubernetes/pods";
 import { TextSink } from "../../lib/kubernetes/streams";
@@ -46,15 +45,15 @@ export async function verifyNetworkPolicies(
   const address = getString(await startPod(server), "status", "podIP") ?? "";
   await startPod(client);
   const command = ["nc", "-z", "-w", "2", address, port];
-  const waitForReachability = async (expected: boolean): Promise<boolean> => {
-    for (let count = 0; count < maxProbes; count++) {
+  const waitForReachability = (expected: boolean): Promise<boolean> => {
+    let count = 0;
+    return poll(intervalMs, async () => {
       session.signal.throwIfAborted();
       const streams = { stdout: new TextSink(), stderr: new TextSink() };
       const code = await api.run(toObjectRef(client), "check", command, streams);
       if ((code === 0) === expected) return true;
-      await sleep(intervalMs);
-    }
-    return false;
+      return ++count < maxProbes ? undefined : false;
+    });
   };
   if (!(await waitForReachability(true))) return false;
   // Test an egress rule, because some network plugins enforce only ingress rules.

@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { CodedError } from "../../../components/util";
+import { CodedError, poll } from "../../../components/util";
 import type { InterruptibleSession } from "../../lib/temporary/interrupts";
 import type { JsonObject } from "../../lib/util/json";
 
@@ -30,17 +29,17 @@ export class BlockedPodTimer {
   }
 }
 
-/** Calls `poll` until it returns a pod. Until then, `poll` returns what blocks the pod from starting, if anything. */
-export async function waitForPod(
+/** Calls `check` until it returns a pod. Until then, `check` returns what blocks the pod from starting, if anything. */
+export function waitForPod(
   { log, signal }: InterruptibleSession,
-  poll: () => Promise<JsonObject | string | undefined>,
+  check: () => Promise<JsonObject | string | undefined>,
 ): Promise<JsonObject> {
   const timer = new BlockedPodTimer(log);
-  for (;;) {
+  return poll(500, async () => {
     signal.throwIfAborted();
-    const result = await poll();
+    const result = await check();
     if (typeof result === "object") return result;
     timer.update(result);
-    await sleep(500);
-  }
+    return undefined;
+  });
 }

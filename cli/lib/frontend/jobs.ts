@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { type LastBackup, parseLastBackup } from "../../../components/backup";
 import { findStrandedVolume } from "../../../components/replicas";
+import { poll } from "../../../components/util";
 import { ApiError, type KubeApi, type ObjectRef } from "../kubernetes/client";
 import { buildOwnerReference, getLabel, getName, getNamespace } from "../kubernetes/objects";
 import { isReady, getStartBlocker, diagnosePod } from "../kubernetes/pods";
@@ -40,23 +41,23 @@ export async function findJobPod(
 const maxAttempts = 60;
 
 /** Polls a Job until `getResult` returns a value. `getResult` receives undefined if the Job no longer exists. */
-export async function pollJob<T>(
+export function pollJob<T>(
   api: KubeApi,
   ref: ObjectRef,
   getResult: (job: JsonObject | undefined) => Promise<T | undefined>,
   pause: () => Promise<unknown>,
 ): Promise<T> {
-  for (let failures = 0; ;) {
+  let failures = 0;
+  return poll(pause, async () => {
     try {
       const result = await getResult(await api.find(ref));
-      if (result !== undefined) return result;
       failures = 0;
+      return result;
     } catch (error) {
-      failures += 1;
-      if (!isTransient(error) || failures >= maxAttempts) throw error;
+      if (!isTransient(error) || ++failures >= maxAttempts) throw error;
+      return undefined;
     }
-    await pause();
-  }
+  });
 }
 
 /** Returns true for errors that are worth a retry. A Job keeps running while the API server restarts. */

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { poll } from "../../../../components/util";
 import type { ObjectRef, KubeApi } from "../../../lib/kubernetes/client";
 import { parseXml, type XmlElement } from "./xml";
 
@@ -61,14 +61,14 @@ export class OneClient {
     timeoutSeconds: number,
     check: () => Promise<T | undefined>,
   ): Promise<T | undefined> {
-    for (let attempt = 0; attempt < timeoutSeconds; attempt++) {
+    let seconds = 0;
+    const result = await poll(this.pollMilliseconds, async () => {
       const started = Date.now();
-      const result = await check();
-      if (result !== undefined) return result;
-      attempt += Math.floor((Date.now() - started) / 1000);
-      await sleep(this.pollMilliseconds);
-    }
-    return undefined;
+      const value = await check();
+      seconds += 1 + Math.floor((Date.now() - started) / 1000);
+      return value ?? (seconds < timeoutSeconds ? undefined : null);
+    });
+    return result ?? undefined;
   }
 }
 
