@@ -1,3 +1,6 @@
+import { mkdirSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
 import { projectRoot } from "../projectFiles";
 import { runForOutput } from "../util/runCommand";
 import { createTempDir } from "../util/tempDir";
@@ -23,9 +26,14 @@ export async function extractCommit(commit: string, ...paths: readonly string[])
   return directory;
 }
 
-/** Extracts a commit, installs its dependencies, which also compiles it, and returns its directory. */
+/** Returns a checkout of a commit that is compiled with its own dependencies. All runs share it, so don't modify it. */
 export async function compileCommit(commit: string): Promise<string> {
-  const directory = await extractCommit(commit);
-  await runForOutput("npm", ["ci", "--no-audit", "--no-fund"], { cwd: directory, seconds: 900 });
+  const id = await runForOutput("git", ["rev-parse", commit], { cwd: projectRoot });
+  const directory = join(homedir(), ".cache/opennebula-kubernetes-ci/releases", id.trim());
+  mkdirSync(directory, { recursive: true });
+  const script = `[ -e .complete ] || { umask 022 && git -C "$0" archive "$1" | tar -x --no-same-permissions &&
+    npm ci --no-audit --no-fund && touch .complete; }`;
+  const args = [".", "bash", "-o", "pipefail", "-c", script, projectRoot, commit];
+  await runForOutput("flock", args, { cwd: directory, seconds: 900 });
   return directory;
 }
