@@ -16,6 +16,6 @@ export class Cleanup {
   }
 
   async run(): Promise<void> {
-    for (const action of this.actions.reverse()) await action();
+    for (const action of this.actions.splice(0).reverse()) await action();
   }
 }

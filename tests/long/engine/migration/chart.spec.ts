@@ -55,6 +55,9 @@ function buildStatefulSet(image: string, database: string): object {
         metadata: { labels },
         spec: {
           containers: [container],
+          // oned would otherwise look up the public marketplaces.
+          dnsPolicy: "None",
+          dnsConfig: { nameservers: ["127.0.0.1"] },
           securityContext: { fsGroup: 9869 },
           terminationGracePeriodSeconds: 5,
         },

@@ -25,6 +25,8 @@ export class SourceServer {
       ...["run", "--detach", "--name", name, "--cgroupns", "private", "--cap-add", "SYS_ADMIN"],
       ...["--tmpfs", "/run:exec", "--tmpfs", "/run/lock", "--security-opt", "seccomp=unconfined"],
       ...["--security-opt", "apparmor=unconfined", ...mounts.flatMap((each) => ["--volume", each])],
+      // oned would otherwise look up the public marketplaces.
+      ...["--dns", "127.0.0.1"],
       await buildSourceImage(version),
     ]);
     remains.add(() => tryDocker(["rm", "--force", name]));
