@@ -56,7 +56,7 @@ export function checkDeferredInput(
     throw new CodedError(
       "InvalidInput",
       isSecret
-        ? formatSecretViolation(property, violation ?? "")
+        ? formatSecretViolation(property, violation ?? "", value)
         : formatViolation(property, value, violation ?? ""),
     );
   });

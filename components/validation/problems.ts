@@ -86,7 +86,7 @@ export class Problems {
       return;
     }
     const message = this.hidesValues
-      ? formatSecretViolation(propertyPath, violation)
+      ? formatSecretViolation(propertyPath, violation, value)
       : formatViolation(propertyPath, value, violation);
     this.problems.push({ code, propertyPath, message });
   }
@@ -97,7 +97,7 @@ export class Problems {
     if (violation === undefined) return;
     if (!isSecret) this.add(propertyPath, value, violation);
     else {
-      const message = formatSecretViolation(propertyPath, violation);
+      const message = formatSecretViolation(propertyPath, violation, value);
       this.problems.push({ code: "Invalid", propertyPath, message });
     }
   }
@@ -142,9 +142,29 @@ export function formatViolation(property: string, value: unknown, violation: Vio
   return `${property}: ${formatValue(value)} ${violation}`;
 }
 
-/** Formats a validation error without revealing the secret value. */
-export function formatSecretViolation(property: string, violation: Violation): string {
-  return `${property}: the value (not shown) ${violation}`;
+/** Formats a validation error without the secret value, and without a quoted suggestion that repeats a word of `value`. */
+export function formatSecretViolation(
+  property: string,
+  violation: Violation,
+  value?: unknown,
+): string {
+  const secretWords = new Set(typeof value === "string" ? listWords(value) : []);
+  const redacted = violation.replaceAll(/"(?:[^"\\]|\\.)*"/g, (quoted) =>
+    listWords(quoted).some((word) => secretWords.has(word)) ? "[secret]" : quoted,
+  );
+  return `${property}: the value (not shown) ${redacted}`;
+}
+
+/** Lists lowercase words without accents, and numbers. PEM markers and HTTP schemes are public, so they don't count. */
+function listWords(text: string): string[] {
+  const bare = text.normalize("NFD").replaceAll(/\p{M}|-----[A-Z ]+-----|https?:/gu, "");
+  // The detour through uppercase turns "ß" into "ss".
+  return (
+    bare
+      .toUpperCase()
+      .toLowerCase()
+      .match(/\p{L}+|\d+/gu) ?? []
+  );
 }
 
 function formatValue(value: unknown): string {

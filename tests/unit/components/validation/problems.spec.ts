@@ -17,6 +17,22 @@ describe("validation problems", () => {
     expect(text).to.match(/x\.\.\. is too long; shorten it\.$/);
   });
 
+  for (const [value, suggestion, shown] of [
+    ["7Große_Tür", "grosse-tur", "[secret]"],
+    ["https://canary.example/a", "canary.example", "[secret]"],
+    ["10.0.0.1", "10.0.0.1/32", "[secret]"],
+    ["http://canary:0", "http://", '"http://"'],
+    ["canary", "linux/amd64", '"linux/amd64"'],
+  ]) {
+    it(`suggest ${shown} for the secret ${value}`, () => {
+      const problems = new Problems(true);
+      for (const isSecret of [true, false]) {
+        problems.check("p", value, () => `Use "${suggestion}".`, isSecret);
+      }
+      expect(problems.all).to.deep.equal(Array(2).fill(`p: the value (not shown) Use ${shown}.`));
+    });
+  }
+
   it("are thrown together in one InputPropertiesError", () => {
     const problems = new Problems();
     problems.check("a", "abc", tooLong);
