@@ -20,7 +20,7 @@ export interface Release {
 }
 
 const sources = ["cli", "components"];
-const paths = [...sources, "index.ts", "docker", "package.json", "schema.json"];
+const paths = ["index.ts", "docker", "package.json", "schema.json"];
 
 /** Lists the files below a directory whose paths match. */
 export function listFiles(directory: string, pattern: RegExp): string[] {
@@ -39,7 +39,7 @@ export function readManual({ directory }: Release): string {
 /** Loads a commit with its manual and examples. */
 export async function loadRelease(commit: string): Promise<Release> {
   const inputs = ["README.md", "docs", "examples", "Pulumi.*.yaml"];
-  return compile(await extractCommit(commit, ...paths, ...inputs));
+  return compile(await extractCommit(commit, ...sources, ...paths, ...inputs));
 }
 
 /** Loads a private copy of the work tree, whose classes a test may patch. */
@@ -48,15 +48,15 @@ export function loadWorkTree(): Promise<Release> {
   for (const path of paths) {
     cpSync(join(projectRoot, path), join(directory, path), { recursive: true });
   }
-  return compile(directory);
+  return compile(directory, projectRoot);
 }
 
 // Skips the type check and shares the installed dependencies, because `npm ci` takes a minute.
-async function compile(directory: string): Promise<Release> {
+async function compile(directory: string, root = directory): Promise<Release> {
   symlinkSync(join(projectRoot, "node_modules"), join(directory, "node_modules"));
-  const files = sources.flatMap((source) => listFiles(join(directory, source), /\.ts$/));
+  const files = sources.flatMap((source) => listFiles(join(root, source), /\.ts$/));
   await build({
-    entryPoints: [join(directory, "index.ts"), ...files],
+    entryPoints: [join(root, "index.ts"), ...files],
     outdir: join(directory, "bin"),
     platform: "node",
     format: "cjs",
