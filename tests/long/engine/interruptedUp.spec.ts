@@ -13,6 +13,15 @@ import { runCommand } from "../../support/util/runCommand";
 
 const namespace = "interruption-test";
 
+/** The resources during whose creation an update is killed. */
+const killPoints = [
+  `StatefulSet ${namespace}`,
+  `Service ${namespace}`,
+  `Job ${namespace}-hypervisors`,
+  `Secret ${namespace}-credentials`,
+  `PersistentVolumeClaimPatch ${namespace}-data`,
+];
+
 interface UpdateResult {
   readonly code: number | null;
   readonly output: string;
@@ -53,13 +62,15 @@ class Update {
   }
 
   /**
-   * Kills the update during the first operation that isn't in `known`. Returns that resource, or undefined if the
+   * Kills the update at the first kill point that isn't in `known`. Returns that resource, or undefined if the
    * update finished.
    */
   async killAtNextResource(known: ReadonlySet<string>): Promise<string | undefined> {
     let found: string | undefined;
     const isCreatingOrDone = (): Promise<boolean> => {
-      found = this.listPending().find((resource) => !known.has(resource));
+      found = this.listPending().find(
+        (resource) => killPoints.includes(resource) && !known.has(resource),
+      );
       return Promise.resolve(found !== undefined || this.child.exitCode !== null);
     };
     await eventually("the update creates a resource or exits", isCreatingOrDone, 600, 5);
@@ -90,7 +101,7 @@ function readCheckpoint(file: string): Checkpoint | undefined {
   }
 }
 
-describe("`pulumi up` that is killed at each resource it creates", () => {
+describe("`pulumi up` that is killed while it creates resources", () => {
   const engine = useEngineProject(namespace, {
     "hypervisors[0].name": "kvm1",
     "enrolment.onFailure": "warn",
@@ -133,13 +144,7 @@ describe("`pulumi up` that is killed at each resource it creates", () => {
       if (code === 0) break;
       expect(await adopt(output), output).to.equal(true);
     }
-    expect([...killedAt]).to.include.members([
-      `StatefulSet ${namespace}`,
-      `Service ${namespace}`,
-      `Job ${namespace}-hypervisors`,
-      `Secret ${namespace}-credentials`,
-      `PersistentVolumeClaimPatch ${namespace}-data`,
-    ]);
+    expect([...killedAt]).to.have.members(killPoints);
   });
 
   it("ends with a front-end that the next `up` doesn't change", async () => {

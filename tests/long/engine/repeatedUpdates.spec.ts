@@ -18,7 +18,11 @@ const readUid = (kind: string, name: string): Promise<string> =>
 const readPvcUid = (): Promise<string> => readUid("pvc", `data-${namespace}-0`);
 
 describe("repeated and rejected updates under the Pulumi engine", () => {
-  const engine = useEngineProject(namespace, {}, { build: true });
+  const config = {
+    "tproxy.onegateRemoteAddr": "192.0.2.10",
+    "expose.loadBalancerSourceRanges[0]": "0.0.0.0/0",
+  };
+  const engine = useEngineProject(namespace, config, { build: true });
   let project: EngineProject;
 
   before(async () => {
@@ -29,7 +33,7 @@ describe("repeated and rejected updates under the Pulumi engine", () => {
   it("reports all invalid inputs at once in the preview", async () => {
     await project.configure({ hostname: "one_1", monitorAddress: "http://one" });
     const failure = await captureFailure(() => project.stack.preview());
-    await project.configure({ hostname: "", monitorAddress: "" });
+    await project.configure({ hostname: "one.example.net", monitorAddress: "" });
     expect(failure).to.contain('hostname: "one_1" is not a DNS name');
     expect(failure).to.contain(
       'monitorAddress: "http://one" must be only a name or address. Use "one"',
@@ -42,6 +46,19 @@ describe("repeated and rejected updates under the Pulumi engine", () => {
     const up = await project.stack.up();
     expect(up.summary.resourceChanges).to.deep.equal(preview.changeSummary);
     expect(up.stdout).not.to.contain(firstPassword);
+  });
+
+  // pulumi-kubernetes 4.29 and later use one field manager to create an object and another to preview its first update.
+  it("accepts a switch to the host network in the preview of the first update", async () => {
+    const { configText } = project;
+    project.setInput("expose", { type: "ClusterIP", hostNetwork: true });
+    const changes = await recordResourceChanges((options) =>
+      project.stack.preview(options),
+    ).finally(() => (project.configText = configText));
+    expect(changes).to.include.members([
+      `update Service ${namespace}`,
+      `update StatefulSet ${namespace}`,
+    ]);
   });
 
   it("changes nothing in a second `up --refresh`", async () => {
