@@ -25,7 +25,7 @@ const namespace = "migration-release";
 const pod = "cloud-opennebula-0";
 // In latin1, the second byte of "Á" is an unassigned character.
 const group = "Ángel-東京";
-const listGroups = "LANG=C.UTF-8 onegroup list -x";
+const listGroups = "LANG=C.UTF-8 onegroup list -x | xmllint --xpath 'string(/)' -";
 
 function toEnv(variables: Readonly<Record<string, string>>) {
   return Object.entries(variables).map(([name, value]) => ({ name, value }));
@@ -196,10 +196,11 @@ describe("Migrating a release of the Helm chart", function () {
       .to.contain(group)
       .and.to.contain("hooked-é");
     await run(`ssh ${host.host.address} true`);
-    expect((await run("onevm list --no-header -l STAT")).split(/\s+/)).to.deep.equal([
-      "runn",
-      "runn",
-    ]);
+    await eventually(
+      "both VMs run",
+      prints("onevm list --no-header -l STAT | xargs", "runn runn"),
+      120,
+    );
     expect(await readQemuPid()).to.equal(qemu);
   });
 });
