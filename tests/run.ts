@@ -48,10 +48,13 @@ function loadSuite(level: Level, root: string, { long, shard }: TestOptions): Su
   const files = existsSync(directory)
     ? readdirSync(directory, { recursive: true, encoding: "utf8" })
     : [];
+  const getRank = (file: string) =>
+    shard?.specs.findIndex((prefix) => `${level.name}/${file}`.startsWith(prefix)) ?? 0;
   const specs = files
     .filter((file) => file.endsWith(".spec.ts"))
     .filter((file) => shard === undefined || findShardOf(`${level.name}/${file}`) === shard)
-    .sort();
+    .sort()
+    .sort((a, b) => getRank(a) - getRank(b));
   const slow = (level.slowSpecs ?? [])
     .map((name) => `${name}.spec.ts`)
     .filter((file) => specs.includes(file));

@@ -2,7 +2,7 @@ import table from "../long/shards.json";
 
 /** A part of the long tests that runs on its own. All its specs belong to one level. */
 export interface Shard {
-  /** Prefixes of spec paths, relative to tests/long. A spec belongs to the shard with the longest matching prefix. */
+  /** Prefixes of spec paths, relative to tests/long and in running order. A spec belongs to the shard with the longest matching prefix. */
   readonly specs: readonly string[];
   /** The feature directories and files that the specs test. A change to one makes the shard's result stale. */
   readonly covers: readonly string[];
