@@ -2,7 +2,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { findCoreAuthDaemon } from "../configuration";
 import { arrayAt, valueAt } from "../validation";
 
-/** Earlier images don't give OneFlow and OneGate the files that this setting needs. */
+/** First image API version that confines the daemons and guards Sunstone. */
+export const confinementVersion = 6;
+
+/** The first images with confinement don't give OneFlow and OneGate the files that this setting needs. */
 const x509Setting = "`:core_auth: x509` in settings";
 
 /**
@@ -50,7 +53,9 @@ export function listUnsupportedInputs(version: number, args: object): string[] {
     .filter(
       ([path, minVersion]) =>
         minVersion > version &&
-        (path === x509Setting ? selectsX509(args) : isSet(args, path.split("."))),
+        (path === x509Setting
+          ? version >= confinementVersion && selectsX509(args)
+          : isSet(args, path.split("."))),
     )
     .map(([path]) => path);
 }

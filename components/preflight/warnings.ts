@@ -1,5 +1,6 @@
 import { isExternal } from "../network";
 import { formatViolation } from "../validation";
+import { confinementVersion } from "./imageVersion";
 import { type PreflightPodState, readFrontEndImage } from "./outcome";
 import type { PreflightPodSettings } from "./podSpec";
 
@@ -8,8 +9,6 @@ const appArmorVersion = 4;
 
 /** The first image API version that authenticates monitoring, and encrypts replication and the bundled database's connections. */
 const encryptionVersion = 5;
-/** First image version that confines the daemons and guards Sunstone. */
-const confinementVersion = 6;
 /** First image version that tests the configuration in the preflight pod. */
 const configurationVersion = 7;
 

@@ -9,8 +9,14 @@ import { type PropertySpec, readSchema, type Schema, getShortName } from "./sche
 const file = "Pulumi.yaml";
 
 // Pulumi requires a value for every declared key. These inputs have no value that means "unset": an empty `hypervisors`
-// list differs from none, the default timeout depends on `replicas`, and an empty object enables some features.
-const undeclared = ["hypervisors", "startTimeoutSeconds", ...keysEnabledWhenEmpty];
+// list differs from none, the default timeout depends on `replicas`, an earlier image accepts no drain timeout, and an
+// empty object enables some features.
+const undeclared = [
+  "hypervisors",
+  "startTimeoutSeconds",
+  "drainTimeoutSeconds",
+  ...keysEnabledWhenEmpty,
+];
 
 const nameKey = {
   description: "Name of the front-end, and of its StatefulSet, Services and namespace.",

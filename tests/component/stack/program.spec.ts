@@ -92,7 +92,12 @@ describe("the built-in stack's configuration", () => {
     const { properties = {} } = getArgsSpec();
     // A declared key needs a default value, and these have none: an empty `hypervisors` list differs from an unset one,
     // the start timeout depends on the replica count, and `{}` enables each of the others.
-    const undeclared = ["hypervisors", "startTimeoutSeconds", ...keysEnabledWhenEmpty];
+    const undeclared = [
+      "hypervisors",
+      "startTimeoutSeconds",
+      "drainTimeoutSeconds",
+      ...keysEnabledWhenEmpty,
+    ];
     expect([...Object.keys(declared), ...undeclared]).to.have.members([
       ...Object.keys(properties),
       "name",

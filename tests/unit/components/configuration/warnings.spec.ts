@@ -43,6 +43,6 @@ describe("a setting with an unexpected effect", () => {
         settings: [{ file: "/etc/one/onegate-server.conf", path: ":core_auth", value }],
       });
     expect(list(8, "x509")).to.have.length(1);
-    expect([...list(9, "x509"), ...list(8, "cipher")]).to.deep.equal([]);
+    expect([...list(5, "x509"), ...list(9, "x509"), ...list(8, "cipher")]).to.deep.equal([]);
   });
 });
