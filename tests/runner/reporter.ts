@@ -55,7 +55,9 @@ class ResultsReporter extends Mocha.reporters.Spec {
 function summarizeError(error?: Error): string {
   const lines = (error?.stack ?? error?.message ?? "").split("\n");
   const frame = lines.find((line) => /^\s+at .*\.spec\.ts:/.test(line)) ?? [];
-  const message = lines.filter((line) => !/^\s+at /.test(line)).slice(0, 8);
+  const message = lines.filter((line) => !/^\s+at /.test(line));
+  // A command's output ends with the cause.
+  if (message.length > 17) message.splice(8, message.length - 16, "...");
   return [...message, frame]
     .flat()
     .map((line) => `  ${line.slice(0, 300)}`)
