@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { load } from "js-yaml";
+import { listUnsupportedInputs } from "../../../components/preflight/imageVersion";
 import { resolveSettings } from "../../../components/resolve";
 import { packageRoot } from "../../../components/util";
 import { getArgsSpec } from "../../../components/validation";
@@ -88,10 +89,13 @@ describe("the built-in stack's configuration", () => {
     );
   });
 
+  it("has no default that needs a newer image", async () => {
+    expect(listUnsupportedInputs(1, (await stackConfig({})).args)).to.deep.equal([]);
+  });
+
   it("has a key for every argument, plus only `name`", () => {
     const { properties = {} } = getArgsSpec();
-    // A declared key needs a default value, and these have none: an empty `hypervisors` list differs from an unset one,
-    // the start timeout depends on the replica count, and `{}` enables each of the others.
+    // These have no value that means "unset": see scripts/docs/projectFile.ts.
     const undeclared = [
       "hypervisors",
       "startTimeoutSeconds",
