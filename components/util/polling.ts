@@ -3,7 +3,7 @@ import { setTimeout } from "node:timers/promises";
 /** The time between two checks in milliseconds, or a function that waits. */
 type Interval = number | (() => Promise<unknown>);
 
-/** Calls `check` until it returns anything but undefined, and returns that value. To give up, `check` must throw. */
+/** Calls `check` until it returns anything but undefined, and returns that value. Has no timeout. */
 export async function poll<T>(interval: Interval, check: () => Promise<T | undefined>): Promise<T> {
   for (;;) {
     const result = await check();

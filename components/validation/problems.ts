@@ -155,16 +155,10 @@ export function formatSecretViolation(
   return `${property}: the value (not shown) ${redacted}`;
 }
 
-/** Lists lowercase words without accents, and numbers. PEM markers and HTTP schemes are public, so they don't count. */
+/** Lists uppercase words without accents, and numbers. PEM markers and HTTP schemes are public, so they don't count. */
 function listWords(text: string): string[] {
   const bare = text.normalize("NFD").replaceAll(/\p{M}|-----[A-Z ]+-----|https?:/gu, "");
-  // The detour through uppercase turns "ß" into "ss".
-  return (
-    bare
-      .toUpperCase()
-      .toLowerCase()
-      .match(/\p{L}+|\d+/gu) ?? []
-  );
+  return bare.toUpperCase().match(/\p{L}+|\d+/gu) ?? [];
 }
 
 function formatValue(value: unknown): string {
