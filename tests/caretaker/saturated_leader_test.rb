@@ -52,7 +52,7 @@ class SaturatedLeaderTest < Minitest::Test
   def test_it_scales_down_once_the_first_pod_has_its_whole_log
     { 999 => nil, 1000 => '12ab 1000' }.each do |index, complete|
       zone = Zone.new(1, {}, { 0 => Raft::Status.new(2, 5, index, 900, 5) })
-      capture_io { Raft::Leave.new(zone, zone, zone).step(read_status) }
+      capture_io { Raft::Leave.new(zone, zone, zone, zone).step(read_status) }
       assert_equal [complete], [zone.record['complete']]
     end
   end

@@ -35,11 +35,11 @@ class ZoneTest < Minitest::Test
   end
 
   # The role raft of a pod, which is told these states of its oned, a second each.
-  def play(own, *states, others: {})
+  def play(own, *states, others: {}, hears_leader: false)
     members, time = Members.new(own, others), 0
     @epoch = Raft::DatabaseEpoch.new(members, @cluster)
     @epoch.define_singleton_method(:now) { time += 1 }
-    @leave = Raft::Leave.new(members, @cluster, @epoch)
+    @leave = Raft::Leave.new(members, @cluster, @epoch, Struct.new(:hears_leader?).new(hears_leader))
     states.each { |status| @epoch.update(status) }
   end
 
@@ -107,6 +107,16 @@ class ZoneTest < Minitest::Test
       refute leaves?(FOLLOWER)
     end
     play(2, FOLLOWER, others: { 0 => FOLLOWER, 1 => LEADER })
+    assert leaves?(FOLLOWER)
+  end
+
+  def test_a_follower_leaves_while_a_saturated_leader_replicates
+    @cluster.record.update('led' => '12ab')
+    play(2, FOLLOWER, others: { 0 => FOLLOWER, 1 => nil })
+    refute leaves?(FOLLOWER), 'an election needs this follower'
+    play(2, FOLLOWER, others: { 0 => Raft::Status.new(3, 3, 7, 7, 3), 1 => nil }, hears_leader: true)
+    refute leaves?(FOLLOWER), 'the first pod has missed an election'
+    play(2, FOLLOWER, others: { 0 => FOLLOWER, 1 => nil }, hears_leader: true)
     assert leaves?(FOLLOWER)
   end
 

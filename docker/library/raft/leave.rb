@@ -11,10 +11,11 @@ module Raft
     # On the other pods' volumes: the epoch whose database the first pod goes on with. Theirs is soon old.
     HANDED = "#{DatabaseEpoch::MARKER}-handed".freeze
 
-    def initialize(members, cluster, epoch)
+    def initialize(members, cluster, epoch, proxy)
       @members = members
       @cluster = cluster
       @epoch = epoch
+      @proxy = proxy
     end
 
     # Called all the time: a leader that stops together with the others may have lost the majority at its first step.
@@ -23,7 +24,12 @@ module Raft
     end
 
     def asked?
-      File.exist?("#{FOLDER}/leaving") && !File.exist?("#{FOLDER}/left")
+      File.exist?("#{FOLDER}/leaving") && !left?
+    end
+
+    # True from the permission to stop until the next oned starts.
+    def left?
+      File.exist?("#{FOLDER}/left")
     end
 
     def step(status)
@@ -53,9 +59,10 @@ module Raft
     end
 
     # A first pod that missed an election may still believe that it leads, and would go on alone once the followers have stopped.
+    # A saturated leader answers no status call, but it still replicates.
     def first_in_term?(status)
       statuses = @members.statuses
-      statuses[0] && statuses[0].term >= status.term && statuses.values.compact.any?(&:leads?)
+      statuses[0] && statuses[0].term >= status.term && (statuses.values.compact.any?(&:leads?) || @proxy.hears_leader?)
     end
 
     # Without a leader there was no write, so the database that the first pod has made is still the newest one.

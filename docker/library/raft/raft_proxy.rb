@@ -89,6 +89,12 @@ module Raft
       call.nil? || call.heartbeat? ? yield : @record_lock.synchronize(&)
     end
 
+    # True if oned has just accepted a call from a leader that doesn't say that it has stepped down.
+    def hears_leader?
+      # The time may run out while the leader is asked.
+      now - @heard < ALIVE && !stepped_down? && now - @heard < ALIVE
+    end
+
     private
 
     # oned doesn't restart its election timer when it grants a vote, so it may depose the winner before the first heartbeat.
@@ -99,10 +105,7 @@ module Raft
 
     # True if this pod leads, or has just heard from the leader.
     def led?
-      # The time may run out while the leader is asked.
-      return true if now - @heard < ALIVE && !stepped_down? && now - @heard < ALIVE
-
-      Status.of('127.0.0.1')&.leads?
+      hears_leader? || Status.of('127.0.0.1')&.leads?
     end
 
     # True if the last leader says that it no longer leads. A lost one must not use up the candidate's timeout.

@@ -51,7 +51,7 @@ module Raft
   quorum_drain = QuorumDrain.new(members, cluster)
   report = StatusReport.new
   checks = [DiskHealth.new(members), Divergence.new(members, cluster), Replication.new(members, proxy)]
-  leave = Leave.new(members, cluster, epoch)
+  leave = Leave.new(members, cluster, epoch, proxy)
   empty_record = EmptyRecord.new(members)
   replaced_pod = ReplacedPod.new(members, cluster)
   replaced_pod.start
@@ -82,6 +82,9 @@ module Raft
       label.drop('this pod is stopping')
       empty_record.update(status)
       leave.step(status)
+    elsif leave.left?
+      # The checks have been paused, so they would take their old observations for a stall.
+      label.drop('this pod is stopping')
     elsif checks.all? { |check| check.update(status) }
       label.update(status)
       empty_record.update(status)

@@ -111,7 +111,7 @@ describe("The first pod during a scale-down to one replica", () => {
       Status.define_singleton_method(:of) { |_| now }
       members = Struct.new(:own, :others, :needed) { def pod(ordinal) = "one-#{ordinal}" }.new(0, [1, 2], 1)
       cluster = Struct.new(:replicas, :record) { def stopped?(_) = true }.new(1, {})
-      leave = Leave.new(members, cluster, Struct.new(:current).new('12ab'))
+      leave = Leave.new(members, cluster, Struct.new(:current).new('12ab'), Struct.new(:hears_leader?).new(false))
       [before, now].each { |status| leave.notice(status) }
       leave.step(now)
       puts %w[/run/one/raft/left /var/lib/one/.opennebula-kubernetes/raft-complete].count { |file| File.exist?(file) }
