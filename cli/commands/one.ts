@@ -7,6 +7,7 @@ import { checkReplicas } from "../lib/frontend/replicas";
 import type { ObjectRef, KubeApi } from "../lib/kubernetes/client";
 import { findCommandPod } from "../lib/kubernetes/frontEnd";
 import { getName } from "../lib/kubernetes/objects";
+import { MarkerFilter } from "../lib/kubernetes/receipt";
 import { TextSink } from "../lib/kubernetes/streams";
 import type { CommandResult, CommandContext } from "../lib/pulumi/commandContext";
 import { openStack } from "../lib/pulumi/connection";
@@ -135,11 +136,10 @@ export function wrapPipedInput(
   canCloseStdin: boolean,
 ): ExecCall {
   const input = stdin.pipe(new PassThrough());
-  const errors = stripMarker(marker, () => {
+  const errors = new MarkerFilter(marker, stderr, () => {
     stdin.unpipe(input);
     input.end();
   });
-  errors.pipe(stderr, { end: false });
   const script = canCloseStdin ? plainScript : lineScript;
   return {
     args: ["bash", "-c", script, marker, ...args],
@@ -181,31 +181,6 @@ kill "$reader" 2>/dev/null
 printf '\\0%s' "$0" >&2
 sed '/^\\.$/q' >/dev/null
 exit "$code"`;
-
-/** Returns a stream that removes the marker and calls `onMarker` when it appears. */
-function stripMarker(marker: string, onMarker: () => void): Transform {
-  const markerBytes = Buffer.from(`\0${marker}`);
-  let rest = Buffer.alloc(0);
-  return new Transform({
-    transform: (chunk: Buffer, _, done) => {
-      rest = Buffer.concat([rest, chunk]);
-      const index = rest.indexOf(markerBytes);
-      if (index >= 0) {
-        onMarker();
-        rest = Buffer.concat([rest.subarray(0, index), rest.subarray(index + markerBytes.length)]);
-      }
-      // The exit marker may be split across two chunks of the stream.
-      const last = rest.lastIndexOf(0);
-      const isPartial = last >= 0 && rest.length - last < markerBytes.length;
-      const end = isPartial ? last : rest.length;
-      done(null, rest.subarray(0, end));
-      rest = rest.subarray(end);
-    },
-    flush: (done) => {
-      done(null, rest);
-    },
-  });
-}
 
 /**
  * C1 control characters and bidirectional overrides. Commands never emit them, but an untrusted VM name can contain

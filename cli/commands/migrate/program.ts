@@ -54,38 +54,17 @@ function withInput({ place, run }: Program, text: string): Program {
   };
 }
 
-/** What a script's loader prints to stderr after the script has succeeded. */
-const receipt = "migration-action-succeeded";
-
-// The Kubernetes API server reports success if it loses its connection to the container, even before the command has started.
-function requireReceipt({ place, run }: Program): Program {
-  return {
-    place,
-    run: async (args, streams) => {
-      let tail = "";
-      const stderr = createSink((chunk) => {
-        tail = (tail + chunk.toString()).slice(-4000);
-        streams.stderr.write(chunk);
-      });
-      const code = await run(args, { ...streams, stderr });
-      if (code !== 0 || tail.includes(receipt)) return code;
-      streams.stderr.write("\nThe connection was lost. Run the command again.\n");
-      return 1;
-    },
-  };
-}
-
 /** Returns a program that sends its script ahead of each action's input, so that nothing is installed. `host` runs any command. */
 export function sendScript(
   host: Program,
   interpreter: "ruby -e" | "bash -c",
   script: string,
 ): Program {
-  const { place, run } = requireReceipt(withInput(host, script));
+  const { place, run } = withInput(host, script);
   const loader = [
     "sh",
     "-c",
-    `${interpreter} "$(head -c "$0")" -- "$@" && echo ${receipt} >&2`,
+    `exec ${interpreter} "$(head -c "$0")" -- "$@"`,
     String(Buffer.byteLength(script)),
   ];
   return { place, run: (args, streams) => run([...loader, ...args], streams) };

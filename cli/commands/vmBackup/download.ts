@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { parseChecksum } from "../../lib/frontend/output";
+import { ignoreLostConnection } from "../../lib/kubernetes/receipt";
 import { TextSink } from "../../lib/kubernetes/streams";
 import { UsageError } from "../../lib/util/errors";
 import { formatMebibytes } from "../../lib/util/format";
@@ -27,9 +28,9 @@ export async function restoreFile(
       const stderr = new TextSink((text) => void errors.write(text));
       const code = await writeDownload(file, "w", "Set TMPDIR to another directory.", (stream) =>
         client.run(["file", ...args], stream, stderr),
-      );
-      if (code !== 0) return code;
-      if (await verifyDownload(file, stderr.text)) {
+      ).catch(ignoreLostConnection);
+      if (code !== undefined && code !== 0) return code;
+      if (code === 0 && (await verifyDownload(file, stderr.text))) {
         await pipeline(createReadStream(file), output, { end: false });
         return 0;
       }

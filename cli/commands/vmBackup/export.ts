@@ -77,7 +77,11 @@ function rejectExistingFiles(directory: string, files: readonly string[]): void 
   throw new UsageError("FileExists", `${directory} already contains ${existing}. ${outHint}`);
 }
 
-/** Fetches the backup's description. Retries on invalid JSON, because a connection can truncate output silently. */
+function isPermanent(error: unknown): boolean {
+  return error instanceof UsageError || hasErrorCode(error, "EntrypointFailed");
+}
+
+/** Fetches the backup's description. Also retries on invalid JSON, because a connection can truncate stdout silently. */
 async function describeBackup(
   client: ExportClient,
   args: readonly string[],
@@ -85,11 +89,11 @@ async function describeBackup(
 ): Promise<ExportedVm> {
   for (let failures = 1; ; failures += 1) {
     const stdout = new TextSink();
-    await client.runOrThrow(["export", ...args], stdout);
     try {
+      await client.runOrThrow(["export", ...args], stdout);
       return JSON.parse(stdout.text) as ExportedVm;
     } catch (error) {
-      if (failures >= maxAttempts) throw error;
+      if (isPermanent(error) || failures >= maxAttempts) throw error;
       await pause();
     }
   }
@@ -133,8 +137,7 @@ class DiskDownload {
         throw new CodedError("DownloadIncomplete", `${this.disk.file} wasn't received completely.`);
       } catch (error) {
         failures = this.disk.whole && this.size > offset ? 1 : failures + 1;
-        const isFinal = error instanceof UsageError || hasErrorCode(error, "EntrypointFailed");
-        if (isFinal || failures >= maxAttempts) throw error;
+        if (isPermanent(error) || failures >= maxAttempts) throw error;
       }
       await pause();
     }

@@ -1,5 +1,5 @@
 import { IncomingMessage } from "node:http";
-import type { Duplex, Readable } from "node:stream";
+import type { Duplex, Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { type KubeContext, readResponse, RestClient } from "../../../components/kubeClient";
 import { commandName } from "../args/parser";
@@ -8,6 +8,7 @@ import { asObject, type JsonObject, getObjects, getString, getValue } from "../u
 import { limits } from "../util/limits";
 import { attachCommand, attachPort, openChannels, type Channels } from "./channels";
 import { getName, getNamespace } from "./objects";
+import { ConnectionLostError, runWithReceipt } from "./receipt";
 import {
   collectPages,
   ApiError,
@@ -169,7 +170,20 @@ export class KubeApi {
   }
 
   /** Runs a command in a container without a timeout, streams its I/O, and returns its exit code. */
-  async run(
+  run(
+    pod: ObjectRef,
+    container: string,
+    command: readonly string[],
+    streams: ExecStreams,
+  ): Promise<number> {
+    const attach = (args: readonly string[], stderr: Writable) =>
+      this.attach(pod, container, args, { ...streams, stderr });
+    // A TTY has no stderr for the receipt.
+    if (streams.isTerminal === true) return attach(command, streams.stderr);
+    return runWithReceipt(command, streams.stderr, attach);
+  }
+
+  private async attach(
     pod: ObjectRef,
     container: string,
     command: readonly string[],
@@ -178,9 +192,7 @@ export class KubeApi {
     const { stdin, isTerminal: tty = false } = streams;
     const query = { container, command, tty, stdin: Boolean(stdin), stdout: true, stderr: !tty };
     const status = await attachCommand(await this.openChannels(pod, "exec", query), streams);
-    if (status === undefined) {
-      throw new ApiError(0, "the connection to the pod was lost. Run the command again.");
-    }
+    if (status === undefined) throw new ConnectionLostError();
     if (status["status"] === "Success") return 0;
     const cause = getObjects(status, "details", "causes").find(
       ({ reason }) => reason === "ExitCode",

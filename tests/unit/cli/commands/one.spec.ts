@@ -37,7 +37,7 @@ async function run(input: Readable, canCloseStdin: boolean, ...argv: string[]) {
   const unread: Error[] = [];
   child.stdin.on("error", (error) => unread.push(error));
   call.stdin.pipe(child.stdin);
-  child.stderr.pipe(call.stderr).on("end", () => errors.end());
+  child.stderr.pipe(call.stderr).on("finish", () => errors.end());
   const [stdout, stderr] = await Promise.all([
     buffer(child.stdout),
     text(errors),

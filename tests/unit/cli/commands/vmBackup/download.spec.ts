@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { expect } from "chai";
 import type { VmBackupClient } from "../../../../../cli/commands/vmBackup/client";
 import { restoreFile } from "../../../../../cli/commands/vmBackup/download";
+import { ConnectionLostError } from "../../../../../cli/lib/kubernetes/receipt";
 import { TextSink } from "../../../../../cli/lib/kubernetes/streams";
 
 const content = "user nginx;\n".repeat(1000);
@@ -15,7 +16,9 @@ describe("restoreFile", () => {
     const client: Pick<VmBackupClient, "run"> = {
       run: (_args, stdout, stderr) => {
         stderr.write(messages);
-        stdout.write(responses.shift() ?? "");
+        const response = responses.shift() ?? "";
+        stdout.write(response);
+        if (response === "lost") return Promise.reject(new ConnectionLostError());
         return Promise.resolve(messages === "failed: no\n" ? 1 : 0);
       },
     };
@@ -29,6 +32,10 @@ describe("restoreFile", () => {
   it("retries until the file is complete", async () => {
     const { code, text, left } = await restore(checksumLine, content.slice(0, 4096), content, "");
     expect([code, text, left]).to.deep.equal([0, content, 1]);
+  });
+
+  it("retries if the connection is lost before the checksum", async () => {
+    expect(await restore("", "lost", content)).to.include({ code: 0, text: content });
   });
 
   it("never writes a partial file", async () => {
