@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type { KeyRotationSettings } from "../credentials";
 import {
+  annotate,
   buildObjectMetadata,
   buildSecretVolume,
   createSecret,
@@ -8,6 +9,7 @@ import {
   getSelectorLabels,
   getUserAnnotations,
   type Scope,
+  skipAwait,
 } from "../kubernetes";
 import { createClaim } from "../storage";
 import type { Runtime } from "../workload";
@@ -87,7 +89,11 @@ function createServer(
       retain: settings.storage.retain,
     },
   );
-  new k8s.core.v1.Service(resource, { metadata, spec: buildDatabaseServiceSpec(scope) }, opts);
+  new k8s.core.v1.Service(
+    resource,
+    { metadata: annotate(metadata, skipAwait), spec: buildDatabaseServiceSpec(scope) },
+    opts,
+  );
   // A pod on the host network has its node's IP address, which no pod selector matches.
   if (!settings.expose.hostNetwork) {
     const policy = { metadata, spec: buildDatabaseNetworkPolicySpec(scope) };

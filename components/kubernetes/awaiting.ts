@@ -8,3 +8,10 @@ export function waitFor(status: string, expression: string): Record<string, stri
 
 /** Makes Pulumi wait only until an object exists. Unlike `skipAwait`, this still awaits deletion. */
 export const waitForExistence = waitFor("in the cluster", ".metadata.uid");
+
+/**
+ * Makes Pulumi save the API server's response without waiting. It still awaits the deletion of a Service or PVC.
+ * These kinds have no `generation`, so a wait that ends at once may save the previous version from the provider's
+ * cache. Pulumi would then skip an update that reverts the change.
+ */
+export const skipAwait = { "pulumi.com/skipAwait": "true" };

@@ -8,6 +8,7 @@ import {
   getCommonLabels,
   getObjectAnnotations,
   type Scope,
+  skipAwait,
   toEnv,
   createFilesConfigMap,
 } from "../kubernetes";
@@ -62,6 +63,7 @@ function createService(scope: Scope, replicas: number, metrics: MetricsSettings)
   };
   const annotations = {
     ...getObjectAnnotations(scope),
+    ...skipAwait,
     ...(metrics.operator ? {} : scrapeAnnotations),
   };
   const spec = {

@@ -5,7 +5,7 @@ import {
   findLive,
   type LiveFrontEnd,
   type Scope,
-  waitForExistence,
+  skipAwait,
   annotate,
 } from "../kubernetes";
 import { GuardError, shell, pollUntil } from "../util";
@@ -79,14 +79,14 @@ function createDeletableClaim(resource: string, { metadata, spec }: Manifest, op
   // The alias adopts a previously retained PVC, which already exists and can't be created again.
   const aliases = [{ type: "kubernetes:core/v1:PersistentVolumeClaimPatch" }];
   // With `WaitForFirstConsumer`, the provider waits for an unbound PVC, so updating a bound one would fail after 5 minutes.
-  const args = { metadata: annotate(metadata, waitForExistence), spec };
+  const args = { metadata: annotate(metadata, skipAwait), spec };
   return new k8s.core.v1.PersistentVolumeClaim(resource, args, { ...opts, aliases });
 }
 
 // Declares a retained PVC as a patch, which creates a missing PVC and adopts one that an earlier `destroy` left.
 function createRetainedClaim(resource: string, { metadata, spec }: Manifest, opts: Options) {
   // The provider must not wait: an already bound PVC emits no event, so the wait would time out. The pod waits instead.
-  const annotations = { "pulumi.com/patchForce": "true", "pulumi.com/skipAwait": "true" };
+  const annotations = { "pulumi.com/patchForce": "true", ...skipAwait };
   // The alias adopts a previously deletable PVC. Otherwise Pulumi would delete it with its data.
   const aliases = [{ type: "kubernetes:core/v1:PersistentVolumeClaim" }];
   const args = { metadata: annotate(metadata, annotations), spec };

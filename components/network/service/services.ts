@@ -2,12 +2,14 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { getListeningPorts, type Port, type Protocol } from "../../daemons";
 import {
+  annotate,
   getClientSelector,
   getHeadlessName,
   getObjectAnnotations,
   buildObjectMetadata,
   type Scope,
   getSelectorLabels,
+  skipAwait,
   waitFor,
 } from "../../kubernetes";
 import { beforeChange } from "../../validation";
@@ -62,7 +64,7 @@ export function createHeadlessService(
   };
   return new k8s.core.v1.Service(
     name,
-    { metadata: buildObjectMetadata(name, scope), spec },
+    { metadata: annotate(buildObjectMetadata(name, scope), skipAwait), spec },
     scope.opts,
   );
 }

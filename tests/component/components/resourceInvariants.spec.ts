@@ -65,6 +65,15 @@ const network: Readonly<Record<string, Invariant>> = {
         : findMismatches(object, getObjectAt(inputs, "spec"), { clusterIP: "None" }),
     );
   },
+  "Pulumi doesn't wait for headless Services and PVCs, whose cached version may be outdated": (
+    objects,
+  ) =>
+    findViolations(
+      ({ object, inputs }) =>
+        addressedServices.includes(object) ||
+        getObjectAt(inputs, "metadata.annotations")["pulumi.com/skipAwait"] === "true",
+      filterByKind(objects, "Service", "PersistentVolumeClaim"),
+    ),
   "front-end Services publish addresses of pods that aren't ready": (objects) =>
     findViolations(
       ({ object, inputs }) =>

@@ -7,7 +7,7 @@ const buildPvcSpec = (storage: string, accessMode = "ReadWriteOnce") => ({
   accessModes: [accessMode],
   resources: { requests: { storage } },
 });
-const patchAnnotations = { "pulumi.com/patchForce": "true", "pulumi.com/skipAwait": "true" };
+const claimAnnotations = { "pulumi.com/patchForce": "true", "pulumi.com/skipAwait": "true" };
 const getClaimNamePath = (volume: string) =>
   `pod.volumes.${volume}.persistentVolumeClaim.claimName`;
 const datastores = { size: "1Ti", storageClass: "nfs", accessMode: "ReadWriteMany" } as const;
@@ -22,7 +22,7 @@ describe("the data PVC", () => {
       objects: {
         "PersistentVolumeClaimPatch one-data": {
           "metadata.name": "data-one-0",
-          "metadata.annotations": patchAnnotations,
+          "metadata.annotations": claimAnnotations,
           spec: buildPvcSpec("20Gi"),
         },
         "StatefulSet one": {
@@ -35,11 +35,8 @@ describe("the data PVC", () => {
       objects: {
         "PersistentVolumeClaimPatch one-data": undefined,
         "PersistentVolumeClaim one-data": {
-          // Without `waitFor`, an update would block until the PVC is bound.
-          "metadata.annotations": {
-            "pulumi.com/patchForce": "true",
-            "pulumi.com/waitFor": "jsonpath=in the cluster\n{.metadata.uid}",
-          },
+          // Without `skipAwait`, an update would block until the PVC is bound.
+          "metadata.annotations": claimAnnotations,
           spec: { ...buildPvcSpec("5Gi"), storageClassName: "fast" },
         },
         "StatefulSet one": { [getClaimNamePath("data")]: "data-one-0" },
