@@ -88,8 +88,10 @@ export class ApiPoller {
 
   private async poll(address: string, port: number): Promise<void> {
     let last = performance.now();
-    while (this.isPolling) {
-      const isAvailable = await isPortOpen(address, port, 1);
+    let isAvailable = true;
+    // An update may end just after it has caused a lasting outage.
+    while (this.isPolling || (!isAvailable && this.longestOutageMs < 3000)) {
+      isAvailable = await isPortOpen(address, port, 1);
       const now = performance.now();
       this.longestOutageMs = Math.max(this.longestOutageMs, now - last);
       if (isAvailable) last = now;

@@ -124,7 +124,9 @@ describe("`status` is clean after `up`, and `diff` matches the engine's preview,
   describe("pnpm", () => {
     it("and the manual's commands", async () => {
       const archive = readdirSync(project.path).find((file) => file.endsWith(".tgz")) ?? "";
-      const packages = ["@pulumi/pulumi", "@pulumi/kubernetes", "typescript"].map((name) => {
+      // The test bed's stubs of the random and tls providers load their SDKs from the project.
+      const sdks = ["pulumi", "kubernetes", "random", "tls"].map((name) => `@pulumi/${name}`);
+      const packages = [...sdks, "typescript"].map((name) => {
         const manifest = readFileSync(
           join(projectRoot, "node_modules", name, "package.json"),
           "utf8",
