@@ -14,7 +14,11 @@ module SiteRestore
     # The maximum wait for OpenNebula's scheduler. Transferring the disks to the host has no limit.
     SCHEDULER_SECONDS = 300
     RECOVERY_SECONDS = 60
+    # How long a deployment may wait in the queue of a running oned.
+    DISPATCH_SECONDS = 10
+    LCM_INIT = 0
     PROLOG = 1
+    CLEANUP_RESUBMIT = 15
     # The oned container writes this file when it starts.
     ONED_START_FILE = '/var/lib/one/.opennebula-kubernetes/lock'.freeze
 
@@ -52,7 +56,11 @@ module SiteRestore
 
         restarted = oned != (oned = identify_oned)
         recover(vm) if failed || (restarted && deploying?(vm))
-        yield oned if restarted
+        if restarted
+          resubmit(id)
+          began = now
+          yield oned
+        end
         retried ||= failed
         sleep((now - began).clamp(POLL_SECONDS))
       end
@@ -92,6 +100,22 @@ module SiteRestore
       @cloud.call('vm.recover', machine.id, runs ? RecoverOperation::SUCCESS : RecoverOperation::RETRY)
       # oned applies a recovery with success asynchronously.
       within(RECOVERY_SECONDS, every: POLL_SECONDS.end, &changed) if runs
+    end
+
+    # oned can't retry a deployment that it accepted but never began, so the VM returns to the scheduler. No driver ends that cleanup.
+    def resubmit(id)
+      { LCM_INIT => RecoverOperation::RECREATE, CLEANUP_RESUBMIT => RecoverOperation::SUCCESS }.each do |step, operation|
+        advanced = -> { !undispatched?(show(id), step) }
+        next if within(DISPATCH_SECONDS, every: POLL_SECONDS.end, &advanced)
+
+        @cloud.call('vm.recover', id, operation)
+        within(RECOVERY_SECONDS, every: POLL_SECONDS.begin, &advanced) or raise Problem, describe_failure(show(id))
+      end
+    end
+
+    # Recreating a VM deletes its disks, so no transfer may ever have begun.
+    def undispatched?(machine, step)
+      machine.active? && machine.text('LCM_STATE').to_i == step && machine.text('HISTORY_RECORDS/HISTORY/PSTIME[. > 0]').nil?
     end
 
     def describe_failure(machine)

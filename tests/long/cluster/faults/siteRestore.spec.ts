@@ -20,7 +20,7 @@ import { skipBecause } from "../../../support/mocha/skip";
 import { projectRoot } from "../../../support/projectFiles";
 
 describe("A site restore with three replicas and simulated hosts", function () {
-  this.timeout(3_600_000);
+  this.timeout(900_000);
   const remains = new Cleanup();
   let frontEnd: TestFrontEnd;
 
