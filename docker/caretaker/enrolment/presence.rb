@@ -31,7 +31,7 @@ module Enrolment
     def look(hosts)
       known = hosts.to_h { |host| [host.name, host] }
       names = hosts.reject(&:offline?).map(&:name) | @plan.hypervisors.map(&:name)
-      try(names, names - known.keys)
+      try(names)
       names.select { |name| ours?(name) && away?(name) }.each do |name|
         if known.key?(name) && yield(known[name]) then @missed[name] = absence(name)
         elsif @plan.declared?(name) && refuses?(name) then @waiting[name] = WAITING
@@ -39,10 +39,9 @@ module Enrolment
       end
     end
 
-    # Asks these hosts, also again. A fresh host has one try, since it may not be there yet, unless it is to be prepared now.
-    def try(names, fresh = [])
-      once = @plan.login ? [] : fresh
-      answers = Command.parallel(names) { |name| ask(name, once.include?(name) ? 1 : Command::TRIES) }
+    # Asks these hosts, also again.
+    def try(names)
+      answers = Command.parallel(names) { |name| ask(name) }
       names.zip(answers) { |name, answer| @answers[name] = answer }
     end
 
@@ -123,10 +122,10 @@ module Enrolment
     private
 
     # One that was away while the front-end's key changed gets the present one by a former one.
-    def ask(name, tries)
+    def ask(name)
       # `echo` ends the line with the package version, because the other facts must each start a line.
       probes = [VERSION, 'echo', PackageSource::PROBE, LEASE, Numbers::LOOK, Architecture::PROBE, Identity::PROBE, Confinement::PROBE]
-      look = -> { Command.ssh(name, probes.join('; '), tries: tries) }
+      look = -> { Command.ssh(name, probes.join('; ')) }
       answer = look.call
       answer.refused? && FormerKeys.bring(name) ? look.call : answer
     end

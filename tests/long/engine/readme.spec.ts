@@ -10,6 +10,7 @@ import { removeNamespace } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
 import { getTestRegistry } from "../../support/mocha/prerequisites";
 import { requireInitialized } from "../../support/mocha/requireInitialized";
+import { skipAfterFailure } from "../../support/mocha/skip";
 import { useTools } from "../../support/mocha/tools";
 import { projectRoot } from "../../support/projectFiles";
 import { findExecutableOnPath } from "../../support/util/findExecutable";
@@ -30,7 +31,8 @@ function replaceValue(text: string, example: string, value: string): string {
 }
 
 // The tests share one deployment and run in order. The clone has the last commit, not the working tree.
-describe("the README's path to a running VM", () => {
+describe("the README's path to a running VM", function () {
+  skipAfterFailure(this);
   const remains = new Cleanup();
   const workstation = new TempDir(createTempDir());
   const create = readManualCommands("getting-started/deploy.md", "Create a project");

@@ -8,6 +8,8 @@ interface TestHost {
   readonly version?: string;
   /** SSH error for oneadmin. The login succeeds if this is unset. */
   readonly ssh?: string;
+  /** SSH error of the first connection only. */
+  readonly first?: string;
   /** SSH error for root. */
   readonly root?: string;
   /** Error with which host preparation fails. */
@@ -124,6 +126,12 @@ describe("Host enrollment", () => {
     const count = (method: string): number =>
       second.calls.filter((call) => call.startsWith(`host.${method} `)).length;
     expect(count("update")).to.equal(count("allocate") - 1);
+  });
+
+  it("leaves an unprepared host pending although it misses the first connection", async () => {
+    const { code, text, states } = await enrol({ new: { first: down, ssh: refused } });
+    expect(code, text).to.equal(0);
+    expect(states[0]).to.include({ name: "new", waiting: true });
   });
 
   it("fails if a new host is unreachable", async () => {
