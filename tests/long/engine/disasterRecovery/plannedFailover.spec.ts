@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
-import { skipBecause } from "../../../support/mocha/skip";
+import { skipAfterFailure, skipBecause } from "../../../support/mocha/skip";
 import { findExecutableOnPath } from "../../../support/util/findExecutable";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
 import { createFirstSite, createSecondSite, importGuest } from "./createSites";
@@ -35,6 +35,7 @@ END`;
 // The tests share both sites and run in order.
 describe("a planned failover that is blocked, canceled and repeated", function () {
   this.timeout(1_800_000);
+  skipAfterFailure(this);
   const remains = new Cleanup();
   let store: LoggingObjectStore;
   let first: Site;
@@ -73,8 +74,12 @@ describe("a planned failover that is blocked, canceled and repeated", function (
   });
   after(() => remains.run());
 
-  it("names the image that would stay behind", async () => {
-    const { code, stdout, stderr } = await first.start("failover", "--yes").ended;
+  it("names an image that would stay behind although `--accept` omits it", async () => {
+    const { code, stdout, stderr } = await first.start(
+      "failover",
+      "--yes",
+      "--accept=snapshots:all",
+    ).ended;
     expect(code).to.equal(1);
     expect(stdout + stderr)
       .to.match(/would stay behind:\s+image:0: the image guest/)
