@@ -95,7 +95,8 @@ describe("the README's path to a running VM", function () {
     const [first = "", second = ""] = output.match(/^Previewing update[^]*?^Duration: /gm) ?? [];
     expect(first).to.contain(`${server.host.name}: Waiting to be enrolled.`);
     expect(second).to.contain("one-hypervisors").and.not.contain("Waiting to be enrolled");
-    expectQuietOutput(first + second);
+    // In the output `hypervisorStates`, the key `error` says why a host is pending.
+    expectQuietOutput((first + second).replaceAll(/^[ +-]+error *:/gm, ""));
   });
 
   it("logs in, and starts a VM", async () => {
