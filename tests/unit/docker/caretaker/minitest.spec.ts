@@ -62,6 +62,7 @@ const toolsByFile: Readonly<Record<string, string>> = {
   undo_meanwhile: "sqlite3",
   undo_shared: "sqlite3",
   undo: "sqlite3",
+  vm_starter: "gem:webrick",
 };
 
 const testDirectory = join(projectRoot, "tests", "caretaker");
