@@ -12,12 +12,12 @@ class PresenceTest < Minitest::Test
   def tries(login)
     asked = []
     plan = Plan.new(login, [Struct.new(:name).new('new')])
-    Command.stub(:ssh, ->(_, _, tries:) { asked.push(tries) && Answer.new(true, false) }) { Enrolment::Presence.new(plan).look([]) }
+    Command.stub(:ssh, ->(_, _, tries: Command::TRIES) { asked.push(tries) && Answer.new(true, false) }) { Enrolment::Presence.new(plan).look([]) }
     asked
   end
 
-  def test_a_new_host_that_may_not_be_there_yet_delays_nobody
-    assert_equal [1], tries(nil)
+  def test_a_new_host_that_the_user_prepares_may_miss_a_connection
+    assert_equal [Command::TRIES], tries(nil)
   end
 
   def test_a_new_host_that_is_to_be_prepared_may_miss_a_connection
