@@ -9,6 +9,7 @@ import {
   getObjectAnnotations,
   buildObjectMetadata,
   type Scope,
+  skipAwait,
 } from "../kubernetes";
 import { type AccessSettings, allowPeers } from "../network";
 import { mapInput } from "../validation";
@@ -126,7 +127,7 @@ export function buildIngressAnnotations(
     "haproxy-ingress.github.io/timeout-server": "3600s",
     ...(issuer && buildIssuerAnnotations(issuer, host)),
     // Don't wait for the Ingress address, because some controllers never report one and nothing needs it.
-    "pulumi.com/skipAwait": "true",
+    ...skipAwait,
     ...annotations,
   };
 }

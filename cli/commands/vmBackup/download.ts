@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { parseChecksum } from "../../lib/frontend/output";
-import { ignoreLostConnection } from "../../lib/kubernetes/receipt";
+import { ignoreLostConnection } from "../../lib/kubernetes/responses";
 import { TextSink } from "../../lib/kubernetes/streams";
 import { UsageError } from "../../lib/util/errors";
 import { formatMebibytes } from "../../lib/util/format";

@@ -8,10 +8,11 @@ import { asObject, type JsonObject, getObjects, getString, getValue } from "../u
 import { limits } from "../util/limits";
 import { attachCommand, attachPort, openChannels, type Channels } from "./channels";
 import { getName, getNamespace } from "./objects";
-import { ConnectionLostError, runWithReceipt } from "./receipt";
+import { runWithReceipt } from "./receipt";
 import {
   collectPages,
   ApiError,
+  ConnectionLostError,
   withRequestTimeout,
   ignoreMissingLog,
   ignoreNotFound,

@@ -14,6 +14,18 @@ export class ApiError extends Error {
   }
 }
 
+/** The connection to a command ended early, so its result is unknown. */
+export class ConnectionLostError extends ApiError {
+  constructor() {
+    super(0, "the connection to the pod was lost. Run the command again.");
+  }
+}
+
+/** Maps a lost connection to undefined, and rethrows all other errors. */
+export function ignoreLostConnection(error: unknown): undefined {
+  if (!(error instanceof ConnectionLostError)) throw error;
+}
+
 /** Converts an error response of the API server to an error. */
 export function toApiError({ status, body }: ApiResponse): ApiError {
   const message = getString(body, "message") ?? getString(body)?.trim();

@@ -1,13 +1,19 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect } from "chai";
-import { call, connect, type Program } from "../../../../../cli/commands/migrate/program";
+import {
+  call,
+  connect,
+  type Program,
+  sendScript,
+} from "../../../../../cli/commands/migrate/program";
 import { openSource } from "../../../../../cli/commands/migrate/source";
+import { useTools } from "../../../../support/mocha/tools";
 
 const shell: Program = {
   place: "the server",
-  run: async ([, script = ""], { stdin, stdout, stderr }) => {
-    const child = spawn("sh", ["-c", script]);
+  run: async ([, ...command], { stdin, stdout, stderr }) => {
+    const child = spawn("sh", command[0] === "-c" ? command : ["-c", ...command]);
     stdin?.pipe(child.stdin.on("error", () => undefined));
     child.stdout.pipe(stdout);
     child.stderr.pipe(stderr);
@@ -22,6 +28,8 @@ const readFailure = (run: () => Promise<unknown>) =>
     .then(() => "", String);
 
 describe("The programs of a migration", () => {
+  useTools("bash");
+
   it("talk in both directions", async () => {
     const client = 'echo 20; read -r answer; [ "$answer" = 21 ]';
     expect(
@@ -43,6 +51,13 @@ describe("The programs of a migration", () => {
       connect([shell, "send", "head -c 9000000 /dev/zero"], [shell, "receive", "exit 2"]),
     );
     expect(failure).to.contain("`receive` failed on the server: exit code 2");
+  });
+
+  it("return the result or the exit code of a script that was sent", async () => {
+    const script = `echo '{"done": true}'; exit "$1"`;
+    const program = sendScript(shell, "bash -c", script);
+    expect(await call(program, "0")).to.deep.equal({ done: true });
+    expect(await readFailure(() => call(program, "3"))).to.contain("exit code 3");
   });
 
   it("can't fill the memory", async () => {

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { expect } from "chai";
 import type { VmBackupClient } from "../../../../../cli/commands/vmBackup/client";
 import { restoreFile } from "../../../../../cli/commands/vmBackup/download";
-import { ConnectionLostError } from "../../../../../cli/lib/kubernetes/receipt";
+import { ConnectionLostError } from "../../../../../cli/lib/kubernetes/responses";
 import { TextSink } from "../../../../../cli/lib/kubernetes/streams";
 
 const content = "user nginx;\n".repeat(1000);

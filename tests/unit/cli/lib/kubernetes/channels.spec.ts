@@ -18,7 +18,9 @@ describe("A rejected exec request", () => {
       const streams = { stdin: new PassThrough(), stdout: new TextSink(), stderr: new TextSink() };
       const run = (await cluster.api()).run(pod, "oned", ["echo", "a b&c"], streams);
       expect(await run.catch(String)).to.match(expected);
-      expect(cluster.requests.at(-1)).to.contain("&command=echo&command=a%20b%26c&");
+      expect(cluster.requests.at(-1))
+        .to.contain("exec?container=oned&")
+        .and.contain("&command=echo&command=a%20b%26c&");
     });
   }
 });

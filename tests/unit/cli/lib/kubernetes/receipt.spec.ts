@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { expect } from "chai";
-import { ConnectionLostError, runWithReceipt } from "../../../../../cli/lib/kubernetes/receipt";
+import { runWithReceipt } from "../../../../../cli/lib/kubernetes/receipt";
+import { ConnectionLostError } from "../../../../../cli/lib/kubernetes/responses";
 import { TextSink } from "../../../../../cli/lib/kubernetes/streams";
 
 /** Runs a command locally, over a connection that delivers the first `limit` bytes of its stderr one by one. */
