@@ -110,8 +110,10 @@ describe("`check` on real KVM hosts", function () {
     await startMigration(id);
     await first.exec("pkill", "-KILL", "-f", `^/usr/bin/qemu.*guest=one-${id},`);
     await vms.waitForState(id, "runn");
-    expect(await listFindingIds()).to.deep.equal([`not-running-${id}`]);
+    // The driver keeps the target's directory, because a VM that has left its source may be using it.
+    expect(await listFindingIds()).to.deep.equal([`not-running-${id}`, "unused-disks"]);
     await repair(`not-running-${id}`);
+    await repair("unused-disks");
     expect(await listFindingIds()).to.deep.equal([]);
     await vms.waitForState(id, "poff");
     await expectResume(id, starts);
