@@ -33,4 +33,11 @@ export const mochaHooks = {
     };
     settings._setIsDryRun(false);
   },
+
+  // A parallel run reports a spec file only at its end, which a long test may not reach within the time limit.
+  afterEach(this: Mocha.Context): void {
+    if (access !== "long" || process.env["MOCHA_WORKER_ID"] === undefined) return;
+    const { state = "skipped", title = "", err } = this.currentTest ?? {};
+    process.stdout.write(`${[`[${state}] ${title}`, err?.stack ?? []].flat().join("\n")}\n`);
+  },
 };
