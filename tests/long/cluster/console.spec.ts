@@ -242,20 +242,20 @@ describe("A VM's console in Sunstone", function () {
     await page.close();
   });
 
-  it("works on the new leader after a failover", async () => {
-    // FireEdge keeps its sessions in memory.
-    const logInAgain = () =>
-      logIn(browser, origin, "alice", password).then(
-        (page) => page.close().then(() => true),
-        () => false,
-      );
+  it("works on the new leader after a failover, without a new login", async () => {
+    const hasSession = async () => {
+      const page = await browser.open("about:blank");
+      const response = await page.goto(`${origin}/fireedge/api/user/info`).catch(() => null);
+      await page.close();
+      return response?.ok() === true;
+    };
     await frontEnd.enroll({ replicas: 3 });
     const leader = await waitForLeaderPod(frontEnd);
-    await eventually("alice logs in", logInAgain, 180, 2000);
+    await eventually("the leader accepts the session", hasSession, 180, 2000);
     await useConsole(await openConsole(loopbackVm), 2);
     await forceDeletePod({ ...frontEnd.getContainerRef("oned"), pod: leader });
     await waitForLeaderPod(frontEnd, leader);
-    await eventually("alice logs in to the new leader", logInAgain, 180, 2000);
+    await eventually("the new leader accepts the session", hasSession, 180, 2000);
     await useConsole(await openConsole(loopbackVm), 1);
   });
 });
