@@ -122,9 +122,7 @@ export function describeConfiguration(replicas: number): void {
             remotes: [{ path: "cert.pem", content: cert }],
             configFiles: [{ path: "auth/pk.pem", content: key, secret: true }],
           });
-          await run(
-            "oneuser create services --x509 --cert /var/lib/one/remotes/cert.pem --driver server_x509 --group 0",
-          );
+          await run("oneuser create services /CN=services --driver server_x509 --group 0");
           for (const daemon of ["oneflow", "onegate"]) {
             const found = await run(
               `ls /etc/one/auth; ruby -I/usr/lib/one/ruby -rload_opennebula_paths -ropennebula -ryaml -ropennebula/server_x509_auth -e '
