@@ -10,6 +10,8 @@ module Operations
     PERIOD = 0.2
     # Seconds that an action waits for the lease. A new leader gets it with its first heartbeats.
     LEASE_WAIT = 10
+    # Tells agreement/nightly of a failure, which its polls miss if the VM is recovered at once.
+    TRANSFER_FAILED = '/run/one/transfer-failed'.freeze
 
     # Takes the place of an action's method, and lists the calls that are running.
     Action = Struct.new(:name, :original, :running) do
@@ -48,6 +50,11 @@ module Operations
     def do_action(*)
       sleep PERIOD until @triggers.nil? || Lease.read_term
       super
+    end
+
+    def send_message(*arguments)
+      super
+      FileUtils.touch(TRANSFER_FAILED) if arguments.first(2).map(&:to_s) == %w[TRANSFER FAILURE]
     end
 
     private

@@ -73,6 +73,16 @@ describe("The scheduled consistency check", () => {
     });
   }
 
+  it("runs once after a failed transfer whose VM was recovered between two polls", async () => {
+    const { stdout, stderr } = await runWithScheduler(
+      noFindings,
+      "until_last time; rm /run/one/check.json; : >/run/one/transfer-failed; until_last time; sleep 1",
+      `ruby() { echo '<VM><ID>7</ID><LCM_STATE>0</LCM_STATE></VM>'; }
+      export -f ruby`,
+    );
+    expect(stdout, stderr).to.equal("--lock\n--lock\n");
+  });
+
   it("keeps running while there are no VMs", async () => {
     const calls = `for ((try = 0; try < 100; try++)); do [[ $(look) != "$1" ]] || break; sleep 0.1; done`;
     const { stdout, stderr } = await runWithScheduler(
