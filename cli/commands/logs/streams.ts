@@ -13,7 +13,7 @@ import {
 import { ApiError, type KubeApi, toObjectRef } from "../../lib/kubernetes/client";
 import { findCommandPod, isLeaderPod } from "../../lib/kubernetes/frontEnd";
 import { getName } from "../../lib/kubernetes/objects";
-import { diagnosePod, getContainerStatuses } from "../../lib/kubernetes/pods";
+import { diagnosePod, getContainerStatuses, hasJustCrashed } from "../../lib/kubernetes/pods";
 import { type LogQuery, readLines } from "../../lib/kubernetes/streams";
 import { getErrorMessage } from "../../lib/util/errors";
 import { getString, getValue, type JsonObject } from "../../lib/util/json";
@@ -46,7 +46,8 @@ export async function printLogs(request: LogRequest, pods: readonly JsonObject[]
       const [outage] = describeNodeOutages(own.filter(isNodeConfirmedDown));
       if (outage !== undefined) throw new CodedError("FrontEndUnreachable", outage);
       checkContainer(target, query.previous === true);
-      for await (const lines of readLines(await openLog(api, target, query))) {
+      const previous = query.previous === true && !hasJustCrashed(findContainerStatus(target));
+      for await (const lines of readLines(await openLog(api, target, { ...query, previous }))) {
         await writeLines(request, target, lines);
       }
     } catch (error) {

@@ -1,6 +1,6 @@
 import { type KubeApi, toObjectRef } from "../../lib/kubernetes/client";
 import { getName } from "../../lib/kubernetes/objects";
-import { getContainerStatuses } from "../../lib/kubernetes/pods";
+import { getContainerStatuses, hasJustCrashed } from "../../lib/kubernetes/pods";
 import { type LogQuery, readLines } from "../../lib/kubernetes/streams";
 import { formatMebibytes } from "../../lib/util/format";
 import { getObjects, getString, getStrings, getValue, type JsonObject } from "../../lib/util/json";
@@ -57,7 +57,11 @@ function listLogFiles(collector: Collector, pod: JsonObject): LogFile[] {
   return statuses.flatMap((status) => {
     const container = getString(status, "name") ?? "";
     const current = { path: `${directory}/${container}.log`, pod, container, previous: false };
-    const previous = { ...current, path: `${directory}/${container}.previous.log`, previous: true };
+    const previous = {
+      ...current,
+      path: `${directory}/${container}.previous.log`,
+      previous: !hasJustCrashed(status),
+    };
     if (foreign.includes(container)) {
       collector.addFailure(current.path, "the container isn't part of the front-end");
       return [];

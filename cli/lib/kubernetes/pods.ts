@@ -8,6 +8,14 @@ export function getContainerStatuses(pod: JsonObject | undefined): JsonObject[] 
   return [...initContainers, ...getObjects(pod, "status", "containerStatuses")];
 }
 
+/**
+ * Whether a container's latest run has failed and is still its current state. The kubelet then serves that run as the
+ * current log, and has usually deleted the previous one.
+ */
+export function hasJustCrashed(status: JsonObject | undefined): boolean {
+  return (getValue(status, "state", "terminated", "exitCode") ?? 0) !== 0;
+}
+
 export function isContainerRunning(pod: JsonObject, container: string): boolean {
   const found = getContainerStatuses(pod).find((status) => status["name"] === container);
   return getValue(found, "state", "running") !== undefined;

@@ -190,10 +190,12 @@ describe("`support-bundle` and `logs` with real OpenNebula", function () {
       frontEnd.overrides = { ...frontEnd.overrides, settings };
       const before = await frontEnd.getPod();
       await applyManifests(await frontEnd.renderManifests());
+      // By then the backoff outlasts the collection, so the kubelet deletes no log in between.
       const hasCrashed = ({ metadata, status }: Pod) =>
         metadata.uid !== before.metadata.uid &&
         status.containerStatuses?.some(
-          ({ name, restartCount }) => name === "oned" && restartCount > 0,
+          ({ name, restartCount, state }) =>
+            name === "oned" && restartCount > 2 && state?.running === undefined,
         ) === true;
       await frontEnd.waitForPod("oned has restarted in the new pod", hasCrashed, 900);
       const files = await collect(frontEnd, "wrong-setting");

@@ -103,6 +103,12 @@ describe("`logs`", () => {
     });
   }
 
+  it("prints the latest crash for --previous while the container awaits its restart", async () => {
+    const container = { ...restarted, state: restarted.lastState };
+    cluster.objects.push(statefulSet, buildRunningPod("one-0", ["oned"], { container }));
+    expect(await run("-p")).to.include({ code: 0, text: "log of one-0/oned\n" });
+  });
+
   it("passes --since and --tail to Kubernetes", async () => {
     addReplicas();
     await run("--since 1h30m --tail 5");
