@@ -7,7 +7,13 @@ import { getProviderUrn, type Registration } from "../evaluate/resources/registr
 import { maskSecrets, revealSecrets } from "../evaluate/resources/secrets";
 import { isFrontEnd } from "../kubernetes/frontEnd";
 import { getKind, getName } from "../kubernetes/objects";
-import { asObject, type JsonObject, mapObject, getString } from "../util/json";
+import { type JsonObject, mapObject } from "../util/json";
+import {
+  type FrontEndInputs,
+  getPlainString,
+  getRecordedOutputs,
+  toFrontEndInputs,
+} from "./componentValues";
 import type { StackOptions } from "./defaultStack";
 
 /** A Kubernetes resource that the stack's program declares. */
@@ -45,7 +51,7 @@ export interface DesiredState {
   readonly resources: readonly DesiredResource[];
   readonly images: readonly ImageBuild[];
   /** Front-end inputs by name. Secret values are replaced with the string "secret". */
-  readonly frontEnds?: Readonly<Record<string, JsonObject>>;
+  readonly frontEnds?: Readonly<Record<string, FrontEndInputs>>;
   /** Sunstone URLs by front-end name. An address that the cluster assigns is a placeholder. */
   readonly sunstones?: Readonly<Record<string, string>>;
   /** True if the stack imports ESC environments. */
@@ -94,13 +100,13 @@ export function toDesiredState(evaluation: Evaluation): DesiredState {
     }),
     images,
     frontEnds: Object.fromEntries(
-      frontEnds.map(({ name, inputs }) => [name, asObject(maskSecrets(inputs, "secret"))]),
+      frontEnds.map(({ name, inputs }) => [name, toFrontEndInputs(maskSecrets(inputs, "secret"))]),
     ),
     hasEnvironment: evaluation.hasEnvironment,
     registrations: evaluation.resources,
     sunstones: Object.fromEntries(
-      frontEnds.flatMap(({ name, outputs = null }) => {
-        const address = getString(outputs, "endpoints", "fireedge");
+      frontEnds.flatMap(({ name, outputs }) => {
+        const address = getPlainString(getRecordedOutputs({ outputs }).endpoints?.fireedge);
         return address === undefined ? [] : [[name, address]];
       }),
     ),

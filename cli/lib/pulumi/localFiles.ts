@@ -1,14 +1,16 @@
 import { resolve } from "node:path";
-import { getObjects, getString, type JsonObject } from "../util/json";
+import { type FrontEndInputs, listKnownItems } from "./componentValues";
 
 /** Makes each `directory` in a front-end's inputs absolute, so that a temporary project elsewhere can read it. */
-export function resolveDirectories(args: JsonObject, cwd: string): JsonObject {
-  const resolveEntry = (entry: JsonObject): JsonObject => {
-    const directory = getString(entry, "directory");
-    return directory === undefined ? entry : { ...entry, directory: resolve(cwd, directory) };
+export function resolveDirectories(args: FrontEndInputs, cwd: string): FrontEndInputs {
+  const resolveFiles = (files: FrontEndInputs["remotes"]) =>
+    listKnownItems(files).map((file) =>
+      file.directory ? { ...file, directory: resolve(cwd, file.directory) } : file,
+    );
+  const { remotes, configFiles } = args;
+  return {
+    ...args,
+    ...(remotes !== undefined && { remotes: resolveFiles(remotes) }),
+    ...(configFiles !== undefined && { configFiles: resolveFiles(configFiles) }),
   };
-  const lists = ["remotes", "configFiles"]
-    .filter((input) => input in args)
-    .map((input) => [input, getObjects(args, input).map(resolveEntry)] as const);
-  return { ...args, ...Object.fromEntries(lists) };
 }
