@@ -16,6 +16,7 @@ export {
 } from "./namespace";
 export * from "./issuer";
 export * from "./metadata";
+export type { Plain } from "./plain";
 export { scheduleRule, getMaxIntervalSeconds, isEverDue, spreadSchedule } from "./schedule";
 export * from "./scope";
 export * from "./volumes";

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import type { ObjectReference } from "../kubernetes";
+import type { ObjectReference, Plain } from "../kubernetes";
 
 /** Reads objects from the cluster. A rejected request throws an error with the HTTP status in `code`. */
 export interface ObjectReader {
@@ -14,7 +14,7 @@ export interface ObjectReader {
 interface LiveObject<Spec, Status = object> {
   readonly metadata?: pulumi.Unwrap<k8s.types.input.meta.v1.ObjectMetaPatch>;
   readonly spec?: pulumi.Unwrap<Spec>;
-  readonly status?: pulumi.Unwrap<Status>;
+  readonly status?: Plain<Status>;
 }
 
 export type Pod = LiveObject<
@@ -31,7 +31,7 @@ export type PersistentVolume = LiveObject<k8s.types.input.core.v1.PersistentVolu
 export type VolumeNodeTerm = pulumi.Unwrap<k8s.types.input.core.v1.NodeSelectorTermPatch>;
 export type StatefulSet = LiveObject<
   k8s.types.input.apps.v1.StatefulSetSpecPatch,
-  Partial<k8s.types.input.apps.v1.StatefulSetStatus>
+  k8s.types.input.apps.v1.StatefulSetStatus
 >;
 
 /** Returns the condition of a type in the status of a pod or node. */

@@ -76,7 +76,7 @@ async function listOtherWorkloads(
   const ownsNamespace = settings !== undefined && !(await isNamespaceShared(api, settings));
   // The cloud's own volumes are deleted with it, so they must not prevent the removal of k3s.
   const cloudVolumes = (settings ? await listRetainedVolumes(api, settings) : []).map(getName);
-  const list: KubeApi["list"] = async (version, kind) =>
+  const list: KubeApi["list"] = async (version: string, kind: string) =>
     (await api.list(version, kind)).filter(
       (object) => kind !== "PersistentVolume" || !cloudVolumes.includes(getName(object)),
     );

@@ -71,7 +71,8 @@ async function findSharedNamespace(
   frontEnds: readonly string[],
 ): Promise<string | undefined> {
   // Treat a failed list request, such as a forbidden one, as empty. RBAC still blocks unauthorized deletions.
-  const list: KubeApi["list"] = async (...args) => (await api?.list(...args).catch(() => [])) ?? [];
+  const list: KubeApi["list"] = async (...args: Parameters<KubeApi["list"]>) =>
+    (await api?.list(...args).catch(() => [])) ?? [];
   for (const namespace of namespaces) {
     const foreign = await listUnrelatedWorkloads({ list }, namespace, frontEnds);
     if (foreign.length === 0) continue;

@@ -2,6 +2,7 @@ import { type ErrorCode, hasErrorCode } from "../../../components/util";
 import { option, stackOption } from "../args/spec";
 import type { KubeApi } from "../kubernetes/client";
 import { getInstanceName } from "../kubernetes/frontEnd";
+import type { KubeObject } from "../kubernetes/kinds";
 import { getLabel, getName, getObjectKey } from "../kubernetes/objects";
 import type { PulumiCli } from "../pulumi/cli/runner";
 import type { CommandContext } from "../pulumi/commandContext";
@@ -96,7 +97,10 @@ function limitPulumiTime(context: CommandContext): CommandContext {
 
 /** Returns the name of the only front-end in a namespace. Pods identify a front-end even if its StatefulSet is missing. */
 async function discoverFrontEndName(api: KubeApi, namespace: string): Promise<string> {
-  const lists = [api.list("apps/v1", "StatefulSet", namespace), api.list("v1", "Pod", namespace)];
+  const lists: Promise<KubeObject[]>[] = [
+    api.list("apps/v1", "StatefulSet", namespace),
+    api.list("v1", "Pod", namespace),
+  ];
   const results = await Promise.allSettled(lists);
   const objects = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
   const names = objects.filter(isFrontEndObject).flatMap((object) => getInstanceName(object) ?? []);

@@ -14,7 +14,7 @@ export async function readAdminPassword(api: KubeApi, statefulSet: JsonObject): 
   const volumes = getObjects(statefulSet, "spec", "template", "spec", "volumes");
   const credentials = volumes.find(({ name }) => name === credentialsMount.name);
   const name = getString(credentials, "secret", "secretName") ?? "";
-  const ref = { apiVersion: "v1", kind: "Secret", name, namespace };
+  const ref = { apiVersion: "v1", kind: "Secret", name, namespace } as const;
   const secret = await api.find(ref).catch((error: unknown) => {
     if (!(error instanceof ApiError) || error.code !== 403) throw error;
     throw new CodedError(

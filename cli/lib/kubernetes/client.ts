@@ -14,6 +14,7 @@ import { commandName } from "../args/parser";
 import { getErrorMessage } from "../util/errors";
 import { asObject, type JsonObject, getObjects, getString, getValue } from "../util/json";
 import { limits } from "../util/limits";
+import type { Kinds, KubeObject } from "./kinds";
 import { getName, getNamespace } from "./objects";
 import { runWithReceipt } from "./receipt";
 import {
@@ -23,6 +24,7 @@ import {
   withRequestTimeout,
   ignoreMissingLog,
   ignoreNotFound,
+  type Page,
   toApiError,
 } from "./responses";
 import { type ExecStreams, type LogQuery, TextSink } from "./streams";
@@ -30,9 +32,9 @@ import { type ExecStreams, type LogQuery, TextSink } from "./streams";
 export { ApiError } from "./responses";
 
 /** Reference to a Kubernetes object. */
-export interface ObjectRef {
+export interface ObjectRef<Kind extends string = string> {
   readonly apiVersion: string;
-  readonly kind: string;
+  readonly kind: Kind;
   readonly name: string;
   readonly namespace?: string | undefined;
 }
@@ -46,10 +48,10 @@ export interface ResourceAccess {
   readonly namespace: string | undefined;
 }
 
-export function toObjectRef(object: JsonObject): ObjectRef {
+export function toObjectRef(object: KubeObject): ObjectRef {
   return {
-    apiVersion: getString(object, "apiVersion") ?? "",
-    kind: getString(object, "kind") ?? "",
+    apiVersion: object.apiVersion ?? "",
+    kind: object.kind ?? "",
     name: getName(object) ?? "",
     namespace: getNamespace(object),
   };
@@ -92,16 +94,26 @@ export class KubeApi {
   }
 
   /** Returns an object, or undefined if it doesn't exist. */
-  find(ref: ObjectRef): Promise<JsonObject | undefined> {
-    return ignoreNotFound(this.getPath(ref).then((path) => this.send("GET", path)));
+  find<Kind extends keyof Kinds>(ref: ObjectRef<Kind>): Promise<Kinds[Kind] | undefined>;
+  find(ref: ObjectRef): Promise<KubeObject | undefined>;
+  find(ref: ObjectRef): Promise<KubeObject | undefined> {
+    return ignoreNotFound(this.getPath(ref).then((path) => this.send<KubeObject>("GET", path)));
   }
 
   /** Lists objects in one or all namespaces. Returns an empty list if the server doesn't serve the kind. */
-  async list(apiVersion: string, kind: string, namespace?: string): Promise<JsonObject[]> {
+  list<Kind extends keyof Kinds>(
+    apiVersion: string,
+    kind: Kind,
+    namespace?: string,
+  ): Promise<Kinds[Kind][]>;
+  list(apiVersion: string, kind: string, namespace?: string): Promise<KubeObject[]>;
+  async list(apiVersion: string, kind: string, namespace?: string): Promise<KubeObject[]> {
     const all = await collectPages(kind, (next) => {
       const query = formatQuery({ limit: limits.page, continue: next });
       const path = this.getCollectionPath({ apiVersion, kind }, namespace);
-      return ignoreNotFound(path.then((collection) => this.send("GET", collection + query)));
+      return ignoreNotFound(
+        path.then((collection) => this.send<Page<KubeObject>>("GET", collection + query)),
+      );
     });
     return all.map((item) => ({ ...item, apiVersion, kind }));
   }
@@ -272,11 +284,17 @@ export class KubeApi {
     return `${getGroupPath(apiVersion)}${scope}/${resource.name}`;
   }
 
-  private async send(method: string, path: string, body?: object, contentType?: string) {
+  /** Sends a request. The response isn't checked, because the API server validates objects against their schema. */
+  private async send<Body = JsonObject>(
+    method: string,
+    path: string,
+    body?: object,
+    contentType?: string,
+  ): Promise<Body> {
     const request = this.client.request(method, path, { body, contentType });
     const response = await request.catch(rethrowAsApiError);
     if (response.status >= 300) throw toApiError(response);
-    return asObject(response.body);
+    return asObject(response.body) as Body;
   }
 }
 

@@ -1,65 +1,70 @@
-import { getObjects, getString, getValue, type JsonObject } from "../util/json";
+import type { Condition, KubeObject, Secret, StatefulSet } from "./kinds";
 
-export function getKind(object: JsonObject): string {
-  return getString(object, "kind") ?? "";
+export function getKind(object: KubeObject): string {
+  return object.kind ?? "";
 }
 
-export function getName(object: JsonObject): string | undefined {
-  return getString(object, "metadata", "name");
+export function getName(object: KubeObject): string | undefined {
+  return object.metadata?.name || undefined;
 }
 
-export function getNamespace(object: JsonObject): string | undefined {
-  return getString(object, "metadata", "namespace");
+export function getNamespace(object: KubeObject): string | undefined {
+  return object.metadata?.namespace || undefined;
 }
 
 /** Returns an object's name and namespace, where the namespace defaults to "default". */
-export function getObjectKey(object: JsonObject): { name: string; namespace: string } {
+export function getObjectKey(object: KubeObject): { name: string; namespace: string } {
   return { name: getName(object) ?? "", namespace: getNamespace(object) ?? "default" };
 }
 
 /** Returns the number of replicas that a workload requests. */
-export function getReplicas(workload: JsonObject | undefined): number {
-  return Number(getValue(workload, "spec", "replicas") ?? 1);
+export function getReplicas(workload: StatefulSet | undefined): number {
+  // In a rendered manifest, a value that is unknown until deployment is a placeholder string.
+  return Number(workload?.spec?.replicas ?? 1);
 }
 
-/** Returns the decoded value of a key in a Secret, or undefined if the key is missing. */
-export function getSecretValue(secret: JsonObject | undefined, key: string): string | undefined {
-  const value = getString(secret, "data", key);
-  return value && Buffer.from(value, "base64").toString();
+/** Returns the decoded value of a key in a Secret, or undefined if the key is missing or empty. */
+export function getSecretValue(secret: Secret | undefined, key: string): string | undefined {
+  const value = secret?.data?.[key];
+  return value ? Buffer.from(value, "base64").toString() : undefined;
 }
 
 /** Builds an entry of `ownerReferences` that refers to a live object. */
-export function buildOwnerReference(owner: JsonObject, apiVersion: string, kind: string) {
+export function buildOwnerReference(owner: KubeObject, apiVersion: string, kind: string) {
   return {
     apiVersion,
     kind,
     name: getName(owner) ?? "",
-    uid: getString(owner, "metadata", "uid") ?? "",
+    uid: owner.metadata?.uid ?? "",
   };
 }
 
-export function getLabel(object: JsonObject | undefined, key: string): string | undefined {
-  return getString(object, "metadata", "labels", key);
+export function getLabel(object: KubeObject | undefined, key: string): string | undefined {
+  return object?.metadata?.labels?.[key] || undefined;
 }
 
-export function isTerminating(object: JsonObject): boolean {
-  return getString(object, "metadata", "deletionTimestamp") !== undefined;
+export function getAnnotation(object: KubeObject | undefined, key: string): string | undefined {
+  return object?.metadata?.annotations?.[key] || undefined;
+}
+
+export function isTerminating(object: KubeObject): boolean {
+  return Boolean(object.metadata?.deletionTimestamp);
 }
 
 /** Returns true if the object has all of the given labels. */
-export function hasLabels(object: JsonObject, selector: object): boolean {
+export function hasLabels(object: KubeObject, selector: object): boolean {
   return Object.entries(selector).every(([key, value]) => getLabel(object, key) === value);
 }
 
 export function findStatusCondition(
-  object: JsonObject | undefined,
+  object: { readonly status?: { readonly conditions?: readonly Condition[] } } | undefined,
   type: string,
-): JsonObject | undefined {
-  return getObjects(object, "status", "conditions").find((condition) => condition["type"] === type);
+): Condition | undefined {
+  return object?.status?.conditions?.find((condition) => condition.type === type);
 }
 
 /** Returns a copy sorted by creation time, newest first. */
-export function sortNewestFirst(objects: readonly JsonObject[]): JsonObject[] {
-  const getTime = (object: JsonObject) => getString(object, "metadata", "creationTimestamp") ?? "";
+export function sortNewestFirst<T extends KubeObject>(objects: readonly T[]): T[] {
+  const getTime = (object: T) => object.metadata?.creationTimestamp ?? "";
   return [...objects].sort((a, b) => (getTime(a) < getTime(b) ? 1 : -1));
 }

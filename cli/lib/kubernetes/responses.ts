@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import type { ApiResponse } from "../../../components/kubeClient";
 import { CodedError } from "../../../components/util";
-import { type JsonObject, getObjects, getString, getValue } from "../util/json";
+import { getString } from "../util/json";
 import { limits } from "../util/limits";
 
 /** A failed API request. `code` is the HTTP status, or 0 if there is none, as after a connection error. */
@@ -42,21 +42,27 @@ export function ignoreMissingLog(error: unknown): "" {
   throw error;
 }
 
+/** One page of a list response. */
+export interface Page<Item> {
+  readonly items?: readonly Item[] | null;
+  readonly metadata?: { readonly continue?: string; readonly remainingItemCount?: number };
+}
+
 /** Collects all pages of a list response. Throws if the list exceeds the object limit. */
-export async function collectPages(
+export async function collectPages<Item>(
   kind: string,
-  fetchPage: (next: string | undefined) => Promise<JsonObject | undefined>,
-): Promise<JsonObject[]> {
-  const all: JsonObject[] = [];
+  fetchPage: (next: string | undefined) => Promise<Page<Item> | undefined>,
+): Promise<Item[]> {
+  const all: Item[] = [];
   for (let next: string | undefined; ;) {
     const page = await fetchPage(next);
-    for (const item of getObjects(page, "items")) all.push(item);
-    const remaining = Number(getValue(page, "metadata", "remainingItemCount") ?? 0);
+    for (const item of page?.items ?? []) all.push(item);
+    const remaining = page?.metadata?.remainingItemCount ?? 0;
     if (all.length + remaining > limits.objects) {
       const message = `The cluster has more than ${limits.objects} objects of kind ${kind}.`;
       throw new CodedError("TooManyObjects", message);
     }
-    next = getString(page, "metadata", "continue");
+    next = page?.metadata?.continue;
     if (!next) return all;
   }
 }

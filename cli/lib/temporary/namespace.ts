@@ -48,7 +48,7 @@ export async function copyPullSecret(
   from: string,
   to: string,
 ): Promise<boolean> {
-  const ref = { apiVersion: "v1", kind: "Secret" };
+  const ref = { apiVersion: "v1", kind: "Secret" } as const;
   const { type, data = {} } = (await api.find({ ...ref, name, namespace: from })) ?? {};
   if (type === undefined) return false;
   await api.apply({ ...ref, metadata: { name, namespace: to }, type, data });

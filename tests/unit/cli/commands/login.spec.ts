@@ -117,7 +117,11 @@ describe("login", () => {
         connect: () =>
           Promise.resolve({
             find: () =>
-              Promise.resolve({ ...buildFrontEnd("one"), status: { conditions: [ready] } }),
+              Promise.resolve({
+                ...buildFrontEnd("one"),
+                kind: "StatefulSet",
+                status: { conditions: [ready] },
+              }),
             list: () => Promise.resolve([]),
             exec: () =>
               error === undefined ? Promise.resolve("") : Promise.reject(new ApiError(0, error)),

@@ -5,6 +5,7 @@ import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { expectRejection } from "../../../../support/mocha/errors";
 
 const running = {
+  kind: "Pod",
   status: { podIP: "192.0.2.1", containerStatuses: [{ name: "check", state: { running: {} } }] },
 };
 
