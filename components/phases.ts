@@ -1,10 +1,13 @@
 // The steps of the `OpenNebula` constructor that combine several directories.
 
+import type * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
 import type { OpenNebulaArgs } from "./args";
 import { createBackupResult, createBackups, withRetainedPasswords } from "./backup";
 import { createReplicationResult } from "./backupReplication";
-import { createPatch, listLogSettings } from "./configuration";
-import { type createDatabase, createDatabaseCheck, reportMigration } from "./database";
+import { createPatch, type CredentialSecrets, listLogSettings } from "./configuration";
+import type { FrontEndSecrets } from "./credentials";
+import { createDatabaseCheck, type DeployedDatabase, reportMigration } from "./database";
 import {
   buildExtrasPart,
   buildPreflightExtras,
@@ -29,11 +32,11 @@ import {
   type PodPart,
 } from "./pod";
 import { createPreflight, preflightComponent } from "./preflight";
-import { createFiles } from "./remotes";
+import { createFiles, type FilesPart } from "./remotes";
 import type { Settings } from "./resolve";
 import { buildCostChanges, createShowback } from "./showback";
 import { buildStartedMarkerPart, type PodVolumes } from "./storage";
-import { createTls } from "./tls";
+import { type Certificate, createTls } from "./tls";
 import type { Guards } from "./updateGuards";
 import { createVmBackup, createVmBackupVolume } from "./vmBackup";
 import type { Runtime } from "./workload";
@@ -81,13 +84,26 @@ function createConfigurationFiles(scope: Scope, settings: Settings, component?: 
   };
 }
 
+/** What the configuration files and the optional features contribute to the front-end. */
+export interface PodFeatures {
+  readonly podParts: readonly PodPart[];
+  /** Resources that must exist before the pods start. */
+  readonly prerequisites: readonly (pulumi.Resource | undefined)[];
+  readonly remotes: FilesPart;
+  readonly tls: Certificate;
+  /** The ConfigMap with the result of the last backup; undefined without backups. */
+  readonly backupResult: k8s.core.v1.ConfigMap | undefined;
+  /** The ConfigMap with the result of the last copy; undefined without a secondary repository. */
+  readonly copyResult: k8s.core.v1.ConfigMap | undefined;
+}
+
 /** Creates the configuration files and the pod's optional features. A disabled feature adds nothing to the pod. */
 export function createPodFeatures(
   { scope, afterPreflight, runtime, settings }: PhaseContext,
   volumes: PodVolumes,
   network: Network,
   { replicas, restore }: Record<"replicas" | "restore", PodPart>,
-) {
+): PodFeatures {
   const { patch, remotes, configFiles } = createConfigurationFiles(afterPreflight, settings);
   const tls = createTls(scope, runtime, settings, network);
   const backupResult = createBackupResult(scope, settings.backup);
@@ -116,19 +132,25 @@ export function createPodFeatures(
   return { podParts, prerequisites, remotes, tls, backupResult, copyResult };
 }
 
+/** The resources that every front-end has, whichever features are enabled. */
+export interface CoreResources extends PodCore {
+  readonly network: Network;
+  readonly database: DeployedDatabase;
+}
+
+export interface Workload {
+  readonly statefulSet: k8s.apps.v1.StatefulSet;
+  /** The Job that completes when the pods are ready. */
+  readonly start: k8s.batch.v1.Job;
+}
+
 /** Creates the StatefulSet, the checks that it waits for, and the Job that waits for its pods to become ready. */
 export function createWorkload(
   { scope, afterPreflight, runtime, settings }: PhaseContext,
   guards: Guards,
-  core: PodCore & {
-    readonly network: Network;
-    readonly database: ReturnType<typeof createDatabase>;
-  },
-  {
-    podParts,
-    prerequisites,
-  }: Pick<ReturnType<typeof createPodFeatures>, "podParts" | "prerequisites">,
-) {
+  core: CoreResources,
+  { podParts, prerequisites }: PodFeatures,
+): Workload {
   const { headlessService } = core.network;
   const afterChecks = withDependencies(
     afterPreflight,
@@ -152,10 +174,15 @@ export function createWorkload(
 }
 
 /** What the maintenance Jobs need from the front-end. */
-export type RunningFrontEnd = ReturnType<typeof createWorkload> &
-  Parameters<typeof enrollHypervisors>[3] &
-  Parameters<typeof createBackups>[3] &
-  Pick<Parameters<typeof createVmBackup>[3], "generatedVmPassword">;
+export interface RunningFrontEnd extends Workload, PodFeatures {
+  readonly network: Network;
+  readonly credentials: FrontEndSecrets;
+  readonly secrets: CredentialSecrets;
+  /** Passwords of the backup repository, the current one first. */
+  readonly backupPasswords: readonly pulumi.Output<string>[];
+  /** Password of the VM backup repository if front-end backups are disabled. */
+  readonly generatedVmPassword: pulumi.Output<string> | undefined;
+}
 
 /** Creates what needs a running front-end: host enrollment, VM high availability, backups and showback. */
 export function createMaintenanceJobs(

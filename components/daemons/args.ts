@@ -9,8 +9,9 @@ export const FailurePolicy = {
 } as const;
 export type FailurePolicy = (typeof FailurePolicy)[keyof typeof FailurePolicy];
 
-// These types are spelled out rather than derived from the daemon definitions, because the Pulumi schema is generated
-// from them.
+// The types of the `services` input. They are spelled out because the Pulumi schema is generated from them, and their
+// names are fixed because the SDKs export them. All other code says "daemon", since a Service and a Role are Kubernetes
+// objects.
 
 /** Settings of a service that can't be disabled. */
 export interface Role {
@@ -57,6 +58,9 @@ export interface AdditionalRole extends OptionalLoggingRole {
    */
   enabled?: boolean;
 }
+
+/** All settings that an entry of `services` can have. */
+export type DaemonArgs = OptionalLoggingRole;
 
 /** Enables the OpenNebula services, and sets their resources and log levels. */
 export interface Services {

@@ -1,11 +1,11 @@
 import { isAtLeast } from "../util";
 import { type Problems, wholeNumberRule, type WithDefaults } from "../validation";
-import { FailurePolicy, type OptionalLoggingRole, type Services } from "./args";
+import { type DaemonArgs, FailurePolicy, type Services } from "./args";
 import { type DaemonName, daemons } from "./catalog";
 import type { Daemon } from "./definition";
 import { checkResources } from "./resources";
 
-type ResolvedDaemonArgs = WithDefaults<OptionalLoggingRole, "enabled" | "onFailure" | "resources">;
+type ResolvedDaemonArgs = WithDefaults<DaemonArgs, "enabled" | "onFailure" | "resources">;
 
 export function resolveDaemons(problems: Problems, services: Services = {}): Services {
   const resolved = daemons.map((daemon) => {

@@ -6,4 +6,4 @@ export {
   type RemotesFileSettings,
   resolveFiles,
 } from "./settings";
-export { createFiles } from "./volume";
+export { createFiles, type FilesPart } from "./volume";
