@@ -1,5 +1,7 @@
 import { componentType } from "../../../components/util";
-import { type JsonObject, getString } from "../util/json";
+import { getName } from "../kubernetes/objects";
+import { getPlainString, getRecordedInputs, type RecordedInputs } from "../pulumi/componentValues";
+import type { JsonObject } from "../util/json";
 import type { FieldChange } from "./compare/fields";
 import { isWithinField } from "./compare/replacement";
 import type { StackSnapshot } from "./compare/snapshot";
@@ -14,7 +16,7 @@ export interface FrontEndChange {
   /** The version of this package before and after the update, if known. */
   readonly releases?: readonly [before: string | undefined, after: string | undefined];
   /** The component's inputs after the update, even if they are unchanged. */
-  readonly declared?: JsonObject | undefined;
+  readonly declared?: RecordedInputs | undefined;
   /** The inputs that earlier, interrupted updates have already changed. */
   readonly open?: readonly string[];
   /** The duration of the last restart, if known. */
@@ -33,7 +35,7 @@ export function groupByFrontEnd(
     resources.filter(({ type }) => type === componentType);
   const existed = new Set(getComponents(before).map(({ name }) => name));
   const inputs = new Map(
-    getComponents(after).map((component) => [component.name, component.inputs]),
+    getComponents(after).map((component) => [component.name, getRecordedInputs(component)]),
   );
   const renamed = new Map<string | undefined, string>();
   for (const step of steps) {
@@ -70,17 +72,21 @@ export function getFieldChanges(step: PlanStep | undefined, field: string): Fiel
   return (step?.changes ?? []).filter(({ path }) => isWithinField(path, field));
 }
 
-/** Returns the string at a path of a resource's inputs, before and after the step. */
+/** Reads a string from a resource's inputs, before and after the step. An empty or secret string is undefined. */
 export function getInputStrings(
   step: PlanStep | undefined,
-  path: readonly string[],
+  read: (inputs: JsonObject) => string | undefined,
 ): [before: string | undefined, after: string | undefined] {
-  return [getString(step?.before?.inputs, ...path), getString(step?.after?.inputs, ...path)];
+  const { before, after } = step ?? {};
+  return [
+    getPlainString(before && read(before.inputs)),
+    getPlainString(after && read(after.inputs)),
+  ];
 }
 
 /** Returns the object's `metadata.name`, or the resource name if the object is auto-named. */
 export function getObjectName(step: PlanStep): string {
-  const [before, after] = getInputStrings(step, ["metadata", "name"]);
+  const [before, after] = getInputStrings(step, getName);
   return after ?? before ?? step.name;
 }
 

@@ -4,7 +4,14 @@ import type { StackSnapshot } from "./compare/snapshot";
 import type { PlanStep } from "./compare/step";
 import { compareSnapshots } from "./compare/steps";
 import { groupByFrontEnd, type FrontEndChange } from "./frontEnd";
-import { mergeRestartItems, type PlanRule, type PlanItem, createCaveat, sortItems } from "./item";
+import {
+  createCaveat,
+  mergeRestartItems,
+  type PlanItem,
+  type PlanItems,
+  type PlanRule,
+  sortItems,
+} from "./item";
 import { credentialsRule } from "./rules/credentials";
 import { daemonsRule, featuresRule } from "./rules/features";
 import { hypervisorsRule, recoveryRule } from "./rules/hypervisors";
@@ -149,7 +156,7 @@ export function computePlan(
 }
 
 /** If a guard rejects a front-end's update, only the rejection is listed. */
-function describeGuarded(change: FrontEndChange): ReturnType<PlanRule> {
+function describeGuarded(change: FrontEndChange): PlanItems {
   const rejections = describeRejections(change);
   return rejections.length > 0 ? rejections : describeFrontEnd(change);
 }
@@ -177,7 +184,7 @@ export function buildPlanSections(
   return rest.length === 0 ? sections : [...sections, { frontEnd: undefined, items: rest }];
 }
 
-function describeFrontEnd(change: FrontEndChange): ReturnType<PlanRule> {
+function describeFrontEnd(change: FrontEndChange): PlanItems {
   // Leave out renamed resources here, because the plan lists them separately.
   const steps = change.steps.filter(({ operation }) => operation !== "rename");
   const moved = describeNamespaceMove({ ...change, steps });

@@ -38,8 +38,12 @@ export class GeneratedNames {
 }
 
 /** Lists the input fields that differ between two versions of a resource. */
-export function diffInputs(...args: Parameters<typeof normalizeInputs>): FieldChange[] {
-  return diffFields(...normalizeInputs(...args));
+export function diffInputs(
+  before: Pick<SnapshotResource, "inputs">,
+  after: Pick<SnapshotResource, "inputs" | "lifecycle">,
+  names: GeneratedNames,
+): FieldChange[] {
+  return diffFields(...normalizeInputs(before, after, names));
 }
 
 /** Returns the old and new inputs with generated names and values normalized, and `ignoreChanges` applied. */

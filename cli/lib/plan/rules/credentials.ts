@@ -1,3 +1,4 @@
+import type { InputPath } from "../../pulumi/componentValues";
 import type { StepOperation, PlanStep } from "../compare/step";
 import { getFieldChanges, type FrontEndChange, findStep } from "../frontEnd";
 import { type PlanRule, type PlanItem, type PlanItems, createItem } from "../item";
@@ -7,9 +8,17 @@ import { isTlsKey } from "./tls";
 /** The path of the oneadmin password in the credentials Secret. */
 export const passwordField = "stringData.oneadmin-password";
 
+interface Credential {
+  readonly secretSuffix: string;
+  readonly field: string;
+  readonly inputs: readonly InputPath[];
+  readonly name: string;
+  readonly effect: string;
+}
+
 // Each credential, with its Secret field and the inputs that set it. Changes are detected in both, because a preview
 // doesn't show a value that the update generates.
-const credentials = [
+const credentials: readonly Credential[] = [
   {
     secretSuffix: "-credentials",
     field: passwordField,
@@ -71,7 +80,7 @@ const passwordUsers = {
   backup: { label: "the backups", inputs: ["backup", "vmBackup"] },
   database: { label: "the database", inputs: ["database", "keyRotation"] },
   oneadmin: { label: "oneadmin", inputs: ["credentials", "keyRotation", "restore"] },
-};
+} as const;
 
 function describePasswords(change: FrontEndChange): PlanItems {
   // Skip passwords whose change the plan already reports as part of a backup change or a restart.

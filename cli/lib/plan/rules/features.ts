@@ -1,7 +1,8 @@
-import { daemons } from "../../../../components/daemons";
+import { type DaemonArgs, daemons, type Services } from "../../../../components/daemons";
 import { isDefault } from "../../../../components/validation";
+import type { InputPath, SerializedFields } from "../../pulumi/componentValues";
 import { formatList } from "../../util/format";
-import { getValue } from "../../util/json";
+import type { JsonObject } from "../../util/json";
 import type { PlanStep } from "../compare/step";
 import { findStep, type FrontEndChange } from "../frontEnd";
 import { createItem, type PlanItem, type PlanRule } from "../item";
@@ -12,9 +13,9 @@ type Description = readonly [summary: string, ...details: string[]];
 /** An optional part of the front-end that has dedicated objects. */
 interface Feature {
   /** The input groups that configure the feature. */
-  readonly groups: readonly string[];
+  readonly groups: readonly InputPath[];
   /** The inputs to name as the reason for a change. Default: `groups`. */
-  readonly reasons?: readonly string[];
+  readonly reasons?: readonly InputPath[];
   /** Matches the name suffixes of the feature's objects. */
   readonly objects: RegExp;
   readonly enabled: Description;
@@ -23,7 +24,7 @@ interface Feature {
    * Plan text by changed input, with "" as the default. A key that ends in "+" applies if objects are only created, and
    * one that ends in "-" if any object is deleted.
    */
-  readonly changes: Readonly<Record<string, Description>>;
+  readonly changes: Readonly<Partial<Record<"" | `${InputPath}${"" | "+" | "-"}`, Description>>>;
   /** Which change of the feature loses data or function, if any: enabling it or disabling it. */
   readonly loss?: "enabled" | "disabled";
 }
@@ -138,14 +139,16 @@ function classifyChange(change: FrontEndChange, feature: Feature, steps: readonl
   const operations = new Set(steps.map(({ operation }) => operation));
   const sign = operations.has("delete") ? "-" : operations.has("create") ? "+" : "";
   // Report a feature as toggled only if its own input changed: an enabled feature can also gain or lose objects.
-  const isToggled = inputs.some((name) => feature.groups.includes(name.replace(/\.enabled$/, "")));
+  const isToggled = inputs.some((name) =>
+    feature.groups.some((group) => name === group || name === `${group}.enabled`),
+  );
   if (isToggled && operations.size === 1 && sign !== "") {
     const transition = sign === "+" ? "enabled" : "disabled";
     return [transition, feature[transition]] as const;
   }
   const names = inputs.flatMap((name) => [name, name + sign]);
-  const key = Object.keys(feature.changes).find((name) => names.includes(name)) ?? "";
-  return [key, feature.changes[key]] as const;
+  const specific = Object.entries(feature.changes).find(([key]) => names.includes(key));
+  return specific ?? (["", feature.changes[""]] as const);
 }
 
 function findFeatureSteps({ name, steps }: FrontEndChange, { objects }: Feature): PlanStep[] {
@@ -157,30 +160,31 @@ function findFeatureSteps({ name, steps }: FrontEndChange, { objects }: Feature)
   });
 }
 
-// How plans call the services, by their key in the `services` input. A service that isn't listed is called by its key.
-const serviceLabels: Readonly<Record<string, string>> = {
-  fireedge: "Sunstone",
-  guacd: "the Sunstone console proxy",
-  oneflow: "OneFlow",
-  onegate: "OneGate",
-  hem: "the Hook Execution Manager",
-  oneform: "OneForm",
-  oneks: "OneKS",
-};
+// How plans call the daemons. A daemon that isn't listed is called by its key in the `services` input.
+const daemonLabels = new Map<keyof Services, string>([
+  ["fireedge", "Sunstone"],
+  ["guacd", "the Sunstone console proxy"],
+  ["oneflow", "OneFlow"],
+  ["onegate", "OneGate"],
+  ["hem", "the Hook Execution Manager"],
+  ["oneform", "OneForm"],
+  ["oneks", "OneKS"],
+]);
 
-/** Reports services that are enabled or disabled. */
+/** Reports daemons that are enabled or disabled. */
 export const daemonsRule: PlanRule = (change) => {
   const inputs = getComponentInputs(change);
   const statefulSet = findStep(change, "StatefulSet");
   if (inputs === undefined || statefulSet === undefined) return [];
-  const keys = new Set([...Object.keys(serviceLabels), ...daemons.map(({ key }) => key)]);
+  const keys = new Set([...daemonLabels.keys(), ...daemons.map(({ key }) => key)]);
   return [false, true].map((enabled) => {
     const labels = [...keys].flatMap((key) => {
       const [before, after] = inputs.map((args) => {
-        const value = getValue(args, "services", key, "enabled");
+        const daemon: SerializedFields<DaemonArgs, JsonObject> | undefined = args.services?.[key];
+        const value = daemon?.enabled;
         return value === undefined ? isDefault(`services.${key}.enabled`, true) : value === true;
       });
-      return after === enabled && before !== enabled ? [serviceLabels[key] ?? key] : [];
+      return after === enabled && before !== enabled ? [daemonLabels.get(key) ?? key] : [];
     });
     if (labels.length === 0) return undefined;
     const verb = labels.length === 1 ? "is" : "are";

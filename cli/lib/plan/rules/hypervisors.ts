@@ -1,14 +1,17 @@
+import * as v from "valibot";
 import { compareVersions } from "../../../../components/util";
 import { hasPlaceholder } from "../../evaluate/resources/outputs";
-import { formatList, formatShortList } from "../../util/format";
+import type { ConfigMap } from "../../kubernetes/kinds";
 import {
-  getObjects,
-  getString,
-  getValue,
-  isObject,
-  type JsonObject,
-  tryParseJson,
-} from "../../util/json";
+  getKnownObject,
+  getPlainString,
+  type InputPath,
+  listKnownItems,
+  type RecordedInputs,
+} from "../../pulumi/componentValues";
+import { formatList, formatShortList } from "../../util/format";
+import { tryParseJson } from "../../util/json";
+import { listOf, matchShape, maybe, maybeString, numeric } from "../../util/shape";
 import type { PlanStep } from "../compare/step";
 import { findStep, type FrontEndChange, getFieldChanges, getInputStrings } from "../frontEnd";
 import { createItem, formatSentences, type PlanItem, type PlanRule } from "../item";
@@ -77,7 +80,7 @@ function describeJob(change: FrontEndChange, operation: "create" | "delete", ste
   );
   // Check whether the component lists hypervisors. An empty object means that its inputs are unknown.
   const listsHosts = (getComponentInputs(change) ?? [change.declared]).some(
-    (args = {}) => Object.keys(args).length === 0 || args["hypervisors"] !== undefined,
+    (args = {}) => Object.keys(args).length === 0 || args.hypervisors !== undefined,
   );
   const restartNote = (listsHosts ? enrollmentTexts : syncTexts)[operation];
   const text = formatSentences(restartNote);
@@ -86,7 +89,7 @@ function describeJob(change: FrontEndChange, operation: "create" | "delete", ste
 
 function describeHosts(change: FrontEndChange, config: PlanStep | undefined, steps: PlanStep[]) {
   const { added, removed, changed } = listHostChanges(config);
-  if (getComponentInputs(change)?.[1]["hypervisors"] === undefined && removed.length > 0) {
+  if (getComponentInputs(change)?.[1].hypervisors === undefined && removed.length > 0) {
     const summary = "`up` no longer manages the hosts";
     const text = explainChange(change, summary, ["the hosts remain in OpenNebula"], "hypervisors");
     return createItem("HostsChanged", text, steps);
@@ -122,10 +125,15 @@ function listHostChanges(config: PlanStep | undefined) {
   return { added, removed, changed };
 }
 
-/** Lists what the Job sends to every hypervisor, and the input groups that can cause each update. */
+/** Something that the Job sends to every hypervisor, and the inputs that can change it. */
+interface HostUpdate {
+  readonly label: string;
+  readonly inputs: readonly InputPath[];
+}
+
 function listHostUpdates(job: PlanStep, config: PlanStep | undefined, key: PlanStep | undefined) {
   const hasNewKey = key?.operation === "create" || key?.operation === "replace";
-  return [
+  const updates: (HostUpdate | false)[] = [
     !hasNewKey &&
       getFieldChanges(job, settingsDigest).length > 0 && {
         label: "new drivers and settings",
@@ -143,24 +151,33 @@ function listHostUpdates(job: PlanStep, config: PlanStep | undefined, key: PlanS
       label: "a monitoring encryption key",
       inputs: ["encryptMonitoring", "keyRotation"],
     },
-  ].filter((update) => update !== false);
+  ];
+  return updates.filter((update) => update !== false);
 }
+
+/** The fields of hypervisors.json that determine a package upgrade. */
+const upgradeShape = v.object({
+  hosts: listOf(v.object({ name: maybeString })),
+  login: v.object({ version: maybeString, updatesAtOnce: maybe(numeric) }),
+});
 
 /** Describes the package upgrade of existing hosts, which the Job performs if it has root access. */
 function describeHostUpgrade(
   config: PlanStep | undefined,
   steps: PlanStep[],
 ): PlanItem | undefined {
-  const documents = getInputStrings(config, ["data", "hypervisors.json"]);
-  const [before, after] = documents.map((text = "") => tryParseJson(text));
-  const oldVersion = getString(before, "login", "version");
-  const newVersion = getString(after, "login", "version");
+  const documents = getInputStrings(config, ({ data }: ConfigMap) => data?.["hypervisors.json"]);
+  const [before, after] = documents.map((text = "") =>
+    matchShape(upgradeShape, tryParseJson(text)),
+  );
+  const oldVersion = before?.login.version;
+  const newVersion = after?.login.version;
   if (!oldVersion || !newVersion || compareVersions(oldVersion, newVersion) >= 0) return undefined;
-  const known = getObjects(before, "hosts").map((host) => getString(host, "name"));
-  const names = getObjects(after, "hosts").flatMap((host) => getString(host, "name") ?? []);
+  const known = before.hosts.map((host) => host.name);
+  const names = after.hosts.flatMap((host) => host.name ?? []);
   const [first, ...others] = names.filter((name) => known.includes(name));
   if (first === undefined) return undefined;
-  const atOnce = Number(getValue(after, "login", "updatesAtOnce") ?? 1);
+  const atOnce = after.login.updatesAtOnce ?? 1;
   const rest = others.length === 1 ? others.join() : `${others.length} others`;
   const [subject, pace] =
     others.length === 0
@@ -186,8 +203,8 @@ export const recoveryRule: PlanRule = (change) => {
   const steps = findRecoverySteps(change);
   const [before, after] = getComponentInputs(change) ?? [];
   if (steps.length === 0 || before === undefined || after === undefined) return [];
-  const [wasEnabled, isEnabled] = [before, after].map((args) => args["recovery"] !== undefined);
-  const listHosts = (args: JsonObject) => [...getFailoverModes(args).keys()].sort().join();
+  const [wasEnabled, isEnabled] = [before, after].map((args) => args.recovery !== undefined);
+  const listHosts = (args: RecordedInputs) => [...getFailoverModes(args).keys()].sort().join();
   // If only the host list changed, don't report VM failover separately: the plan already lists those hosts.
   if (wasEnabled === isEnabled && listHosts(before) !== listHosts(after)) return [];
   const isLoss = wasEnabled === true && isEnabled === false;
@@ -219,16 +236,21 @@ function describeFailoverChanges(change: FrontEndChange): string[] {
   });
 }
 
-function getFailoverModes(args: JsonObject): ReadonlyMap<string, FailoverMode> {
-  const recovery = args["recovery"];
-  const hosts = getObjects(args, "hypervisors");
-  const getMode = (host: JsonObject): FailoverMode => {
-    if (!isObject(recovery)) return "disabled";
+function getFailoverModes(args: RecordedInputs): ReadonlyMap<string, FailoverMode> {
+  const recovery = getKnownObject(args.recovery);
+  const hosts = listKnownItems(args.hypervisors);
+  const getMode = (hasPowerControl: boolean): FailoverMode => {
+    if (recovery === undefined) return "disabled";
     if (hosts.length === 1) return "singleHost";
-    const canFence = recovery["lease"] === true || host["powerControl"] !== undefined;
+    const canFence = recovery.lease === true || hasPowerControl;
     return canFence ? "automatic" : "unfenced";
   };
-  return new Map(hosts.map((host) => [getString(host, "name") ?? "", getMode(host)]));
+  return new Map(
+    hosts.map(({ name, powerControl }) => [
+      getPlainString(name) ?? "",
+      getMode(powerControl !== undefined),
+    ]),
+  );
 }
 
 /** Returns the steps for the pod that monitors the hypervisors. */

@@ -1,16 +1,31 @@
 import { componentType } from "../../../../components/util";
 import { getPodRestart, isDefault } from "../../../../components/validation";
 import { listInputs } from "../../frontend/inputUses";
+import {
+  getRecordedInputs,
+  type InputPath,
+  type RecordedInputs,
+} from "../../pulumi/componentValues";
 import { formatShortList } from "../../util/format";
-import { getString, getValue, isObject, type Json, type JsonObject } from "../../util/json";
-import type { FieldChange } from "../compare/fields";
+import { isObject, type Json } from "../../util/json";
+import { type FieldChange, getFieldValue } from "../compare/fields";
 import { isFingerprint } from "../compare/snapshot";
 import type { PlanStep } from "../compare/step";
 import { findStep, type FrontEndChange, getFieldChanges } from "../frontEnd";
 import { type Explanation, formatSentences } from "../item";
 
-/** Returns why the pods restart, as a clause such as "`timeZone` changes", and the inputs that the clause names. */
-export function getRestartReason(change: FrontEndChange, changes: readonly FieldChange[]) {
+/** Why the pods restart. */
+export interface RestartReason {
+  /** A clause, such as "`timeZone` changes". */
+  readonly text: string;
+  /** The inputs that the clause names. */
+  readonly inputs: readonly string[];
+}
+
+export function getRestartReason(
+  change: FrontEndChange,
+  changes: readonly FieldChange[],
+): RestartReason {
   const inputs = findRestartCauses(change, changes);
   const text = inputs.length > 0 ? formatChangedInputs(inputs) : formatOtherReason(change, changes);
   return { text, inputs };
@@ -44,7 +59,7 @@ function findRestartCauses(change: FrontEndChange, fields: readonly FieldChange[
 /** Returns true if a pod field, or the object that it refers to, has an input's name, as in `volumes[vm-backup]`. */
 function isNamedAfter({ path, after }: FieldChange, name: string): boolean {
   const normalize = (text: string): string => text.toLowerCase().replace(/[-_]/g, "");
-  const text = normalize(`${path} ${getString(after) ?? ""}`);
+  const text = normalize(`${path} ${typeof after === "string" ? after : ""}`);
   const [group = "", member = group] = normalize(name).split(".");
   return text.includes(group) || text.includes(`[${member}]`);
 }
@@ -58,7 +73,7 @@ function isCopyOf({ before, after }: FieldChange, values: readonly string[] = []
 /** Lists the values that an input has before or after the update. */
 function listInputValues(change: FrontEndChange, name: string): string[] {
   const all = getComponentInputs(change) ?? [change.declared];
-  return all.flatMap((inputs) => listValues(getValue(inputs, ...name.split("."))));
+  return all.flatMap((inputs) => listValues(getFieldValue(inputs, name.split("."))));
 }
 
 /** Lists the strings and numbers in a value, except for the names of list items. */
@@ -70,13 +85,17 @@ function listValues(value: Json | undefined): string[] {
 }
 
 /** Returns the changed inputs that are, or belong to, one of `groups`; all changed inputs if no group is given. */
-export function findChangedInputs(change: FrontEndChange, ...groups: readonly string[]): string[] {
+export function findChangedInputs(
+  change: FrontEndChange,
+  ...groups: readonly InputPath[]
+): string[] {
   return listChangedInputs(change).filter(
-    (name) => groups.length === 0 || groups.includes(getGroup(name)) || groups.includes(name),
+    (name) =>
+      groups.length === 0 || groups.some((group) => group === name || group === getGroup(name)),
   );
 }
 
-export function hasChangedInputs(change: FrontEndChange, ...groups: readonly string[]): boolean {
+export function hasChangedInputs(change: FrontEndChange, ...groups: readonly InputPath[]): boolean {
   return findChangedInputs(change, ...groups).length > 0;
 }
 
@@ -98,11 +117,11 @@ function getGroup(name: string): string {
 /** Returns the component's inputs before and after the update, or undefined if they are unknown. */
 export function getComponentInputs(
   change: FrontEndChange,
-): readonly [before: JsonObject, after: JsonObject] | undefined {
+): readonly [before: RecordedInputs, after: RecordedInputs] | undefined {
   const { before, after } = findComponentStep(change) ?? {};
   // Treat empty previous inputs as unknown, because the state then didn't record the component's inputs.
   const isKnown = before !== undefined && Object.keys(before.inputs).length > 0;
-  return isKnown ? [before.inputs, after?.inputs ?? {}] : undefined;
+  return isKnown ? [getRecordedInputs(before), getRecordedInputs(after)] : undefined;
 }
 
 /** Lists the inputs whose effective value changes, at most two levels deep, such as "expose.type". */
@@ -133,14 +152,14 @@ function isDefaultValue(path: string, value: Json | undefined): boolean {
 }
 
 const plainGroups = new RegExp(
-  `^(${listInputs(({ plan }) => plan === "fields").join("|")}|services\\.\\w+)$`,
+  `^(${listInputs(({ plan }) => plan === "fields").join("|")}|${"services" satisfies InputPath}\\.\\w+)$`,
 );
 
 function findComponentStep({ steps }: FrontEndChange): PlanStep | undefined {
   return steps.find(({ type }) => type === componentType);
 }
 
-const featureGroups = listInputs(({ plan }) => plan === "feature");
+const featureGroups: readonly string[] = listInputs(({ plan }) => plan === "feature");
 
 function listInputNames({ path, before, after }: FieldChange): string[] {
   const [fieldPath = ""] = path.split(/[[ ]/);
@@ -196,7 +215,7 @@ export function explainChange(
   change: FrontEndChange,
   summary: string,
   details: readonly string[] = [],
-  ...groups: readonly string[]
+  ...groups: readonly InputPath[]
 ): Explanation {
   const inputs = findChangedInputs(change, ...groups);
   const sentences = [summary + formatReason(inputs), ...details, ...getNoRestartNote(change)];

@@ -2,8 +2,10 @@ import { unknownMarker } from "../../../../components/pulumiInternals";
 import { listUpdateRejections } from "../../../../components/updateGuards";
 import { componentType } from "../../../../components/util";
 import { hasPlaceholder } from "../../evaluate/resources/outputs";
+import { getNamespace } from "../../kubernetes/objects";
+import type { RecordedOutputs } from "../../pulumi/componentValues";
 import { formatList, formatShortList } from "../../util/format";
-import { asObject, isObject, type Json, mapObject } from "../../util/json";
+import { isObject, type Json, type JsonObject, mapObject } from "../../util/json";
 import { isRenamed } from "../compare/identity";
 import type { PlanStep } from "../compare/step";
 import {
@@ -41,7 +43,7 @@ export function describeNamespaceMove(change: FrontEndChange): PlanItem | undefi
   const statefulSet = findStep(change, "StatefulSet");
   const isMoved = statefulSet?.replacedBy.includes("metadata.namespace") === true;
   if (!isMoved || !hasChangedInputs(change, "namespace")) return undefined;
-  const [before = "", after = ""] = getInputStrings(statefulSet, ["metadata", "namespace"]);
+  const [before = "", after = ""] = getInputStrings(statefulSet, getNamespace);
   const details = [
     `it starts with the existing volume in ${after}, or with an empty one`,
     `its current volume remains in ${before}`,
@@ -58,11 +60,11 @@ export function describeRejections(change: FrontEndChange): PlanItem[] {
   const [oldInputs, newInputs] = getComponentInputs(change) ?? [];
   if (oldInputs === undefined || newInputs === undefined || !change.exists) return [];
   // Fake an output, so that the guards treat the base revision as deployed: only completed deployments have outputs.
-  const oldOutputs = { imageReference: "deployed" };
+  const oldOutputs: RecordedOutputs = { imageReference: "deployed" };
   return listUpdateRejections({
     name: change.name,
     oldInputs,
-    newInputs: asObject(markUnknown(oldInputs, newInputs)),
+    newInputs: markUnknownFields(oldInputs, newInputs),
     oldOutputs,
   })
     .map((message) => `The update will fail without changing anything: ${message}`)
@@ -70,10 +72,12 @@ export function describeRejections(change: FrontEndChange): PlanItem[] {
 }
 
 /** Marks each new value as unknown if only a placeholder makes it differ, so that the guards don't judge it. */
+function markUnknownFields(before: JsonObject, after: JsonObject): JsonObject {
+  return mapObject(after, (value, key) => markUnknown(before[key], value));
+}
+
 function markUnknown(before: Json | undefined, after: Json): Json {
-  if (isObject(after) && isObject(before)) {
-    return mapObject(after, (value, key) => markUnknown(before[key], value));
-  }
+  if (isObject(after) && isObject(before)) return markUnknownFields(before, after);
   const isUnknown = [before, after].some(
     (value) => typeof value === "string" && hasPlaceholder(value),
   );

@@ -1,12 +1,15 @@
 import { isIPv4 } from "node:net";
+import * as v from "valibot";
 import { daemons } from "../../../../components/daemons";
 import { getInputType } from "../../../../components/validation";
+import type { NetworkPolicy, Service } from "../../kubernetes/kinds";
+import { type InputPath, listKnownItems } from "../../pulumi/componentValues";
 import { formatList, quoteValue } from "../../util/format";
-import { getObjects, getValue } from "../../util/json";
+import { matchShape } from "../../util/shape";
 import type { PlanStep } from "../compare/step";
 import { getFieldChanges, type FrontEndChange, getObjectName, getInputStrings } from "../frontEnd";
 import { type PlanRule, createItem, type PlanItem, type PlanItems } from "../item";
-import { explainChange, listChangedInputs } from "./inputs";
+import { explainChange, hasChangedInputs } from "./inputs";
 
 /** Reports changes to the front-end's addresses, and to the clients that can connect. */
 export const networkRule: PlanRule = (change) =>
@@ -17,11 +20,12 @@ export const networkRule: PlanRule = (change) =>
 
 function describeNetworkPolicy(change: FrontEndChange, policy: PlanStep): PlanItems {
   // Describe only the front-end's NetworkPolicy here. Database, metrics and ingress policies are reported elsewhere.
-  const component = ["spec", "podSelector", "matchLabels", "app.kubernetes.io/component"];
+  const getComponent = ({ spec }: NetworkPolicy) =>
+    spec?.podSelector?.matchLabels?.["app.kubernetes.io/component"];
   const isFrontEndPolicy =
-    policy.name === change.name && getInputStrings(policy, component).includes("front-end");
+    policy.name === change.name && getInputStrings(policy, getComponent).includes("front-end");
   if (policy.kind !== "NetworkPolicy" || !isFrontEndPolicy) return [];
-  const describe = (verb: string, outcome: string, ...reasons: readonly string[]): PlanItem => {
+  const describe = (verb: string, outcome: string, ...reasons: readonly InputPath[]): PlanItem => {
     const summary = `NetworkPolicy ${getObjectName(policy)} ${verb}`;
     const text = explainChange(change, summary, [outcome], "access", ...reasons);
     return { ...createItem("NetworkPolicyChanged", text, [policy]), restartNote: outcome };
@@ -36,8 +40,8 @@ function describeNetworkPolicy(change: FrontEndChange, policy: PlanStep): PlanIt
   }
   const has = (rules: "ingress" | "egress"): boolean =>
     getFieldChanges(policy, `spec.${rules}`).length > 0;
-  const ingress = hasSamePeers(policy, "ingress", "from") ? "ports" : "clients";
-  const egress = hasSamePeers(policy, "egress", "to") ? "ports" : "addresses";
+  const ingress = hasSamePeers(policy, listClients) ? "ports" : "clients";
+  const egress = hasSamePeers(policy, listDestinations) ? "ports" : "addresses";
   return [
     has("ingress") &&
       describe("is updated", `the allowed ingress ${ingress} change`, ...portInputs),
@@ -46,16 +50,29 @@ function describeNetworkPolicy(change: FrontEndChange, policy: PlanStep): PlanIt
 }
 
 /** Returns true if a policy's rules select the same addresses and pods as before. */
-function hasSamePeers(policy: PlanStep, rules: string, peers: string): boolean {
+function hasSamePeers(policy: PlanStep, listPeers: (policy: NetworkPolicy) => unknown[]): boolean {
   const [before, after] = [policy.before, policy.after].map((resource) =>
-    JSON.stringify(getObjects(resource?.inputs, "spec", rules).map((rule) => rule[peers] ?? null)),
+    JSON.stringify(listPeers(resource?.inputs ?? {})),
   );
   return before === after;
 }
 
+function listClients({ spec }: NetworkPolicy) {
+  return listKnownItems(spec?.ingress).map(({ from }) => from);
+}
+
+function listDestinations({ spec }: NetworkPolicy) {
+  return listKnownItems(spec?.egress).map(({ to }) => to);
+}
+
+function getServiceType({ spec }: Service): string | undefined {
+  return spec?.type;
+}
+
 function describeService(change: FrontEndChange, service: PlanStep): PlanItems {
   // Skip updates of the headless Service, because it only provides the pod's DNS name.
-  const isHeadless = getInputStrings(service, ["spec", "clusterIP"]).includes("None");
+  const clusterIps = getInputStrings(service, ({ spec }: Service) => spec?.clusterIP);
+  const isHeadless = clusterIps.includes("None");
   const { kind, operation } = service;
   if (kind !== "Service" || (isHeadless && operation === "update")) return [];
   const name = `Service ${getObjectName(service)}`;
@@ -72,7 +89,7 @@ function describeService(change: FrontEndChange, service: PlanStep): PlanItems {
     const text = `${name} is deleted and recreated (${service.replacedBy.join(", ")}). Its cluster IP changes, and its load balancer address may change.`;
     return [createItem("ServiceReplaced", text, [service], true)];
   }
-  const keepsLoadBalancer = getInputStrings(service, ["spec", "type"]).every(
+  const keepsLoadBalancer = getInputStrings(service, getServiceType).every(
     (type) => type === "LoadBalancer",
   );
   if (keepsLoadBalancer && getFieldChanges(service, "spec.loadBalancerClass").length > 0) {
@@ -83,26 +100,27 @@ function describeService(change: FrontEndChange, service: PlanStep): PlanItems {
 }
 
 // The inputs that determine the Service's ports.
-const portInputs = [
+const portInputs: readonly InputPath[] = [
   ...daemons
     .filter(({ key, ports }) => ports.length > 0 && getInputType(`services.${key}.enabled`))
-    .map(({ key }) => `services.${key}`),
+    .map(({ key }) => `services.${key}` as const),
   "monitorPort",
   "expose",
 ];
 
 function describeServiceUpdate(change: FrontEndChange, service: PlanStep): PlanItems {
-  const [, type = "ClusterIP"] = getInputStrings(service, ["spec", "type"]);
+  const [, type = "ClusterIP"] = getInputStrings(service, getServiceType);
   const isReconfigured = changesLoadBalancer(service) && type === "LoadBalancer";
   const reconfigured = isReconfigured ? "reconfigures its load balancer" : "";
   // The possible effects of a Service change, each with the inputs that can cause it.
-  const effects = [
+  const possible: { text: string; inputs: readonly InputPath[] }[] = [
     { text: formatTypeChange(service), inputs: ["expose"] },
     { text: formatRangesChange(service), inputs: ["access", "expose"] },
     { text: formatTrafficPolicyChange(service), inputs: ["expose"] },
     ...formatPortChanges(service).map((text) => ({ text, inputs: portInputs })),
     { text: reconfigured, inputs: ["annotations", "expose"] },
-  ].filter(({ text }) => text !== "");
+  ];
+  const effects = possible.filter(({ text }) => text !== "");
   if (effects.length === 0) return [];
   const summary = `Service ${getObjectName(service)} ${formatList(effects.map(({ text }) => text))}`;
   const warning = "the load balancer address may change";
@@ -121,7 +139,7 @@ function formatTrafficPolicyChange(service: PlanStep): string {
 }
 
 function formatTypeChange(service: PlanStep): string {
-  const [before = "ClusterIP", after = "ClusterIP"] = getInputStrings(service, ["spec", "type"]);
+  const [before = "ClusterIP", after = "ClusterIP"] = getInputStrings(service, getServiceType);
   if (before === after) return "";
   if (before === "LoadBalancer") return "releases its load balancer address";
   if (after === "LoadBalancer") return "gets a load balancer address";
@@ -143,6 +161,8 @@ function changesLoadBalancer(service: PlanStep): boolean {
   return changes.some(({ path }) => !path.includes("[pulumi.com/"));
 }
 
+const portShape = v.object({ port: v.number() });
+
 /** Describes a Service's port changes, such as "closes port 2616 (Sunstone)". UDP and TCP ports share a number. */
 function formatPortChanges(service: PlanStep): string[] {
   const changes = getFieldChanges(service, "spec.ports")
@@ -153,7 +173,7 @@ function formatPortChanges(service: PlanStep): string[] {
       const isWholePort = path.endsWith("]") && (before === undefined || after === undefined);
       if (!isWholePort) return { verb: "changes", name };
       const verb = before === undefined ? "opens" : "closes";
-      return { verb, name, number: getValue(before ?? after, "port") };
+      return { verb, name, number: matchShape(portShape, before ?? after)?.port };
     });
   return ["closes", "changes", "opens"].flatMap((verb) => {
     const matching = changes.filter((port) => port.verb === verb);
@@ -169,7 +189,7 @@ function formatPortChanges(service: PlanStep): string[] {
 }
 
 // Inputs that are expected to change the address.
-const addressInputs = /^(expose|hostname|hypervisors|monitorAddress)\b/;
+const addressInputs: readonly InputPath[] = ["expose", "hostname", "hypervisors", "monitorAddress"];
 
 /** Reports that the front-end's address changes although no input did, as after upgrading this package. */
 export const addressRule: PlanRule = (change) =>
@@ -178,7 +198,7 @@ export const addressRule: PlanRule = (change) =>
       path.includes("env[OPENNEBULA_HOSTNAME]"),
     )?.after;
     if (step.kind !== "StatefulSet" || typeof address !== "string" || !isIPv4(address)) return [];
-    if (listChangedInputs(change).some((name) => addressInputs.test(name))) return [];
+    if (hasChangedInputs(change, ...addressInputs)) return [];
     const text = `Hypervisors now reach the front-end at its cluster IP ${address}, which is the new default. Set \`hostname\` and \`monitorAddress\` to use another address.`;
     return [createItem("AddressChanged", text, [step])];
   });

@@ -1,4 +1,5 @@
 import { componentType } from "../../../../components/util";
+import { getName } from "../../kubernetes/objects";
 import type { PlanStep } from "../compare/step";
 import {
   getFieldChanges,
@@ -14,7 +15,10 @@ export const imageBuildRule: PlanRule = ({ steps, existed }) =>
   steps
     .filter(({ type, operation }) => type === "docker:index/image:Image" && operation !== "delete")
     .map((step) => {
-      const [before, after = ""] = getInputStrings(step, ["imageName"]);
+      const [before, after = ""] = getInputStrings(
+        step,
+        (image: { imageName?: string }) => image.imageName,
+      );
       const isBuilt = before !== after || getFieldChanges(step, "build").length > 0;
       const text = isBuilt
         ? `Image ${after} is built.${existed ? "" : " The first build takes several minutes."}`
@@ -108,7 +112,7 @@ export function isObjectRetained({ type, before }: PlanStep): boolean {
 
 function formatRelease(step: PlanStep): string {
   const { kind, type, operation } = step;
-  const [oldName = step.name, newName = ""] = getInputStrings(step, ["metadata", "name"]);
+  const [oldName = step.name, newName = ""] = getInputStrings(step, getName);
   const location = type.startsWith("kubernetes:") ? " in the cluster" : "";
   const next =
     operation === "delete" || newName === oldName ? "" : ` It manages ${kind} ${newName} instead.`;

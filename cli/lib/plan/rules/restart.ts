@@ -1,9 +1,10 @@
 import { restoreContainerName } from "../../../../components/backup";
 import { parseDrainSeconds } from "../../../../components/pod";
 import { compareVersions } from "../../../../components/util";
-import { getReplicas } from "../../kubernetes/objects";
+import type { StatefulSet } from "../../kubernetes/kinds";
+import { getLabel, getReplicas } from "../../kubernetes/objects";
+import { listKnownItems } from "../../pulumi/componentValues";
 import { formatList } from "../../util/format";
-import { getObjects, getStrings, getValue } from "../../util/json";
 import type { PlanStep } from "../compare/step";
 import { getFieldChanges, type FrontEndChange, findStep, getInputStrings } from "../frontEnd";
 import { createRestartItem, type RestartForecast, type PlanRule, createItem } from "../item";
@@ -14,6 +15,7 @@ import {
   getComponentInputs,
   getRestartReason,
   podTemplatePath,
+  type RestartReason,
   restartsFrontEnd,
 } from "./inputs";
 import { findPlaceholderSteps, findPreflightSteps } from "./resources";
@@ -35,7 +37,7 @@ export const restartRule: PlanRule = (change) => {
   const isUpgrade = reason !== undefined && version !== "";
   const services = listAffectedServices(change);
   const replicas = forecastReplicaRestart(change, statefulSet, reason);
-  const drain = describeDrain(statefulSet);
+  const drain = describeDrain(statefulSet.before?.inputs);
   if (replicas !== undefined) {
     return [
       createRestartItem({ ...replicas, code: "ReplicaRestart", services, drain }, steps, isUpgrade),
@@ -61,10 +63,10 @@ export const restartRule: PlanRule = (change) => {
 };
 
 /** Describes what happens to running operations. The deployed pods decide that, because they are the ones that stop. */
-function describeDrain({ before }: PlanStep): string {
-  const containers = getObjects(before?.inputs, "spec", "template", "spec", "containers");
-  const hooks = containers.flatMap((container) =>
-    getStrings(container, "lifecycle", "preStop", "exec", "command"),
+function describeDrain(deployed: StatefulSet | undefined): string {
+  const containers = listKnownItems(deployed?.spec?.template?.spec?.containers);
+  const hooks = containers.flatMap(
+    (container) => container.lifecycle?.preStop?.exec?.command ?? [],
   );
   const seconds = parseDrainSeconds(hooks.join(" "));
   return seconds === 0
@@ -76,8 +78,8 @@ function describeDrain({ before }: PlanStep): string {
 function listAffectedServices(change: FrontEndChange): string[] {
   // If the component resource itself is unchanged, as after an interrupted update, use the program's inputs.
   const inputs = getComponentInputs(change) ?? [change.declared];
-  const ifEnabled = (service: string, label: string): string[] =>
-    inputs.some((args) => getValue(args, "services", service, "enabled") === false) ? [] : [label];
+  const ifEnabled = (key: "fireedge" | "onegate", label: string): string[] =>
+    inputs.some((args) => args?.services?.[key]?.enabled === false) ? [] : [label];
   return ["API", ...ifEnabled("fireedge", "Sunstone"), ...ifEnabled("onegate", "OneGate"), "SSH"];
 }
 
@@ -115,7 +117,7 @@ function describeReplacement({ name, replacedBy, isMoved }: PlanStep, steps: rea
 function forecastReplicaRestart(
   change: FrontEndChange,
   statefulSet: PlanStep,
-  reason: ReturnType<typeof getRestartReason> | undefined,
+  reason: RestartReason | undefined,
 ): ReplicaForecast | undefined {
   const [before = 1, after = 1] = [statefulSet.before, statefulSet.after].map((resource) =>
     Math.max(getReplicas(resource?.inputs), 1),
@@ -175,9 +177,10 @@ function listRollingUpdateBlockers(change: FrontEndChange, statefulSet: PlanStep
   ].filter((blocker) => blocker !== false);
 }
 
-function getVersions(change: FrontEndChange): ReturnType<typeof getInputStrings> {
-  const label = ["metadata", "labels", "app.kubernetes.io/version"];
-  return getInputStrings(findStep(change, "StatefulSet"), label);
+function getVersions(change: FrontEndChange): (string | undefined)[] {
+  const getVersion = (statefulSet: StatefulSet) =>
+    getLabel(statefulSet, "app.kubernetes.io/version");
+  return getInputStrings(findStep(change, "StatefulSet"), getVersion);
 }
 
 /** Returns " with OpenNebula 7.5.0 instead of 7.4.0" if the first `parts` version components differ, otherwise "". */

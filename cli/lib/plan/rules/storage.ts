@@ -1,5 +1,8 @@
 import { claimSuffix } from "../../../../components/storage";
 import { parseQuantity } from "../../../../components/validation";
+import type { PersistentVolumeClaim } from "../../kubernetes/kinds";
+import { getName } from "../../kubernetes/objects";
+import type { InputPath } from "../../pulumi/componentValues";
 import { quoteValue } from "../../util/format";
 import type { PlanStep } from "../compare/step";
 import {
@@ -110,7 +113,7 @@ function describePvc(change: FrontEndChange, pvc: PlanStep): PlanItems {
   if (pvc.operation === "delete") return [describePvcDeletion(pvc, name)];
   const identityFields = ["metadata.name", "metadata.namespace"];
   if (pvc.isMoved || pvc.changes.some(({ path }) => identityFields.includes(path))) {
-    const [oldName = name] = getInputStrings(pvc, ["metadata", "name"]);
+    const [oldName = name] = getInputStrings(pvc, getName);
     return [created, describePvcDeletion(pvc, oldName)];
   }
   if (pvc.operation === "replace") return [describePvcReplacement(pvc, name)];
@@ -135,9 +138,10 @@ function describeResize(change: FrontEndChange, pvc: PlanStep): PlanItems {
   });
 }
 
-function getInputGroup({ name }: PlanStep): string {
-  const [, user = ""] = /-(vm-backup|backup|database)(-\d+)?$/.exec(name) ?? [];
-  return user === "" ? "storage" : user.replace("vm-backup", "vmBackup");
+function getInputGroup({ name }: PlanStep): InputPath {
+  const [, user] = /-(vm-backup|backup|database)(-\d+)?$/.exec(name) ?? [];
+  if (user === "vm-backup") return "vmBackup";
+  return user === "backup" || user === "database" ? user : "storage";
 }
 
 function describePvcDeletion(pvc: PlanStep, name: string): PlanItem {
@@ -150,7 +154,9 @@ function describePvcDeletion(pvc: PlanStep, name: string): PlanItem {
 
 function describePvcReplacement(pvc: PlanStep, name: string): PlanItem {
   const fields = pvc.replacedBy.join(", ");
-  const property = pvc.name.endsWith(claimSuffix.datastores) ? "storage.datastores" : "storage";
+  const property: InputPath = pvc.name.endsWith(claimSuffix.datastores)
+    ? "storage.datastores"
+    : "storage";
   const remedy = `Create a new PVC, copy the data to it and set ${property}.existingClaim.`;
   const replaced = `PVC ${name} is replaced (${fields}), and all of its data is lost.`;
   return isObjectRetained(pvc)
@@ -160,10 +166,10 @@ function describePvcReplacement(pvc: PlanStep, name: string): PlanItem {
 
 function describeImmutableFields(pvc: PlanStep, remedy: string): PlanItem {
   const fields = pvc.replacedBy.join(", ");
+  const getClass = ({ spec }: PersistentVolumeClaim) => spec?.storageClassName;
   // Only the cluster knows whether its default StorageClass is the one that the other revision names.
   const isUncertain =
-    fields === "spec.storageClassName" &&
-    getInputStrings(pvc, ["spec", "storageClassName"]).includes(undefined);
+    fields === "spec.storageClassName" && getInputStrings(pvc, getClass).includes(undefined);
   const text = `The update ${isUncertain ? "may" : "will"} fail: ${fields} of PVC ${getObjectName(pvc)} is immutable. ${remedy}`;
   return { ...toWarning("UpdateRejected", pvc, text), isUncertain };
 }
