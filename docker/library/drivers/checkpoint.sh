@@ -18,21 +18,30 @@ reject_save() {
 
 # prepare_checkpoint DOMAIN FILE: returns only if the domain still has to be saved
 prepare_checkpoint() {
-  local state domains busy="An earlier save of $1 is still running. Retry when it has ended."
-  exec 9<"${2%/*}" || exit
+  local domain=$1 checkpoint=$2 state domains
+  local busy="An earlier save of $domain is still running. Retry when it has ended."
+  exec 9<"${checkpoint%/*}" || exit
   flock -w 120 9 || reject_save "$busy"
-  if state=$(LC_ALL=C virsh --connect "$LIBVIRT_URI" domstate --reason "$1" 2>&1) && [[ $state != *'shut off'* ]]; then
+
+  if state=$(LC_ALL=C virsh --connect "$LIBVIRT_URI" domstate --reason "$domain" 2>&1) && [[ $state != *'shut off'* ]]; then
     # libvirt's job continues after virsh is killed.
-    [[ $state != *saving* ]] || reject_save "$busy"
-    rm -f "$2.partial" || exit
+    if [[ $state == *saving* ]]; then
+      reject_save "$busy"
+    fi
+    rm -f "$checkpoint.partial" || exit
     return
   fi
+
+  # A failed query doesn't prove that the domain has stopped.
   domains=$(virsh --connect "$LIBVIRT_URI" list --name && virsh --connect "$LIBVIRT_URI" list --uuid) || exit
-  ! grep -qwF -e "$1" <<<"$domains" || reject_save "Can't read the state of $1: $state"
-  if is_current_checkpoint "$2.partial"; then
-    mv -T "$2.partial" "$2" || exit
-  elif ! is_current_checkpoint "$2"; then
-    reject_save "$1 isn't running, and has no complete checkpoint since its last start. Its disks are unchanged."
+  if grep -qwF -e "$domain" <<<"$domains"; then
+    reject_save "Can't read the state of $domain: $state"
+  fi
+
+  if is_current_checkpoint "$checkpoint.partial"; then
+    mv -T "$checkpoint.partial" "$checkpoint" || exit
+  elif ! is_current_checkpoint "$checkpoint"; then
+    reject_save "$domain isn't running, and has no complete checkpoint since its last start. Its disks are unchanged."
   fi
   exit 0
 }

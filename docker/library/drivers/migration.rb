@@ -20,30 +20,49 @@ module Drivers
       return if @calling_driver
 
       Location.lock(*[@source, @target].uniq) do
-        reject('an earlier migration is still running') if @source.process?("/migrate\\0([^\\0]*\\0){3}\\Q#{@vm_id}\\E\\0")
-        @source == @target ? check_datastores : check_hosts
+        reject('an earlier migration is still running') if migration_running?
+        if @source == @target
+          check_datastores
+        elsif finished?
+          check_source_deletion
+        else
+          check_target_deletion
+        end
       end
     end
 
     private
 
     def finished? = @action == 'postmigrate'
+    def shared_driver? = SHARED_DRIVERS.include?(@driver)
     def running?(side) = side.run(*VIRSH, 'list', '--name').split.include?("one-#{@vm_id}")
 
-    def check_hosts
-      shared = SHARED_DRIVERS.include?(@driver)
-      return if shared && finished?
+    # The VM's ID is the fourth argument of the driver's `migrate` script.
+    def migration_running? = @source.process?("/migrate\\0([^\\0]*\\0){3}\\Q#{@vm_id}\\E\\0")
 
-      kept, deleted = finished? ? [@target, @source] : [@source, @target]
-      reject("the VM runs on #{deleted.host}") if running?(deleted)
-      reject("the VM doesn't run on #{kept.host}") unless running?(kept) || (finished? && !deleted.exist?)
-      reject("both hosts share #{kept.path}, which this driver would delete") if !shared && @target.same?(@source)
+    def check_source_deletion
+      return if shared_driver?
+
+      reject("the VM runs on #{@source.host}") if running?(@source)
+      reject("the VM doesn't run on #{@target.host}") if !running?(@target) && @source.exist?
+      reject_shared_directory
+    end
+
+    def check_target_deletion
+      reject("the VM runs on #{@target.host}") if running?(@target)
+      reject("the VM doesn't run on #{@source.host}") unless running?(@source)
+      reject_shared_directory unless shared_driver?
+    end
+
+    def reject_shared_directory
+      reject("both hosts share #{@source.path}, which this driver would delete") if @target.same?(@source)
     end
 
     def check_datastores
       used = @source.run(*VIRSH, 'domblklist', "one-#{@vm_id}").squeeze('/').scan(%r{/\d+/#{@vm_id}(?=/disk\.)})
       moved, unmoved = used.partition { |directory| @target.path.end_with?(directory) }
-      reject('the VM uses the directory that would be deleted') if (finished? ? unmoved : moved).any?
+      endangered = finished? ? unmoved : moved
+      reject('the VM uses the directory that would be deleted') if endangered.any?
     end
 
     def reject(reason)

@@ -3,6 +3,9 @@ require_relative 'vm'
 module Drivers
   # Moves a VM directory. A directory is deleted only while the other side has a complete copy.
   class Move
+    QCOW2_MAGIC = %w[51 46 49 fb].freeze
+    MEBIBYTE = 1 << 20
+
     def initialize(source, target, vm_id)
       @source = Location.new(source, forward_agent: true)
       @target = Location.new(target)
@@ -21,7 +24,11 @@ module Drivers
       sides = [@source, @target].each { |side| reject_unpatched_move(side) }
       @vm = Vm.new(@vm_id)
       @source_files, @target_files = sides.map { |side| side.list(side.path, "#{side.path}/") }
-      arrived? ? reject_truncated(@target, @target_files) : copy
+      if arrived?
+        reject_truncated(@target, @target_files)
+      else
+        copy
+      end
       discard(@source)
       @source.delete_probes
       sides.each { |side| side.run('rm', '-rf', side.build_temporary_path('incoming'), side.build_temporary_path('deleted')) }
@@ -29,30 +36,45 @@ module Drivers
 
     # An unpatched driver takes no lock, and deletes its source when its copy ends.
     def reject_unpatched_move(side)
-      return unless side.process?("tar\\0-C\\0\\Q#{side.directory}\\E\\0--sparse\\0-cf\\0-\\0\\Q#{side.name}\\E\\0|rm.-rf.\\Q#{side.path}\\E[\\0;]")
+      copying = "tar\\0-C\\0\\Q#{side.directory}\\E\\0--sparse\\0-cf\\0-\\0\\Q#{side.name}\\E\\0"
+      deleting = "rm.-rf.\\Q#{side.path}\\E[\\0;]"
+      return unless side.process?("#{copying}|#{deleting}")
 
       raise Error, "An earlier move of #{side} is still running. Retry when it has ended."
     end
 
     # Whether the source has only a part of the target's data, or none. Unpatched drivers leave such directories.
     def arrived?
-      return false unless complete?(@target_files) && select_data(@target_files).any?
-      return false if @target_files.all? { |name, file| @source_files.key?(name) && @source_files[name].bytes >= file.bytes }
+      return false unless complete?(@target_files)
+      return false unless target_has_data?
+      return false if source_covers_target?
 
-      select_data(@source_files).sort_by { |_, file| file.bytes }.all? { |name, file| contained?(name, file) }
+      smallest_first = select_data(@source_files).sort_by { |_, file| file.bytes }
+      smallest_first.all? { |name, file| contained_in_target?(name, file) }
+    end
+
+    def target_has_data? = select_data(@target_files).any?
+
+    # Whether the source has each of the target's files, in at least the same size.
+    def source_covers_target?
+      @target_files.all? { |name, file| @source_files.key?(name) && @source_files[name].bytes >= file.bytes }
     end
 
     # Omits the files that other driver steps create again.
     def select_data(files) = files.except(@vm.context_disk, '.host', 'vm.xml', 'ds.xml')
 
-    def contained?(name, file)
-      other = @target_files[name] or return false
+    def contained_in_target?(name, file)
+      target_file = @target_files[name]
+      return false unless target_file
       # An empty file may be tar's placeholder for a symlink.
       return true if file.bytes.zero?
-      return file.link == other.link if file.link || other.link
+      return file.link == target_file.link if file.link || target_file.link
+      return false if file.bytes > target_file.bytes
 
-      file.bytes <= other.bytes && [@source, @target].map { |side| side.run('hash_prefix', "#{side.path}/#{name}", file.bytes) }.uniq.one?
+      hash_prefix(@source, name, file.bytes) == hash_prefix(@target, name, file.bytes)
     end
+
+    def hash_prefix(side, name, bytes) = side.run('hash_prefix', "#{side.path}/#{name}", bytes)
 
     def complete?(files)
       @vm.list_file_disks.keys.all? { |name| files.key?(resolve(files, name)) }
@@ -66,19 +88,30 @@ module Drivers
       @vm.list_file_disks.each do |disk_name, disk|
         name = resolve(files, disk_name)
         next if files[name].link
-        next side.run('check_qcow2', "#{side.path}/#{name}") if qcow2?(side, name, disk)
 
-        # oned rounds sizes up to MiB, and a snapshot may precede a resize.
-        mebibytes = disk.values_at('SIZE', 'ORIGINAL_SIZE').compact.map(&:to_i).min.to_i
-        report_loss if files[name].bytes <= (mebibytes - 1) << 20
+        if qcow2?(side, name, disk)
+          side.run('check_qcow2', "#{side.path}/#{name}")
+        elsif too_small?(files[name], disk)
+          report_loss
+        end
       end
     end
 
-    def qcow2?(side, name, disk) = disk['FORMAT'] != 'raw' && side.run('od', '-An', '-N4', '-tx1', "#{side.path}/#{name}").split == %w[51 46 49 fb]
+    # oned rounds sizes up to MiB, and a snapshot may precede a resize.
+    def too_small?(file, disk)
+      mebibytes = disk.values_at('SIZE', 'ORIGINAL_SIZE').compact.map(&:to_i).min.to_i
+      file.bytes <= (mebibytes - 1) * MEBIBYTE
+    end
+
+    def qcow2?(side, name, disk)
+      return false if disk['FORMAT'] == 'raw'
+
+      side.run('od', '-An', '-N4', '-tx1', "#{side.path}/#{name}").split == QCOW2_MAGIC
+    end
 
     def copy
       report_loss unless @source.exist? && complete?(@source_files)
-      reject_truncated(@source, @source_files) if select_data(@target_files).any?
+      reject_truncated(@source, @source_files) if target_has_data?
       discard(@target)
       @target.stage do |staging|
         @source.run('copy_directory', @source.path, (@target.host unless @target.host == @source.host), staging)

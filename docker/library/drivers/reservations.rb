@@ -15,14 +15,23 @@ module Drivers
     def add(bytes)
       File.open(@directory) do |directory|
         directory.flock(File::LOCK_EX)
-        File.open("#{@directory}/#{bytes}.#{Process.pid}", 'w').tap { |file| file.flock(File::LOCK_EX) } if yield sum
+        accepted = yield sum
+        create_reservation(bytes) if accepted
       end
     end
 
     private
 
+    def create_reservation(bytes)
+      file = File.open("#{@directory}/#{bytes}.#{Process.pid}", 'w')
+      file.flock(File::LOCK_EX)
+      file
+    end
+
+    def unlocked?(path) = File.open(path) { |file| file.flock(File::LOCK_SH | File::LOCK_NB) }
+
     def sum
-      ended, running = Dir["#{@directory}/*"].partition { |path| File.open(path) { |file| file.flock(File::LOCK_SH | File::LOCK_NB) } }
+      ended, running = Dir["#{@directory}/*"].partition { |path| unlocked?(path) }
       FileUtils.rm(ended)
       running.sum { |path| File.basename(path).to_i }
     end

@@ -9,7 +9,10 @@ serve() {
   # The previous holder deletes the file.
   until [[ $lock -ef /dev/fd/9 ]]; do
     exec 9>>"$lock" || return
-    flock -w 120 9 || { echo "An earlier transfer is still running. Retry when it has ended." >&2 && return 1; }
+    if ! flock -w 120 9; then
+      echo "An earlier transfer is still running. Retry when it has ended." >&2
+      return 1
+    fi
   done
   while IFS= read -r -d '' -t 60 request; do
     [[ -n $request ]] || continue
@@ -24,19 +27,25 @@ serve() {
 
 # find_process PATTERN: prints "found" if a command line matches. Processes may exit during the search.
 find_process() {
-  if grep -qsaP -e "$1" /proc/[0-9]*/cmdline; then echo found; fi
+  if grep -qsaP -e "$1" /proc/[0-9]*/cmdline; then
+    echo found
+  fi
 }
 
 # find_path PATH: prints "found" if the path exists
 find_path() {
-  [[ ! -e $1 ]] || echo found
+  if [[ -e $1 ]]; then
+    echo found
+  fi
 }
 
 # list_files PATH...: prints the path, size, modification time and link target of each file below the paths that exist
 list_files() {
   local path
   for path; do
-    [[ ! -e $path && ! -L $path ]] || find "$path" -type f,l -printf '%p\t%s\t%T@\t%l\n'
+    if [[ -e $path || -L $path ]]; then
+      find "$path" -type f,l -printf '%p\t%s\t%T@\t%l\n'
+    fi
   done
 }
 
@@ -56,7 +65,10 @@ resolve_chain() {
   local active path output
   active=$(realpath "$1")
   for path in "$active" "$1"; do
-    if output=$(qemu-img info -U --backing-chain "$path" 2>&1); then echo "$path" && return; fi
+    if output=$(qemu-img info -U --backing-chain "$path" 2>&1); then
+      echo "$path"
+      return
+    fi
   done
   echo "$output" >&2
   return 1
@@ -66,7 +78,11 @@ resolve_chain() {
 run_on() {
   local words=("${@:2}")
   # shellcheck disable=SC2029 # The words are quoted for the remote shell.
-  if [[ -z $1 ]]; then "${words[@]}"; else ssh -o ServerAliveInterval=20 -o ControlPath=none "$1" "${words[*]@Q}"; fi
+  if [[ -z $1 ]]; then
+    "${words[@]}"
+  else
+    ssh -o ServerAliveInterval=20 -o ControlPath=none "$1" "${words[*]@Q}"
+  fi
 }
 
 flush() {
@@ -88,19 +104,25 @@ write_durably() {
 
 # discard DIRECTORY TRASH: a partly deleted directory never has its original name
 discard() {
-  rm -rf "$2"
-  [[ ! -e $1 ]] || rename_durably "$1" "$2"
-  rm -rf "$2"
+  local directory=$1 trash=$2
+  rm -rf "$trash"
+  if [[ -e $directory ]]; then
+    rename_durably "$directory" "$trash"
+  fi
+  rm -rf "$trash"
 }
 
 # copy_directory DIRECTORY HOST TARGET: within one file system, hard links are as fast as a rename and need no space
 copy_directory() {
-  if [[ -z $2 ]]; then
+  local directory=$1 host=$2 target=$3
+  if [[ -z $host ]]; then
     # The output is discarded, because the copy below reports any error that isn't specific to links.
-    if cp -alT "$1" "$3" 2>/dev/null; then return; fi
-    find "$3" -mindepth 1 -delete
+    if cp -alT "$directory" "$target" 2>/dev/null; then
+      return
+    fi
+    find "$target" -mindepth 1 -delete
   fi
-  tar -C "$1" -cSf - . | run_on "$2" tar -C "$3" -xSf -
+  tar -C "$directory" -cSf - . | run_on "$host" tar -C "$target" -xSf -
 }
 
 # fetch_files HOST DIRECTORY TARGET NAME...

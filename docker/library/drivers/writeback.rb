@@ -9,8 +9,7 @@ module Drivers
       @layout = layout
       @vm = Vm.new(vm_id)
       @disk = Location.new(disk)
-      # When oned retries the termination of an undeployed VM, it specifies the last host, although the disk is on the front-end.
-      @disk = Location.new(@disk.path) if %w[local ssh].include?(layout) && @vm.undeployed? && File.exist?(@disk.path)
+      @disk = Location.new(@disk.path) if disk_on_front_end?
       @image = Image.new(image)
       @receipt = Receipt.new(@image, [*@vm.deployment, @disk.path])
       @import_script = import_script
@@ -19,8 +18,8 @@ module Drivers
     def run
       Location.lock(@disk, @image) do
         @files = @layout == 'volume' ? {} : @disk.list(@disk.directory, @disk.path, snapshots)
-        save unless @receipt.cover?(@files) && (@layout == 'rbd' || @image.exist?)
-        @disk.run('rm', '-rf', @disk.path, snapshots, flat_path) if consume?
+        save unless saved?
+        @disk.run('rm', '-rf', @disk.path, snapshots, flat_path) if delete_disk?
       end
     end
 
@@ -31,8 +30,26 @@ module Drivers
     def link = @files[@disk.name]&.link
     def remote_host = (@disk.host unless @disk.host == @image.host)
 
+    # When oned retries the termination of an undeployed VM, it specifies the last host, although the disk is on the front-end.
+    def disk_on_front_end?
+      %w[local ssh].include?(@layout) && @vm.undeployed? && File.exist?(@disk.path)
+    end
+
+    def saved?
+      return false unless @receipt.cover?(@files)
+
+      # An image in Ceph has no file.
+      @layout == 'rbd' || @image.exist?
+    end
+
     # These drivers leave no snapshots behind, which a disk that is attached later would inherit.
-    def consume? = %w[shared rbd].include?(@layout) || (@layout == 'ssh' && link)
+    def delete_disk?
+      case @layout
+      when 'shared', 'rbd' then true
+      when 'ssh' then !link.nil?
+      else false
+      end
+    end
 
     def save
       verify_disk
@@ -59,10 +76,14 @@ module Drivers
     end
 
     def copy_files(with_snapshots: true)
-      names = @files.reject { |name, file| file.link || (name != @disk.name && !with_snapshots) }.keys
-      raise Error, "#{@disk} is a symlink to #{link}, which isn't one of its snapshots." if link && !names.include?("#{@disk.name}.snap/#{File.basename(link)}")
+      files = with_snapshots ? @files : @files.slice(@disk.name)
+      names = files.reject { |_, file| file.link }.keys
+      return copy(names, @disk.name) unless link
 
-      copy(names, @disk.name) { |staged| link_snapshots(staged) if link }
+      active_snapshot = "#{@disk.name}.snap/#{File.basename(link)}"
+      raise Error, "#{@disk} is a symlink to #{link}, which isn't one of its snapshots." unless names.include?(active_snapshot)
+
+      copy(names, @disk.name) { |staged| link_snapshots(staged) }
     end
 
     def copy_flattened

@@ -39,14 +39,14 @@ module Operations
 
       # Returns true while this pod shouldn't start new work.
       def draining?
-        File.exist?(DRAIN_MARKER) || (File.exist?(PAUSE_MARKER) && Time.now - File.mtime(PAUSE_MARKER) < PAUSE_SECONDS)
+        File.exist?(DRAIN_MARKER) || placement_paused?
       end
 
       # Pauses placement for a follower that is about to stop.
       # @return [String] the lines of the drivers that were active just now. Empty once all are quiet.
       def drain_for_follower
         FileUtils.touch(PAUSE_MARKER)
-        Dir["#{DIRECTORY}/*"].select { |file| File.size?(file) || Time.now - File.mtime(file) < QUIET_SECONDS }.map { |file| "#{File.read(file)}\n" }.join
+        Dir["#{DIRECTORY}/*"].select { |file| recently_active?(file) }.map { |file| "#{File.read(file)}\n" }.join
       rescue Errno::ENOENT
         # A driver was replaced meanwhile. The follower asks again.
         "\n"
@@ -66,6 +66,12 @@ module Operations
       def report_failure(driver, action, id, message)
         UNIXSocket.open(locate_socket(driver)) { |socket| socket.puts("#{action} #{id} #{message}") }
       end
+
+      private
+
+      def placement_paused? = File.exist?(PAUSE_MARKER) && changed_within?(PAUSE_MARKER, PAUSE_SECONDS)
+      def recently_active?(file) = File.size?(file) || changed_within?(file, QUIET_SECONDS)
+      def changed_within?(file, seconds) = Time.now - File.mtime(file) < seconds
     end
 
     # Reads the current lists.
@@ -83,7 +89,8 @@ module Operations
     # Returns true if all drivers of this kind publish their actions. Simulated drivers don't.
     # @param kind [String]
     def tracks?(kind)
-      KINDS.all? { |driver, other| other != kind || @drivers.include?(driver) }
+      required = KINDS.keys.select { |driver| KINDS[driver] == kind }
+      required.all? { |driver| @drivers.include?(driver) }
     end
 
     # Returns true if no driver is working on the object.

@@ -7,11 +7,18 @@ readonly DRAIN_MARKER=/run/one/public/draining
 # Seconds in which oned passes an operation from one driver to the next.
 readonly QUIET_SECONDS=3
 
+# is_driver_alive FILE: the file's extension is the driver's PID
+is_driver_alive() {
+  [[ -e /proc/${1##*.} ]]
+}
+
 # has_actions: true if a driver is working. Starts no process.
 has_actions() {
   local file
   for file in "$ACTIONS"/*; do
-    [[ ! -s $file || ! -e /proc/${file##*.} ]] || return 0
+    if [[ -s $file ]] && is_driver_alive "$file"; then
+      return 0
+    fi
   done
   return 1
 }
@@ -24,6 +31,8 @@ is_busy() {
 list_actions() {
   local file
   for file in "$ACTIONS"/*; do
-    [[ ! -e /proc/${file##*.} ]] || cat "$file" || true
+    if is_driver_alive "$file"; then
+      cat "$file" || true
+    fi
   done
 }

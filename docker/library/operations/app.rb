@@ -8,12 +8,18 @@ module Operations
     RESOURCE = 'marketapp'.freeze
     QUERY = "marketplaceapp_pool WHERE body LIKE '%<STATE>2</STATE>%'".freeze
 
-    # The zones of a federation share their apps, and each runs the uploads to its marketplaces.
     def state
-      @state ||= ('LOCKED' if read('STATE') == '2' && read('ZONE_ID') == @cloud.document('system.config').at_xpath('FEDERATION/ZONE_ID').text)
+      @state ||= ('LOCKED' if locked? && in_this_zone?)
     end
 
     def decide(*) = plan(:fail_upload)
     def fail_upload = Activity.report_failure('market', 'IMPORT', id, MESSAGE)
+
+    private
+
+    def locked? = read('STATE') == '2'
+
+    # The zones of a federation share their apps, and each runs the uploads to its marketplaces.
+    def in_this_zone? = read('ZONE_ID') == @cloud.document('system.config').at_xpath('FEDERATION/ZONE_ID').text
   end
 end

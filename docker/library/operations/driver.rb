@@ -79,8 +79,12 @@ module Operations
       Thread.new { relay_failures } if %w[datastore market].include?(@driver_name)
     end
 
+    def tracked?(action) = action[:method].is_a?(Action)
+    def action_thread? = @threads_mutex.synchronize { @action_running.values.any? { |action| tracked?(action) } }
+
     def list_actions
-      @action_queue.dup.filter_map { |action| [action[:id], action[:method].name] if action[:method].is_a?(Action) } + @tracked_calls.values
+      queued = @action_queue.dup.select { |action| tracked?(action) }
+      queued.map { |action| [action[:id], action[:method].name] } + @tracked_calls.values
     end
 
     # Publishes the actions until there are none.
@@ -91,11 +95,13 @@ module Operations
         actions = list_actions
         Activity.publish(@driver_name, actions)
         # An action is in neither list while its thread starts.
-        break if actions.empty? && @threads_mutex.synchronize { @action_running.values.none? { |action| action[:method].is_a?(Action) } }
+        break if actions.empty? && !action_thread?
 
-        current = Lease.read_term
-        term ||= current
-        abort_actions if term ? current != term : round * PERIOD > LEASE_WAIT
+        current_term = Lease.read_term
+        term ||= current_term
+        lease_lost = current_term != term
+        lease_overdue = term.nil? && round * PERIOD > LEASE_WAIT
+        abort_actions if lease_lost || lease_overdue
         sleep PERIOD
       end
     end

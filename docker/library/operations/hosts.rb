@@ -7,7 +7,9 @@ module Operations
     PROBE = File.read("#{__dir__}/probe.rb").freeze
 
     # What a host shows of a VM. `state` is nil without a domain, and `error` says why the host couldn't be asked.
-    View = Struct.new(:state, :job, :devices, :processes, :files, :error, keyword_init: true)
+    View = Struct.new(:state, :job, :devices, :processes, :files, :error, keyword_init: true) do
+      def domain? = !state.nil?
+    end
 
     class << self
       # @param cloud [Cloud]

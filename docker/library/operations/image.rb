@@ -16,16 +16,18 @@ module Operations
     # An image that receives a VM's disk ends with that VM's operation.
     def state
       name = STATES[read('STATE').to_i]
-      name unless read('TEMPLATE/SAVE_AS_HOT') == 'YES' && name != 'DELETE' && saving?
+      return name if name == 'DELETE'
+      return if saved_from_vm? && saving?
+
+      name
     end
 
     def dated? = state != 'DELETE' && read('SOURCE').empty?
 
     def decide(_views, restored_at)
-      outdated = changed_at <= restored_at
-      return outdated ? advise_deletion : plan(:delete) if state == 'DELETE'
-      # After a restore, the file may be a complete image that the database no longer knows.
-      return plan(*(:delete_partial_file unless outdated), :fail_creation) if read('SOURCE').empty? || read('TEMPLATE/SAVE_AS_HOT') == 'YES'
+      restored = changed_at <= restored_at
+      return decide_deletion(restored) if state == 'DELETE'
+      return decide_creation(restored) if read('SOURCE').empty? || saved_from_vm?
       return advise_merge if read('TYPE') == BACKUP_TYPE
 
       advise("A change of its snapshots may be incomplete. Check #{read('SOURCE')}. If it is intact, run #{format_unlock}.")
@@ -34,17 +36,37 @@ module Operations
     def delete = @cloud.call('image.delete', id, false)
     def fail_creation = Activity.report_failure('datastore', read('CLONING_ID') == '-1' ? 'CP' : 'CLONE', id, MESSAGE)
 
-    # oned learns the file's name only on success. The driver derives it from the image's ID and the second in which the copy began.
     def delete_partial_file
       return unless read('SOURCE').empty?
 
       base = @cloud.show('datastore', Integer(read('DATASTORE_ID'))).at_xpath('BASE_PATH').text
-      first = Integer(read('REGTIME'))
-      names = (first..(first + QUEUE_SECONDS)).map { |time| Digest::MD5.hexdigest("#{time}:#{id}\n") } & Dir.glob('*', base: base)
-      names.each { |name| FileUtils.rm_r(Dir.glob("#{name}{,.*}", base: base).map { |file| "#{base}/#{file}" }) }
+      names = list_possible_names & Dir.glob('*', base: base)
+      files = names.flat_map { |name| Dir.glob("#{name}{,.*}", base: base) }
+      FileUtils.rm_r(files.map { |file| "#{base}/#{file}" })
     end
 
     private
+
+    def saved_from_vm? = read('TEMPLATE/SAVE_AS_HOT') == 'YES'
+
+    def decide_deletion(restored)
+      return advise_deletion if restored
+
+      plan(:delete)
+    end
+
+    def decide_creation(restored)
+      # After a restore, the file may be a complete image that the database no longer knows.
+      return plan(:fail_creation) if restored
+
+      plan(:delete_partial_file, :fail_creation)
+    end
+
+    # oned learns the file's name only on success. The driver derives it from the image's ID and the second in which the copy began.
+    def list_possible_names
+      created_at = Integer(read('REGTIME'))
+      (created_at..(created_at + QUEUE_SECONDS)).map { |time| Digest::MD5.hexdigest("#{time}:#{id}\n") }
+    end
 
     def format_unlock = "#{format_command("onedb change-body image --id #{id} /IMAGE/STATE 1")} and #{format_command("oneimage unlock #{id}")}"
     def advise_deletion = advise("This state may come from a restored backup. If the image is obsolete, run #{format_command("oneimage delete #{id}")}.")

@@ -15,7 +15,9 @@ module Operations
       # @yieldparam term [Integer]
       # @yieldreturn [Float, nil] the monotonic time of the last heartbeat that a quorum accepted in this term
       def update(status)
-        @term = (status.term if status.leads?) if status
+        if status
+          @term = status.leads? ? status.term : nil
+        end
         confirmed = @term && yield(@term)
         return FileUtils.rm_f(FILE) unless confirmed
 

@@ -31,10 +31,10 @@ module Operations
       # @yieldreturn [Array<Integer>] the objects that are in a transient state, which this method returns
       def prune(kind)
         cutoff = Time.now - KEEP_SECONDS
-        yield.tap do |ids|
-          finished = Dir.glob("#{kind} *", base: DIRECTORY) - ids.map { |id| "#{kind} #{id}" }
-          finished.each { |object| delete(object) if File.mtime("#{DIRECTORY}/#{object}") < cutoff }
-        end
+        ids = yield
+        finished = Dir.glob("#{kind} *", base: DIRECTORY) - ids.map { |id| "#{kind} #{id}" }
+        finished.each { |object| delete(object) if File.mtime("#{DIRECTORY}/#{object}") < cutoff }
+        ids
       end
 
       private

@@ -20,9 +20,11 @@ module Operations
       request.map do |vm|
         name = "one-#{vm['id']}"
         pattern = build_pattern(vm)
-        working = tasks.select { |task| pattern.match?(task.references) }.each { |task| close_dead_session(task.pid) }
-        { processes: working.map { |task| "#{task.name} (PID #{task.pid})" },
-          files: Dir.glob(%w[deployment.* tmp/overlay_*], base: vm['directories'].last), **(domains.include?(name) ? describe_domain(name) : {}) }
+        working = tasks.select { |task| pattern.match?(task.references) }
+        working.each { |task| close_dead_session(task.pid) }
+        files = Dir.glob(%w[deployment.* tmp/overlay_*], base: vm['directories'].last)
+        domain = domains.include?(name) ? describe_domain(name) : {}
+        { processes: working.map { |task| "#{task.name} (PID #{task.pid})" }, files: files, **domain }
       end
     end
 
@@ -66,19 +68,29 @@ module Operations
 
     # A node that loses power closes no connection, so a copy from it would wait for hours. Closing the session ends only its input and output.
     def close_dead_session(pid)
-      environment = File.binread("/proc/#{pid}/environ")
-      address, port = environment.match(/\bSSH_CONNECTION=(\S+) (\d+)/)&.captures
-      return if address.nil? || environment.include?('SSH_TTY=')
-
-      sockets, = Open3.capture2('ss', '-Htin', 'dst', "[#{address}]:#{port}")
-      return if sockets[/\blastrcv:(\d+)/, 1].to_i < SILENCE
-
-      pid = File.read("/proc/#{pid}/status")[/^PPid:\s*(\d+)/, 1].to_i until File.read("/proc/#{pid}/comm").start_with?('sshd')
-      Process.kill('TERM', pid)
+      Process.kill('TERM', find_sshd(pid)) if session_dead?(pid)
     rescue SystemCallError
       # The process has exited, or has no session. If it remains, the next answer names it again.
       nil
     end
+
+    def session_dead?(pid)
+      environment = File.binread("/proc/#{pid}/environ")
+      address, port = environment.match(/\bSSH_CONNECTION=(\S+) (\d+)/)&.captures
+      return false unless address
+      # An interactive session may just be idle.
+      return false if environment.include?('SSH_TTY=')
+
+      sockets, = Open3.capture2('ss', '-Htin', 'dst', "[#{address}]:#{port}")
+      sockets[/\blastrcv:(\d+)/, 1].to_i >= SILENCE
+    end
+
+    def find_sshd(pid)
+      pid = read_parent(pid) until File.read("/proc/#{pid}/comm").start_with?('sshd')
+      pid
+    end
+
+    def read_parent(pid) = File.read("/proc/#{pid}/status")[/^PPid:\s*(\d+)/, 1].to_i
   end
 end
 

@@ -45,7 +45,7 @@ module Operations
 
     # Returns when no operation is interrupted.
     def run
-      sleep(now - @changed_at < 10 * SLOW_PERIOD ? PERIOD : SLOW_PERIOD) until run_pass
+      sleep choose_period until run_pass
     rescue Problem, SystemCallError => e
       # A new process wouldn't know which operations this leader has inherited.
       puts "failed to look for interrupted operations, and will try again: #{e.message}"
@@ -66,6 +66,11 @@ module Operations
     end
 
     private
+
+    def choose_period
+      changed_recently = now - @changed_at < 10 * SLOW_PERIOD
+      changed_recently ? PERIOD : SLOW_PERIOD
+    end
 
     def roll_back_migrations
       migrations = Recovery::AbandonedMigrations.new(@cloud)
@@ -91,7 +96,8 @@ module Operations
 
     def load_all(type, ids)
       ids.filter_map do |id|
-        type.new(@cloud, @cloud.show(type::RESOURCE, id)).then { |operation| operation if operation.state }
+        operation = type.new(@cloud, @cloud.show(type::RESOURCE, id))
+        operation if operation.state
       rescue Cloud::Refusal => e
         raise unless e.missing?
       end
@@ -101,14 +107,19 @@ module Operations
       @changed_at = now if candidates.map(&:key) != @progress.keys
       @progress = candidates.to_h do |operation|
         progress = @progress[operation.key] || Progress.new(now + QUEUE_SECONDS, inherited?(operation))
-        progress.lost = (progress.lost || Ledger.abandoned?(operation)) && !Ledger.answered?(operation)
+        progress.lost ||= Ledger.abandoned?(operation)
+        progress.lost = false if Ledger.answered?(operation)
         [operation.key, progress]
       end
       @inheriting = false
     end
 
+    # Returns true if the operation began under the previous leader.
     def inherited?(operation)
-      @inheriting && operation.changed_at <= @elected_at && (operation.dated? || now - @started_at < TAKEOVER_SECONDS)
+      return false unless @inheriting
+      return false if operation.changed_at > @elected_at
+
+      operation.dated? || now - @started_at < TAKEOVER_SECONDS
     end
 
     def settle_all(operations)
@@ -158,8 +169,22 @@ module Operations
 
     # A retry during a drain would hold the drain.
     def may_change?(operation)
-      operation.reload.key == operation.key && operation.idle?(Activity.new) && !Ledger.answered?(operation) &&
-        !Activity.draining? && (term = Lease.read_term) && term == (@term ||= term)
+      return false if operation.reload.key != operation.key
+      return false unless operation.idle?(Activity.new)
+      return false if Ledger.answered?(operation)
+      # A retry during a drain would hold the drain.
+      return false if Activity.draining?
+
+      holds_lease?
+    end
+
+    # Returns true if this pod holds the lease, and for the same term as before.
+    def holds_lease?
+      term = Lease.read_term
+      return false unless term
+
+      @term ||= term
+      term == @term
     end
 
     def report(operations)
@@ -168,12 +193,18 @@ module Operations
         next unless progress.lost || progress.due <= now
 
         sentence = "An operation of #{operation} #{progress.lost ? 'was interrupted' : 'is stalled'} in the state #{operation.state}."
-        advice = progress.lost ? progress.decision&.advice || progress.failure || SETTLING : operation.decide_without_proof.advice
+        advice = choose_advice(operation, progress)
         puts "#{sentence} #{advice}" if advice != progress.logged
         progress.logged = advice
         { kind: operation.kind, id: operation.id, hosts: operation.hosts, sentence: sentence, advice: advice }
       end
       Report.write(entries)
+    end
+
+    def choose_advice(operation, progress)
+      return operation.decide_without_proof.advice unless progress.lost
+
+      progress.decision&.advice || progress.failure || SETTLING
     end
   end
 end

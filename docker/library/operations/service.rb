@@ -23,9 +23,9 @@ module Operations
       members = list(body, 'roles').flat_map { |role| list(role, 'nodes') }.map { |node| node['deploy_id'] }.grep(Integer)
       @awaited = members & vms
       return true if @awaited.any?
+      return false unless stalled_since?(elected_at)
 
-      changed_at = [body['start_time'], *list(body, 'log').map { |entry| entry['timestamp'] }].grep(Integer).max.to_i
-      changed_at < elected_at && Time.now.to_i > elected_at + RESUME_SECONDS && members.all? { |vm| activity.idle?('VM', vm) } && !pending?(members)
+      members.all? { |vm| activity.idle?('VM', vm) } && !pending?(members)
     end
 
     def decide(*)
@@ -46,6 +46,11 @@ module Operations
     end
 
     def list(parent, name) = Array(parent[name]).grep(Hash)
+
+    def stalled_since?(elected_at)
+      advanced_at = [body['start_time'], *list(body, 'log').map { |entry| entry['timestamp'] }].grep(Integer).max.to_i
+      advanced_at < elected_at && Time.now.to_i > elected_at + RESUME_SECONDS
+    end
 
     def pending?(vms)
       states = [MachineState::PENDING, MachineState::HOLD, MachineState::CLONING]

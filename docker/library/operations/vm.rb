@@ -35,7 +35,11 @@ module Operations
     def dated? = state.match?(/\A(PROLOG|EPILOG|MIGRATE|BACKUP|BOOT\z)/)
 
     # Saving a disk begins with the creation of its image, which the VM doesn't name yet.
-    def idle?(activity) = super && !(state.start_with?('HOTPLUG_SAVEAS') && activity.lists_action?('mkfs'))
+    def idle?(activity)
+      return false if state.start_with?('HOTPLUG_SAVEAS') && activity.lists_action?('mkfs')
+
+      super
+    end
 
     # @return [Hash] what probe.rb needs to recognize the VM
     def build_probe_request

@@ -5,6 +5,9 @@ module Operations
   module VmRules
     # The history actions of cold migrations that power the VM off instead of saving it.
     POWEROFF_MIGRATIONS = %w[48 49].freeze
+    # The history actions that detach a disk or a NIC.
+    DETACH_ACTIONS = %w[22 24].freeze
+    NO_ACTION = '0'.freeze
     # The actions of the transfer drivers that run again in a state. The other transfers move the VM.
     TRANSFER_ACTIONS = {
       'PROLOG' => %w[clone ln mkimage mkswap], 'EPILOG' => %w[mvds delete], 'MIGRATE' => %w[premigrate postmigrate failmigrate]
@@ -15,7 +18,11 @@ module Operations
     # @return [Decision]
     def decide(views, restored_at)
       @source_view, @view = views.values_at(source, host)
-      find_obstacle(views) || (changed_at <= restored_at ? decide_restored : choose_steps)
+      obstacle = find_obstacle(views)
+      return obstacle if obstacle
+      return decide_restored if changed_at <= restored_at
+
+      choose_steps
     end
 
     private
@@ -26,20 +33,27 @@ module Operations
       views.each do |name, view|
         return advise_unreachable(name, view.error) if view.error
 
-        # A backup job waits for a reader forever.
-        work = [*view.processes, *("libvirt's job \"#{view.job}\"" if view.job && view.job != 'Backup')]
+        work = list_work(view)
         return advise("It settles once this work on #{name} has ended: #{work.first(5).join(', ')}. If the work hangs, stop it there.") if work.any?
       end
       advise("It settles once you unlock the VM with #{format_command("onevm unlock #{id}")}.") if read('LOCK/LOCKED').to_i.positive?
     end
 
+    def list_work(view)
+      # A backup job waits for a reader forever.
+      return view.processes if view.job.nil? || view.job == 'Backup'
+
+      [*view.processes, "libvirt's job \"#{view.job}\""]
+    end
+
+    def stopping? = state.start_with?('SAVE', 'SHUTDOWN') && !migrating?
+
     # The operation may have finished after the backup, and others may have followed. Recording that the VM still runs changes nothing on its host.
     def decide_restored
-      return plan(:fail_operation) if state.match?(/\A(SAVE|SHUTDOWN)/) && !migrating? && @view.state == 'running'
+      return plan(:fail_operation) if stopping? && @view.state == 'running'
       return advise_dispatch if state == 'LCM_INIT'
 
-      remedy = state.start_with?('BACKUP') ? "End the backup with #{format_recovery('failure')}, and check again." : ask_operator("the VM's domain and disks")
-      advise("This state may come from a restored backup. #{%w[HOTPLUG HOTPLUG_NIC].include?(state) ? describe_remedy : remedy}")
+      advise("This state may come from a restored backup. #{describe_restored_remedy}")
     end
 
     def choose_steps
@@ -48,36 +62,45 @@ module Operations
       when /\A(PROLOG|EPILOG)/ then decide_transfer
       when /\ABOOT/ then decide_boot
       when /\A(SAVE|SHUTDOWN)/ then decide_stop
-      when 'MIGRATE' then source == host ? advise_datastore_migration : decide_live_migration
+      when 'MIGRATE' then decide_live_migration
       when /\ABACKUP/ then plan(:clean_backup, :fail_operation)
-      when /\ACLEANUP/ then @view.state ? advise_stray_domain : plan(:confirm)
-      when /\AHOTPLUG_SAVEAS/, 'HOTPLUG_PROLOG_POWEROFF' then plan(:fail_operation)
-      when 'HOTPLUG_EPILOG_POWEROFF' then persistent_hotplug? ? advise_detached_image : plan(:confirm)
-      when 'HOTPLUG', 'HOTPLUG_NIC' then decide_hotplug
+      when /\ACLEANUP/ then decide_cleanup
+      when /\AHOTPLUG/ then decide_hotplug
       else advise(describe_remedy)
       end
     end
 
     # oned stopped between accepting a deployment and starting it. Only a VM that never had disks can start over.
     def decide_dispatch
-      read_current('SEQ') == '0' && @view.files.empty? && !@view.state ? plan(:recreate) : advise_dispatch
+      first_deployment = read_current('SEQ') == '0'
+      host_untouched = @view.files.empty? && !@view.domain?
+      return plan(:recreate) if first_deployment && host_untouched
+
+      advise_dispatch
     end
 
     def decide_transfer
-      return advise_stray_domain if @view.state || @source_view.state
-      if state == 'PROLOG' && @view.files.include?("deployment.#{read_current('SEQ')}")
-        return advise("The VM has already run, so a retry would overwrite its disks. Start it with #{format_recovery('success')}.")
+      return advise_stray_domain if @view.domain? || @source_view.domain?
+
+      if state == 'PROLOG'
+        return advise("The VM has already run, so a retry would overwrite its disks. Start it with #{format_recovery('success')}.") if booted?
+        return advise_volumes if list_drivers.any?(/\Afs_lvm/)
       end
+      plan_transfer(:repeat)
+    end
 
-      return advise_volumes if state == 'PROLOG' && list_drivers.any?(/\Afs_lvm/)
+    def booted? = @view.files.include?("deployment.#{read_current('SEQ')}")
 
-      find_doubt || plan(:repeat)
+    def decide_cleanup
+      return advise_stray_domain if @view.domain?
+
+      plan(:confirm)
     end
 
     def decide_boot
-      return advise_stray_domain if source != host && @source_view.state
+      return advise_stray_domain if source != host && @source_view.domain?
       return plan(:connect_network, :confirm) if @view.state == 'running'
-      return advise("The domain is #{@view.state} on #{host}. It settles once you resume or stop #{domain} there with `virsh`.") if @view.state
+      return advise("The domain is #{@view.state} on #{host}. It settles once you resume or stop #{domain} there with `virsh`.") if @view.domain?
 
       # In this state, oned's retry looks for a checkpoint.
       state == 'BOOT_UNDEPLOY' ? plan(:repeat_after_failure) : plan(:repeat)
@@ -85,16 +108,21 @@ module Operations
 
     # oned's retry would turn a graceful shutdown into a forced one.
     def decide_stop
-      return advise_stray_domain if source != host && @view.state
-      return plan(:fail_operation) if @source_view.state
+      return advise_stray_domain if source != host && @view.domain?
+      return plan(:fail_operation) if @source_view.domain?
       return plan(:clean_network, :confirm) if state.start_with?('SHUTDOWN') || POWEROFF_MIGRATIONS.include?(read_current('ACTION'))
 
-      advise_unguarded(find_unguarded(%w[vmm/kvm], %w[save])) || plan(:verify_save_driver, :repeat)
+      script = find_unguarded(%w[vmm/kvm], %w[save])
+      return advise_unguarded(script) if script
+
+      plan(:verify_save_driver, :repeat)
     end
 
     def decide_live_migration
+      return advise_datastore_migration if source == host
+
       case [@source_view.state, @view.state]
-      in ['running', nil] then find_doubt || plan(:repeat)
+      in ['running', nil] then plan_transfer(:repeat)
       in [String, nil] then plan(:fail_operation)
       in [nil, 'running' | 'paused'] then finish_live_migration
       in [nil, nil] then advise("The VM runs on neither host. If its newest complete disks are on #{host}, run #{format_recovery('success')}. " \
@@ -111,30 +139,71 @@ module Operations
                       "It settles once you run `virsh resume #{domain}` on #{host}.")
       end
 
-      find_doubt || plan(:connect_network, :resume_domain, :clean_network, :clean_source, :confirm)
+      plan_transfer(:connect_network, :resume_domain, :clean_network, :clean_source, :confirm)
+    end
+
+    def decide_hotplug
+      case state
+      when /\AHOTPLUG_SAVEAS/, 'HOTPLUG_PROLOG_POWEROFF' then plan(:fail_operation)
+      when 'HOTPLUG_EPILOG_POWEROFF' then persistent_hotplug? ? advise_detached_image : plan(:confirm)
+      when 'HOTPLUG', 'HOTPLUG_NIC' then decide_live_hotplug
+      else advise(describe_remedy)
+      end
     end
 
     # oned recovers a detach like an attach: a success keeps the device, and a failure removes it.
-    def decide_hotplug
+    def decide_live_hotplug
+      return advise(describe_remedy) unless @view.domain?
+
       device = read('TEMPLATE/DISK[ATTACH="YES"]/TARGET | TEMPLATE/NIC[ATTACH="YES"]/MAC')
-      return advise(describe_remedy) if @view.state.nil? || (device.empty? && state == 'HOTPLUG_NIC')
-      return plan(:record_error, :confirm) if device.empty?
+      if device.empty?
+        state == 'HOTPLUG_NIC' ? advise(describe_remedy) : plan(:record_error, :confirm)
+      elsif @view.devices.include?(device)
+        decide_present_device
+      else
+        decide_absent_device
+      end
+    end
 
-      detaching = [read_current('ACTION'), read_previous('ACTION')].find { |action| action != '0' }.then { |action| %w[22 24].include?(action) }
-      return plan(*(:connect_network if state == 'HOTPLUG_NIC'), *(:record_error if detaching), :confirm) if @view.devices.include?(device)
-      return plan(:fail_operation) unless detaching
+    def decide_present_device
+      steps = []
+      steps << :connect_network if state == 'HOTPLUG_NIC'
+      steps << :record_error if detaching?
+      plan(*steps, :confirm)
+    end
 
-      persistent_hotplug? ? advise_detached_image : plan(:reject)
+    def decide_absent_device
+      return plan(:fail_operation) unless detaching?
+      return advise_detached_image if persistent_hotplug?
+
+      plan(:reject)
+    end
+
+    def detaching?
+      action = read_current('ACTION')
+      action = read_previous('ACTION') if action == NO_ACTION
+      DETACH_ACTIONS.include?(action)
     end
 
     def persistent_hotplug? = read('TEMPLATE/DISK[ATTACH="YES"]/SAVE').casecmp?('yes')
 
     def list_drivers = [read_current('TM_MAD'), *@element.xpath('TEMPLATE/DISK/TM_MAD').map(&:text)].uniq
 
-    def find_doubt
+    # Plans steps that run transfer scripts again, unless one of those scripts is unsafe to repeat.
+    def plan_transfer(*steps)
       script = find_unguarded(list_drivers.map { |driver| "tm/#{driver}" }, TRANSFER_ACTIONS.fetch(state, %w[mv]))
       script ||= find_unguarded(%w[vmm/kvm], %w[migrate migrate_local]) if state == 'MIGRATE'
-      advise_unguarded(script)
+      return advise_unguarded(script) if script
+
+      plan(*steps)
+    end
+
+    def describe_restored_remedy
+      case state
+      when 'HOTPLUG', 'HOTPLUG_NIC' then describe_remedy
+      when /\ABACKUP/ then "End the backup with #{format_recovery('failure')}, and check again."
+      else ask_operator("the VM's domain and disks")
+      end
     end
 
     def describe_remedy
@@ -153,7 +222,7 @@ module Operations
     end
 
     def advise_stray_domain
-      advise("The VM runs on #{@view.state && (!@source_view.state || source == host) ? host : source}, which this state doesn't allow. " \
+      advise("The VM runs on #{@source_view.domain? ? source : host}, which this state doesn't allow. " \
              "It settles once you shut it down there with `virsh shutdown #{domain}`.")
     end
 
@@ -175,7 +244,7 @@ module Operations
     end
 
     def advise_unguarded(script)
-      script && advise("Repeating #{script} may destroy data, because it is custom or lacks our patch. #{ask_operator("the VM's domain and disks")}")
+      advise("Repeating #{script} may destroy data, because it is custom or lacks our patch. #{ask_operator("the VM's domain and disks")}")
     end
 
     def advise_volumes

@@ -51,10 +51,7 @@ module Operations
       freeze_mode = read('BACKUPS/BACKUP_CONFIG/FS_FREEZE')
       resume_domain if freeze_mode == 'SUSPEND'
       try_cleanup { run_virsh('domfsthaw') } if freeze_mode == 'AGENT' && @view.state
-      if @view.files.any?(%r{\Atmp/})
-        problem = Check::HostRepair.ask(host, merge: [["#{read_current('DS_ID')}/#{id}"]])
-        raise Problem, "failed to merge the backup's overlays, so don't power the VM off: #{problem}" if problem
-      end
+      merge_overlays if @view.files.any?(%r{\Atmp/})
       disks = @element.xpath('TEMPLATE/DISK/DISK_ID').map(&:text).join(':')
       # `postbackup_live` would try to merge the overlays again, and then leave the backup's files.
       try_cleanup { run_transfer_driver('postbackup', "#{host}:#{directory}", disks, domain, '-', input: @element.to_xml) }
@@ -66,6 +63,11 @@ module Operations
     def encode(element) = [element.to_xml(save_with: Nokogiri::XML::Node::SaveOptions::AS_XML)].pack('m0')
     def read_scripts_directory = File.read(SCRIPTS_REMOTE_DIR).chomp
     def run_virsh(command) = run_on(host, ['virsh', '--connect', 'qemu:///system', command, domain])
+
+    def merge_overlays
+      problem = Check::HostRepair.ask(host, merge: [["#{read_current('DS_ID')}/#{id}"]])
+      raise Problem, "failed to merge the backup's overlays, so don't power the VM off: #{problem}" if problem
+    end
 
     def await_change
       within(30, every: 0.1) { reload.state != state } or raise Cloud::Silence, "oned didn't end the state #{state}"

@@ -11,7 +11,9 @@ readonly RECONCILE_PERIOD=120
 watch_operations() {
   rm -rf "$ACTIONS" "$DRAIN_MARKER" "$REPORT" "$LEDGER"
   keep_reconciling &
-  [[ -z ${OPENNEBULA_DB_DRAIN_LOCK:-} ]] || hold_database &
+  if [[ -n ${OPENNEBULA_DB_DRAIN_LOCK:-} ]]; then
+    hold_database &
+  fi
 }
 
 # read_term: sets `term`, which is empty unless this pod leads
@@ -24,24 +26,30 @@ read_term() {
 
 # keep_reconciling: runs the reconciler while this pod leads, and starts over with each term
 keep_reconciling() {
-  local term previous='' job=''
+  local term previous_term='' reconciler_pid=''
   until port_open 127.0.0.1 "$ONED_PORT"; do pause 0.2; done
   if ! has_replicas; then
     reconcile_periodically
     return
   fi
-  # The job gets its own process group, so that its SSH commands end with it.
+  # The reconciler gets its own process group, so that its SSH commands end with it.
   set -m
   while pause 0.1; do
     read_term
-    [[ $term != "$previous" ]] || continue
-    [[ -z $job ]] || kill -KILL -- "-$job" 2>/dev/null || true
+    if [[ $term == "$previous_term" ]]; then
+      continue
+    fi
+    previous_term=$term
+    if [[ -n $reconciler_pid ]]; then
+      kill -KILL -- "-$reconciler_pid" 2>/dev/null || true
+      reconciler_pid=
+    fi
     rm -f "$REPORT"
-    previous=$term job=
-    [[ -n $term ]] || continue
-    reconcile_periodically &
-    job=$!
-    disown
+    if [[ -n $term ]]; then
+      reconcile_periodically &
+      reconciler_pid=$!
+      disown
+    fi
   done
 }
 

@@ -11,18 +11,25 @@ fetch_records() {
   run_in_replica "$1" bash -s <<<"$(declare -f "${QUERY_FUNCTIONS[@]}" list_records); list_records $2 $BATCH_SIZE" >"$RECORDS"
 }
 
+is_batch_full() {
+  (($(wc -l <"$RECORDS") == BATCH_SIZE))
+}
+
 # catch_up ORDINAL COMMITTED: appends $RECORDS and the leader's later records to the log, and applies the committed ones. After a failure,
 # oned replicates the rest.
 catch_up() {
-  local newest previous=-1
-  while newest=$(get_applied_index) && ((newest > previous)); do
-    ((previous < 0)) || fetch_records "$1" "$newest" || break
-    ruby --disable=gems "$LIBRARY/raft/catch_up.rb" "$newest" "$2" <"$RECORDS" | run_transaction || break
-    (($(wc -l <"$RECORDS") == BATCH_SIZE)) || break
-    previous=$newest
+  local replica=$1 committed=$2 applied previous=-1
+  while applied=$(get_applied_index) && ((applied > previous)); do
+    # The caller has fetched the first batch.
+    if ((previous >= 0)); then
+      fetch_records "$replica" "$applied" || break
+    fi
+    ruby --disable=gems "$LIBRARY/raft/catch_up.rb" "$applied" "$committed" <"$RECORDS" | run_transaction || break
+    is_batch_full || break
+    previous=$applied
   done
   rm -f "$RECORDS"
-  reset_replication "$1"
+  reset_replication "$replica"
 }
 
 # reset_replication ORDINAL: after a reset, the leader sends only new records, so this triggers an empty write. It must precede oned's

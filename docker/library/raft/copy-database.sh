@@ -21,7 +21,7 @@ list_host_files() {
 
 # download_database ORDINAL
 download_database() {
-  local response
+  local corruption
   say "copying the database of $(get_replica_name "$1")"
   rm -rf "$INCOMING_DIR"
   (umask 077 && mkdir -p "$INCOMING_DIR")
@@ -30,9 +30,9 @@ download_database() {
     say "failed to receive the database from $(get_replica_name "$1"), for the reason above; retrying"
     return 1
   fi
-  response=$(find_copy_corruption)
-  if [[ -n $response ]]; then
-    say "the copy of $(get_replica_name "$1")'s database is corrupt ($response); retrying"
+  corruption=$(find_copy_corruption)
+  if [[ -n $corruption ]]; then
+    say "the copy of $(get_replica_name "$1")'s database is corrupt ($corruption); retrying"
     return 1
   fi
   sync "$INCOMING_DIR/one.db"
@@ -46,16 +46,22 @@ archive_database() {
   say "saved this volume's previous database in $aside"
   rm -rf "$aside"
   (umask 077 && mkdir -p "$aside")
-  [[ -z $tables ]] || (umask 077 && copy_database "$aside/database.sql") || stop "failed to save the existing database, for the reason above."
+  if [[ -n $tables ]]; then
+    (umask 077 && copy_database "$aside/database.sql") || stop "failed to save the existing database, for the reason above."
+  fi
   # With a database server, this file predates the migration.
-  [[ ! -e $HOME/one.db ]] || mv -f "$HOME"/one.db* "$aside/"
+  if [[ -e $HOME/one.db ]]; then
+    mv -f "$HOME"/one.db* "$aside/"
+  fi
 }
 
 # install_copy EPOCH: replaces the local database and files
 install_copy() {
   reject_foreign_database
   # An incomplete copy isn't worth keeping.
-  [[ $(read_marker) == copying* ]] || archive_database
+  if [[ $(read_marker) != copying* ]]; then
+    archive_database
+  fi
   write_marker copying - || return
   rsync -a --exclude /one.db --exclude /.one/one_endpoint --exclude /.one/fireedge_key "$INCOMING_DIR/" "$HOME/" ||
     stop "failed to install the database copy, for the reason above."

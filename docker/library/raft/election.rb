@@ -62,25 +62,38 @@ module Raft
 
     private
 
-    # @leaderless is the time since which oned has answered without leading.
     def track_role(status)
       # A leader that a higher term has deposed knows it before anybody else.
       @control.announce_step_down if @leading && status&.follows?
       @leading = status&.leads?
       @led = now if @leading
       track_start(status)
-      @leaderless = status && !@leading ? @leaderless || now : nil
-      reset if @leaderless.nil?
+      track_leaderless(status)
+    end
+
+    # @leaderless is the time since which oned has answered without leading.
+    def track_leaderless(status)
+      if status.nil? || @leading
+        @leaderless = nil
+        reset
+      else
+        @leaderless ||= now
+      end
     end
 
     def track_start(status)
       return @started = @released = nil if status.nil?
 
       @started ||= now
-      return if @released || !(@leading || @proxy.heard > @started || now - @started > WARM_UP)
+      return if @released
+      return unless warmed_up?
 
       @control.release_hold
       @released = true
+    end
+
+    def warmed_up?
+      @leading || @proxy.heard > @started || now - @started > WARM_UP
     end
 
     def reset
@@ -90,15 +103,31 @@ module Raft
     def investigate(status)
       probes = probe_peers
       answers = probes.transform_values { |probe| probe&.status }.compact
-      @leader_answers = answers.values.any? { |peer| peer.leads? && peer.term >= status.term }
-      @isolated = answers.size < @members.needed ? @isolated || now : nil
+      @leader_answers = current_leader_among?(answers, status)
+      track_isolation(answers)
       if @leader_answers
         @electable = nil
       elsif !can_win?(status, answers)
         hold_back(status)
-      elsif status.follows? && leader_gone?(probes) && DISQUALIFIERS.none? { |file| File.exist?(file) }
+      elsif may_campaign?(status, probes)
         campaign(status, answers)
       end
+    end
+
+    def current_leader_among?(answers, status)
+      answers.values.any? { |peer| peer.leads? && peer.term >= status.term }
+    end
+
+    def track_isolation(answers)
+      if answers.size < @members.needed
+        @isolated ||= now
+      else
+        @isolated = nil
+      end
+    end
+
+    def may_campaign?(status, probes)
+      status.follows? && leader_gone?(probes) && DISQUALIFIERS.none? { |file| File.exist?(file) }
     end
 
     # Only probes that began after the last sign of a leader count.

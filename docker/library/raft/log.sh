@@ -15,8 +15,9 @@ readonly NEWEST_APPLIED="(SELECT log_index FROM logdb WHERE applied + 0 = 1 ORDE
 
 # has_skipped_record: true if a record was not applied although a later one was
 has_skipped_record() {
-  local response
-  response=$(ask_live "SELECT EXISTS (SELECT 1 FROM logdb WHERE applied = '0' AND log_index < $NEWEST_APPLIED)") && [[ $response == 1 ]]
+  local exists
+  exists=$(ask_live "SELECT EXISTS (SELECT 1 FROM logdb WHERE applied = '0' AND log_index < $NEWEST_APPLIED)") || return
+  [[ $exists == 1 ]]
 }
 
 # get_applied_index: prints -1 if no record was applied
@@ -41,7 +42,9 @@ list_records() {
 # sqlite/changes.c). The first one may really have it. Batches keep SQLite's journal small.
 repair_federation_indexes() {
   local first changed=1
-  ! on_server || return 0
+  if on_server; then
+    return 0
+  fi
   first=$(ask_live "SELECT COALESCE(MIN(log_index), 0) FROM logdb WHERE fed_index = 1") || return
   while ((changed > 0)); do
     changed=$(ask_live "UPDATE logdb SET fed_index = 18446744073709551615

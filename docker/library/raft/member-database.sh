@@ -21,7 +21,11 @@ has_database() {
     [[ -s $HOME/one.db ]]
     return
   fi
-  [[ -s $HOME/.one/one_key ]] && [[ ! -s $DATABASE_MARKER || $(<"$DATABASE_MARKER") == "$(get_database_address)" ]] || return
+  [[ -s $HOME/.one/one_key ]] || return 1
+  if [[ -s $DATABASE_MARKER && $(<"$DATABASE_MARKER") != "$(get_database_address)" ]]; then
+    # The volume was last used with another database.
+    return 1
+  fi
   tables=$(list_server_tables) || exit
   grep -x user_pool <<<"$tables" >/dev/null
 }
@@ -45,7 +49,9 @@ find_copy_corruption() {
     tail -n 1 "$INCOMING_DIR/one.db" | grep -a '^-- Dump completed' >/dev/null || echo "the dump is truncated"
   else
     response=$(sqlite3 -bail "$INCOMING_DIR/one.db" "PRAGMA integrity_check" 2>&1) || true
-    [[ $response == ok ]] || echo "$response"
+    if [[ $response != ok ]]; then
+      echo "$response"
+    fi
   fi
 }
 
@@ -55,10 +61,14 @@ reject_foreign_database() {
   tables=$(list_server_tables) || exit
   [[ -n $tables ]] || return 0
   owner_id=$(ask_live "SELECT cloud FROM opennebula_kubernetes_cloud") || owner_id=unknown
-  [[ -n $owner_id && $owner_id == "$(HOME=$INCOMING_DIR get_cloud_id)" ]] && return
+  if [[ -n $owner_id && $owner_id == "$(HOME=$INCOMING_DIR get_cloud_id)" ]]; then
+    return 0
+  fi
   # After restoring another cloud's backup, the database still has this volume's cloud ID.
-  [[ -s $HOME/.one/one_key && $owner_id == "$(get_cloud_id)" ]] ||
-    stop "database $(get_database_address), which is assigned to this pod, contains another front-end's data. Drop it if it isn't needed, or set database.name to another name."
+  if [[ -s $HOME/.one/one_key && $owner_id == "$(get_cloud_id)" ]]; then
+    return 0
+  fi
+  stop "database $(get_database_address), which is assigned to this pod, contains another front-end's data. Drop it if it isn't needed, or set database.name to another name."
 }
 
 # print_ownership_sql PREFIX
@@ -68,11 +78,15 @@ print_ownership_sql() {
   echo "CREATE TABLE IF NOT EXISTS $table (cloud CHAR(16) PRIMARY KEY); DELETE FROM $table; INSERT INTO $table VALUES ('$id');"
 }
 
-# load_copy: records ownership first, so that an interrupted load can be retried
+# load_copy_into_server: records ownership first, so that an interrupted load can be retried
+load_copy_into_server() {
+  print_ownership_sql "" | query_database || return
+  load_dump "$INCOMING_DIR/one.db" print_ownership_sql
+}
+
 load_copy() {
   if on_server; then
-    { print_ownership_sql "" | query_database && load_dump "$INCOMING_DIR/one.db" print_ownership_sql; } ||
-      stop_for_now "failed to load the copy into database $(get_database_address), for the reason above."
+    load_copy_into_server || stop_for_now "failed to load the copy into database $(get_database_address), for the reason above."
   else
     # SQLite would apply the previous database's journal to the new file.
     rm -f "$HOME"/one.db-{journal,wal,shm}

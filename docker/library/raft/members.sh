@@ -5,7 +5,12 @@
 load runtime/ports runtime/replicas identity/credentials
 
 readonly RAFT_RUN=/run/one/raft
-# Contains the database's "ROLE EPOCH". database_epoch.rb explains epochs.
+# Contains the database's "ROLE EPOCH". database_epoch.rb explains epochs. The roles are:
+#   seed      the epoch began with this database
+#   joined    it is a complete copy from another replica
+#   copying   a copy is replacing it
+#   diverged  it must be replaced
+#   none      there is no marker: the volume is new, or the pod ran standalone
 readonly MARKER=$HOME/.opennebula-kubernetes/raft
 # Contains the epoch if this replica has every log record, which a scale-down to one replica requires.
 readonly COMPLETE=$HOME/.opennebula-kubernetes/raft-complete
@@ -18,8 +23,9 @@ readonly REPLACED=$RAFT_RUN/replaced
 
 # exit_if_replaced: releases the data volume for the replacement pod
 exit_if_replaced() {
-  [[ ! -e $REPLACED ]] ||
+  if [[ -e $REPLACED ]]; then
     stop_for_now "this pod was deleted, and its replacement may be waiting for the data volume: stopping oned."
+  fi
 }
 
 get_ordinal() {
@@ -37,7 +43,9 @@ list_peers() {
   local replica local_ordinal
   local_ordinal=$(get_ordinal)
   for ((replica = 0; replica < REPLICAS; replica++)); do
-    ((replica == local_ordinal)) || echo "$replica"
+    if ((replica != local_ordinal)); then
+      echo "$replica"
+    fi
   done
 }
 
@@ -49,7 +57,11 @@ get_raft_endpoint() {
 }
 
 read_marker() {
-  if [[ -s $MARKER ]]; then cat "$MARKER"; else echo none; fi
+  if [[ -s $MARKER ]]; then
+    cat "$MARKER"
+  else
+    echo none
+  fi
 }
 
 write_marker() {
@@ -61,7 +73,9 @@ run_in_replica() {
   local host
   host=$(get_replica_host "$1")
   shift
-  [[ -s $TMPDIR/known_hosts ]] || { echo -n "member " && read_secret "$MEMBER_HOST_KEY" && echo; } | write_secret "$TMPDIR/known_hosts"
+  if [[ ! -s $TMPDIR/known_hosts ]]; then
+    { echo -n "member " && read_secret "$MEMBER_HOST_KEY" && echo; } | write_secret "$TMPDIR/known_hosts"
+  fi
   # The default post-quantum key exchange costs 0.3 s of CPU time. The replicas' TLS also uses X25519.
   ssh -F /dev/null -o KexAlgorithms=curve25519-sha256 -i "$HOME/.ssh/id_rsa" -o IdentitiesOnly=yes -o BatchMode=yes -o ConnectTimeout=3 \
     -o ServerAliveInterval=5 -o HostKeyAlias=member -o StrictHostKeyChecking=yes -o LogLevel=ERROR \

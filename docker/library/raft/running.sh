@@ -13,7 +13,9 @@ readonly PRELOADS=("$LIBRARY"/{sqlite/changes,mysql/failures,undo/calls,raft/ele
 
 watch_restart_requests() {
   while true; do
-    [[ ! -e $RESTART_REQUEST && ! -e $REPLACED ]] || pkill -KILL -x oned || true
+    if [[ -e $RESTART_REQUEST || -e $REPLACED ]]; then
+      pkill -KILL -x oned || true
+    fi
     pause 0.2
   done
 }
@@ -22,12 +24,21 @@ join_zone() {
   local error
   wait_for_free_space "$HOME"
   error=$(get_write_error "$HOME")
-  [[ -z $error ]] || stop "the data volume isn't writable: ${error##*: }"
+  if [[ -n $error ]]; then
+    stop "the data volume isn't writable: ${error##*: }"
+  fi
   /bin/bash "$LIBRARY/raft/join-zone"
   rm -f "$RESTART_REQUEST"
   detect_outdated_replica
   # The first pod may have assigned the datastores volume its ID after this pod's prepare role ran.
-  [[ ! -e $IMAGES_MARK ]] || pair_volume "$HOME/.opennebula-kubernetes/datastores" "$IMAGES_MARK"
+  if [[ -e $IMAGES_MARK ]]; then
+    pair_volume "$HOME/.opennebula-kubernetes/datastores" "$IMAGES_MARK"
+  fi
+}
+
+# was_killed EXIT_CODE: 255 is no signal, but oned's code for a failed start
+was_killed() {
+  (($1 > 128 && $1 != 255))
 }
 
 # run_replica: restarts a killed oned inside the container, which avoids the kubelet's backoff. Exits if oned can't start.
@@ -36,7 +47,7 @@ run_replica() {
   # The drivers and the gate share oned's process group, and are killed with it.
   set -m
   while true; do
-    trap 'stopping=yes && kill -TERM "$child" 2>/dev/null || true' TERM INT
+    trap 'stopping=yes; kill -TERM "$child" 2>/dev/null || true' TERM INT
     since=$SECONDS code=0
     : >"$RAFT_RUN/started"
     # Suppresses elections until oned can receive heartbeats. The raft container removes this file.
@@ -47,17 +58,26 @@ run_replica() {
     } &
     child=$!
     wait "$child" || code=$?
-    while kill -0 "$child" 2>/dev/null; do code=0 && { wait "$child" || code=$?; }; done
+    # A trapped signal ends `wait` before oned has exited.
+    while kill -0 "$child" 2>/dev/null; do
+      code=0
+      wait "$child" || code=$?
+    done
     kill -KILL -- "-$child" 2>/dev/null || true
     /bin/bash "$LIBRARY/operations/abort" --all
     exit_if_replaced
     # During termination, wait for SIGTERM, which follows the preStop hook. A container that exits earlier can stall the kubelet.
     for ((tries = 0; tries < 150; tries++)); do
-      [[ -e $LEFT && -z $stopping ]] || break
+      if [[ ! -e $LEFT || -n $stopping ]]; then
+        break
+      fi
       pause 0.2
     done
-    # 255 is no signal: oned failed to start.
-    [[ -z $stopping && ! -e $LEFT ]] && ((code > 128 && code != 255 && SECONDS - since >= MIN_UPTIME_SECONDS)) || exit "$code"
+    if [[ -n $stopping || -e $LEFT ]]; then
+      exit "$code"
+    fi
+    was_killed "$code" || exit "$code"
+    ((SECONDS - since >= MIN_UPTIME_SECONDS)) || exit "$code"
     say "oned exited with code $code: rejoining the zone"
     trap - TERM INT
     join_zone

@@ -19,13 +19,16 @@ is_solo_ready() {
   fi
   # Starting Ruby twice a second would starve oned's drivers, which have the lowest priority and 10 s to start.
   port_open 127.0.0.1 "$ONED_PORT" || return 1
+  read -r state _ < <(get_raft_status "127.0.0.1:$ONED_PORT") || return
   # shellcheck disable=SC2153
-  read -r state _ < <(get_raft_status "127.0.0.1:$ONED_PORT") && ((state == SOLO))
+  ((state == SOLO))
 }
 
 run_with_solo_oned() {
   local solo
-  [[ -e $CONFIGURATION.member ]] || cp -p "$CONFIGURATION" "$CONFIGURATION.member"
+  if [[ ! -e $CONFIGURATION.member ]]; then
+    cp -p "$CONFIGURATION" "$CONFIGURATION.member"
+  fi
   print_solo_configuration >"$CONFIGURATION"
   PATH=/usr/lib/one/sh/override:$PATH supervise_oned /usr/local/bin/oned -f &
   solo=$!
@@ -39,5 +42,7 @@ run_with_solo_oned() {
 
 # restore_configuration: also cleans up after an interrupted start
 restore_configuration() {
-  [[ ! -e $CONFIGURATION.member ]] || mv -f "$CONFIGURATION.member" "$CONFIGURATION"
+  if [[ -e $CONFIGURATION.member ]]; then
+    mv -f "$CONFIGURATION.member" "$CONFIGURATION"
+  fi
 }

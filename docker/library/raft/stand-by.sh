@@ -3,11 +3,16 @@
 
 load raft/members raft/status raft/zone-servers runtime/ports
 
-# is_first_solo: queries over SSH, because with TLS that oned is reachable only inside its pod
+# get_first_pod_status: queries over SSH, because with TLS that oned is reachable only inside its pod. Fails while the pod joins the zone.
+get_first_pod_status() {
+  run_in_replica 0 "[ ! -e $JOINING_MARKER ] && ruby - 2 127.0.0.1:$ONED_PORT one.zone.raftstatus" \
+    <"$LIBRARY/runtime/oned.rb" 2>/dev/null | parse_raft_status
+}
+
 is_first_solo() {
   local state
-  read -r state _ < <(run_in_replica 0 "[ ! -e $JOINING_MARKER ] && ruby - 2 127.0.0.1:$ONED_PORT one.zone.raftstatus" \
-    <"$LIBRARY/runtime/oned.rb" 2>/dev/null | parse_raft_status) && ((state == SOLO))
+  read -r state _ < <(get_first_pod_status) || return
+  ((state == SOLO))
 }
 
 has_first_started() {
@@ -17,7 +22,10 @@ has_first_started() {
 # stand_by: adds the servers to the first pod's zone, then reports ready, so that Kubernetes replaces the first pod
 stand_by() {
   if is_first_solo; then
-    [[ $(get_ordinal) != 1 ]] || has_servers run_in_replica 0 || set_servers run_in_replica 0 || return 0
+    # Only one pod adds the servers, so that none is added twice.
+    if [[ $(get_ordinal) == 1 ]] && ! has_servers run_in_replica 0; then
+      set_servers run_in_replica 0 || return 0
+    fi
     has_servers run_in_replica 0 || return 0
     say_once "standing by until $(get_replica_name 0) is replaced"
     : >"$STANDBY"

@@ -15,28 +15,43 @@ get_first_pod_state() {
     if [ -s raft ]; then cat raft; elif [ -s ../one.db ] || [ -s database ]; then echo alone; else echo none; fi' </dev/null 2>/dev/null
 }
 
-# is_behind EPOCH: true if the first pod has left this epoch. Uses the last known state if that pod is unreachable.
+# has_first_pod_left EPOCH: uses the last known state if that pod is unreachable
+has_first_pod_left() {
+  local epoch=$1 state left_epochs
+  state=$(get_first_pod_state) || state=unreachable
+  case $state in
+  alone) return 0 ;;
+  unreachable)
+    left_epochs=$(cat "$BEHIND" "$MAY_BE_BEHIND" 2>/dev/null) || true
+    grep -qxF "$epoch" <<<"$left_epochs"
+    ;;
+  "seed "*)
+    # The first pod may be creating the next epoch.
+    [[ $state != "seed $epoch" ]]
+    ;;
+  none)
+    # The first pod may have lost its volume after the zone was handed over to it.
+    [[ $(cat "$MARKER-handed" 2>/dev/null) == "$epoch" ]]
+    ;;
+  *) return 1 ;;
+  esac
+}
+
+# The epoch in which this replica was found not to be behind.
 checked_epoch=
+
+# is_behind EPOCH: true if the first pod has left this epoch, and no other replica leads it
 is_behind() {
-  local found known
-  [[ $(get_ordinal) != 0 && $checked_epoch != "$1" ]] || return 1
-  found=$(get_first_pod_state) || found=silent
-  if [[ $found == silent ]]; then
-    known=$(cat "$BEHIND" "$MAY_BE_BEHIND" 2>/dev/null) || true
-    ! grep -qxF "$1" <<<"$known" || found=alone
-  elif [[ $found == "seed "* && $found != "seed $1" ]]; then
-    # The first pod is creating the new epoch.
-    found=alone
-  elif [[ $found == none && $(cat "$MARKER-handed" 2>/dev/null) == "$1" ]]; then
-    # The first pod has since lost its volume.
-    found=alone
+  local epoch=$1
+  if is_first_pod || [[ $checked_epoch == "$epoch" ]]; then
+    return 1
   fi
-  if [[ $found == alone ]] && ! find_leader >/dev/null; then
-    write_secret "$BEHIND" <<<"$1"
+  if has_first_pod_left "$epoch" && ! has_leader; then
+    write_secret "$BEHIND" <<<"$epoch"
     return
   fi
   rm -f "$BEHIND"
-  checked_epoch=$1
+  checked_epoch=$epoch
   return 1
 }
 
@@ -46,8 +61,15 @@ are_peers_behind() {
   for replica in $(list_peers); do
     found=$(run_in_replica "$replica" 'cd .opennebula-kubernetes || exit
       if [ -s raft-behind ]; then cat raft-behind; elif [ -s raft ]; then cat raft; else echo none; fi' </dev/null 2>/dev/null) || return
-    [[ $found != *" $1" ]] || return
+    if [[ $found == *" $1" ]]; then
+      return 1
+    fi
   done
+}
+
+# read_peer_ids ORDINAL: prints the highest object IDs that the replica has recorded, or nothing if it belongs to another cloud
+read_peer_ids() {
+  run_in_replica "$1" 'if cmp -s - .one/one_key; then cat .opennebula-kubernetes/given 2>/dev/null || true; fi' <"$HOME/.one/one_key"
 }
 
 # reject_outdated_seed: runs in the first pod before its database replaces the others, because its volume may come from an old snapshot.
@@ -57,8 +79,9 @@ reject_outdated_seed() {
   [[ -s $HOME/.one/one_key ]] || return 0
   local_ids=$(list_last_ids) || stop "failed to query the database for its object IDs, for the reason above."
   for replica in $(list_peers); do
-    run_in_replica "$replica" 'if cmp -s - .one/one_key; then cat .opennebula-kubernetes/given 2>/dev/null || true; fi' <"$HOME/.one/one_key" >"$TMPDIR/given" || return
-    [[ -z $(list_higher_ids "$local_ids" "$TMPDIR/given") ]] ||
+    read_peer_ids "$replica" >"$TMPDIR/given" || return
+    if [[ -n $(list_higher_ids "$local_ids" "$TMPDIR/given") ]]; then
       stop "$(get_replica_name "$replica") has a newer database than this pod, whose volume may have been restored from a snapshot. To copy the newer database, give this pod an empty volume. To keep this pod's database, delete .opennebula-kubernetes/given on the volumes of the other pods."
+    fi
   done
 }

@@ -26,15 +26,26 @@ parse_raft_status() {
   echo "${fields[*]}"
 }
 
+# is_oned_responding ORDINAL
+is_oned_responding() {
+  get_raft_status "$(get_raft_address "$1")" >/dev/null
+}
+
 # find_leader: prints the leader's ordinal, last log index, term and commit index. Fails unless another replica is leader.
 find_leader() {
   local replica state term index committed found='' highest=-1
   for replica in $(list_peers); do
     read -r state term index committed < <(get_raft_status "$(get_raft_address "$replica")") || continue
     # A leader that has lost quorum may still claim leadership.
-    if ((state == LEADER && term > highest)); then found="$replica $index $term $committed" highest=$term; fi
+    if ((state == LEADER && term > highest)); then
+      found="$replica $index $term $committed" highest=$term
+    fi
   done
   [[ -n $found ]] && echo "$found"
+}
+
+has_leader() {
+  find_leader >/dev/null
 }
 
 # find_longest_log: prints the ordinal, term and commit index of the other pod with the most log records; fails if none answers
@@ -42,7 +53,9 @@ find_longest_log() {
   local replica state term index committed found='' longest=-1
   for replica in $(list_peers); do
     read -r state term index committed < <(get_raft_status "$(get_raft_address "$replica")") || continue
-    if ((state != SOLO && index > longest)); then found="$replica $term $committed" longest=$index; fi
+    if ((state != SOLO && index > longest)); then
+      found="$replica $term $committed" longest=$index
+    fi
   done
   [[ -n $found ]] && echo "$found"
 }

@@ -41,7 +41,8 @@ module Raft
     def update(status)
       return @term = @problem = nil unless status&.leads?
 
-      followers = track_progress(status)
+      track_progress(status)
+      followers = track_quorum(status)
       @problem = find_problem
       cause = find_cause(status, followers)
       step_down(status, cause) if cause
@@ -51,25 +52,39 @@ module Raft
     # running yet, so the uncommitted ones need a quorum without it.
     def verify_reset
       status = Status.of('127.0.0.1')
-      return unless status&.leads? && status.commit < status.index
-
-      settled = within(RESET_TIMEOUT, every: 0.05) do
-        Status.of('127.0.0.1')&.then { |later| later.term != status.term || later.commit >= status.index }
-      end
+      return unless status&.leads?
+      return if status.commit >= status.index
+      return if within(RESET_TIMEOUT, every: 0.05) { settled_since?(status) }
       # Under load the other followers may need longer, but they are working through the records.
-      return if settled || Status.of('127.0.0.1')&.commit&.>(status.commit)
+      return if committed_since?(status)
 
       step_down(status, "record #{status.index} was waiting for a replica that has restarted")
     end
 
     private
 
-    # Returns the statuses of the replicas that take part in this term.
+    # Whether the records that were waiting are committed, or a new term has released their writes.
+    def settled_since?(earlier)
+      current = Status.of('127.0.0.1')
+      return false unless current
+
+      current.term != earlier.term || current.commit >= earlier.index
+    end
+
+    def committed_since?(earlier)
+      current = Status.of('127.0.0.1')
+      current && current.commit > earlier.commit
+    end
+
     def track_progress(status)
       @confirmed = @progressed = now if status.term != @term || status.commit > @commit
       @progressed = now if status.commit >= status.index
       @term = status.term
       @commit = status.commit
+    end
+
+    # Returns the statuses of the replicas that take part in this term.
+    def track_quorum(status)
       # LeaderLabel usually keeps the probes fresh.
       @members.peers.refresh(1.5)
       followers = @members.peers.probes_since.values.compact.select { |probe| probe.status&.term == status.term }
@@ -96,7 +111,10 @@ module Raft
     end
 
     def step_down(status, cause)
-      return if scaling_to_one? || !(@control.step_down(status) || stop_saturated(cause))
+      return if scaling_to_one?
+
+      stepped_down = @control.step_down(status) || stop_saturated(cause)
+      return unless stepped_down
 
       message = "The leader stepped down to release blocked writes: #{cause}."
       warn "raft: #{message}"

@@ -15,7 +15,8 @@ plan_server_changes() {
 
 read_stored_zone() {
   local zone
-  zone=$(get_zone_id) && ask_live "SELECT body FROM zone_pool WHERE oid = $zone"
+  zone=$(get_zone_id) || return
+  ask_live "SELECT body FROM zone_pool WHERE oid = $zone"
 }
 
 # read_zone_id RUNNER...: RUNNER is a prefix that runs a command in the target pod
@@ -41,5 +42,7 @@ set_servers() {
 # has_servers RUNNER...: true if the server list is up to date
 has_servers() {
   local zone steps
-  zone=$(read_zone_id "$@") && steps=$("$@" onezone show "$zone" -x </dev/null | plan_server_changes) && [[ -z $steps ]]
+  zone=$(read_zone_id "$@") || return
+  steps=$("$@" onezone show "$zone" -x </dev/null | plan_server_changes) || return
+  [[ -z $steps ]]
 }

@@ -71,7 +71,7 @@ describe("Raft log catch-up of a restarted replica", () => {
     const { users, calls } = await runCatchUp(
       [],
       leaderRows,
-      `eval "$(declare -f fetch_records catch_up | sed 's/\\$BATCH_SIZE/2/; s/== BATCH_SIZE/== 2/')"
+      `eval "$(declare -f fetch_records is_batch_full | sed 's/\\$BATCH_SIZE/2/; s/== BATCH_SIZE/== 2/')"
       fetch_records 0 7 && catch_up 0 12`,
     );
     expect(users).to.equal("seventh user-8 user-9 user-10 user-11 user-12");
