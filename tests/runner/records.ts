@@ -1,4 +1,5 @@
-// Keeps each shard's latest result in tests/long/results.json, and finds the shards that need another run.
+// Keeps the shards' results in tests/long/results.json, and finds the shards that need another run. A shard's latest
+// result has the key NAME, and its latest on each other Kubernetes version a key such as NAME@1.29.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runCommand, runForOutput } from "../support/util/runCommand";
@@ -7,7 +8,7 @@ import { type Counts, formatCounts, isSuccess } from "./results";
 import { findShardOf, type Shard, shards } from "./shards";
 import { describeVersions, type Versions } from "./versions";
 
-/** The latest complete run of a shard. */
+/** A complete run of a shard. */
 interface ShardRecord extends Versions, Counts {
   commit: string;
   /** Wall time, including the builds. */
@@ -31,11 +32,32 @@ function readRecords(root: string): Record<string, ShardRecord> {
   return JSON.parse(readFileSync(file, "utf8")) as Record<string, ShardRecord>;
 }
 
+type Entry = [key: string, record: ShardRecord];
+
+function listEntries(records: Record<string, ShardRecord>, name: string): Entry[] {
+  return Object.entries(records).filter(([key]) => key.split("@")[0] === name);
+}
+
+function getKubernetesMinor({ versions }: ShardRecord): string | undefined {
+  return versions["kubernetes"]?.match(/^\d+\.\d+/)?.[0];
+}
+
+/** Returns a shard's entries after a run: its result, and the earlier results on other Kubernetes versions. */
+function addEntry(entries: readonly Entry[], name: string, latest: ShardRecord): Entry[] {
+  const kept = entries.flatMap(([, record]): Entry[] => {
+    const minor = getKubernetesMinor(record);
+    const isReplaced = minor === undefined || minor === getKubernetesMinor(latest);
+    return isReplaced ? [] : [[`${name}@${minor}`, record]];
+  });
+  return [[name, latest], ...kept];
+}
+
 function writeRecord(root: string, shard: Shard, record: ShardRecord): void {
-  const previous = readRecords(root);
-  const entries = Object.entries(shards).map(
-    ([name, candidate]) => [name, candidate === shard ? record : previous[name]] as const,
-  );
+  const records = readRecords(root);
+  const entries = Object.keys(shards).flatMap((name) => {
+    const previous = listEntries(records, name);
+    return shards[name] === shard ? addEntry(previous, name, record) : previous;
+  });
   const text = JSON.stringify(Object.fromEntries(entries), undefined, 2);
   writeFileSync(join(root, recordsFile), `${text}\n`);
 }
@@ -122,13 +144,15 @@ async function findProblem(
   return changed === undefined ? undefined : `stale: ${changed} has changed since ${commit}`;
 }
 
-/** Returns a line for each shard that has failed, is stale or has never run. */
+/** Returns a line for each result that has failed or is stale, and for each shard that has never run. */
 export async function listDueShards(root: string): Promise<string[]> {
   const records = readRecords(root);
   const lines: string[] = [];
   for (const [name, shard] of Object.entries(shards)) {
-    const problem = await findProblem(root, shard, records[name]);
-    if (problem !== undefined) lines.push(`${name.padEnd(17)} ${problem}`);
+    for (const key of new Set([name, ...listEntries(records, name).map(([other]) => other)])) {
+      const problem = await findProblem(root, shard, records[key]);
+      if (problem !== undefined) lines.push(`${key.padEnd(17)} ${problem}`);
+    }
   }
   return lines;
 }

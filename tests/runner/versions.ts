@@ -1,3 +1,4 @@
+import { describePlugins } from "../support/engine/plugins";
 import { getConfiguredRepository } from "../support/image/packageRepository";
 import { getTestRegistry } from "../support/mocha/prerequisites";
 import { findExecutableOnPath } from "../support/util/findExecutable";
@@ -9,6 +10,8 @@ export interface Versions {
   /** The kind of OpenNebula packages. `none` if the shard builds no image. */
   packages: "real" | "stub" | "none";
   versions: Record<string, string | undefined>;
+  /** For the `engine` level: the version of each real provider and of the language host, or else "stub" or "missing". */
+  plugins?: Record<string, string>;
 }
 
 // A run that has lost its cluster or lacks a tool must still be recorded as failed.
@@ -41,5 +44,6 @@ export async function describeVersions({ specs }: Shard): Promise<Versions> {
       kubernetes: hasCluster ? await readVersion("kubectl", "get", "--raw", "/version") : undefined,
       pulumi: level === "engine" ? await readVersion("pulumi", "version") : undefined,
     },
+    plugins: level === "engine" ? await describePlugins() : undefined,
   };
 }

@@ -83,3 +83,9 @@ export function listDockerfiles(): string[] {
 export function listWorkflows(): string[] {
   return findProjectFiles((path) => /\/\.github\/workflows\/[^/]+\.ya?ml$/.test(path));
 }
+
+/** Returns the version of an npm package in the clone's node_modules. */
+export function readInstalledVersion(name: string): string {
+  const manifest = readFileSync(join(projectRoot, "node_modules", name, "package.json"), "utf8");
+  return (JSON.parse(manifest) as { version: string }).version;
+}

@@ -13,6 +13,7 @@ import { useTempDir } from "../support/util/tempDir";
 describe("recorded results of the shards", () => {
   useTools("git");
   const checkout = useTempDir();
+  const tools = useTempDir();
   const [file, spec] = ["tests/long/results.json", "tests/long/component/backup/a.spec.ts"];
   const source = "components/vmBackup/a.ts";
 
@@ -75,6 +76,35 @@ describe("recorded results of the shards", () => {
       await record(counts);
       expect(await readStatus()).to.contain("failed: ");
     }
+  });
+
+  it("are kept for each Kubernetes version, with the kind of providers", async () => {
+    const { env } = process;
+    const PATH = `${tools.path}:${env["PATH"] ?? ""}`;
+    tools.write("pulumi", "#!/bin/sh\necho v3.277.0", 0o755);
+    tools.write("pulumi-resource-docker", "#!/bin/sh", 0o755);
+    process.env = { ...env, PATH, OPENNEBULA_TEST_REGISTRY: "registry.example.net" };
+    try {
+      for (const [version, failed] of [
+        ["1.34.1", 1],
+        ["1.29.0", 1],
+        ["1.34.3", 0],
+      ] as const) {
+        tools.write("kubectl", `#!/bin/sh\necho v${version}`, 0o755);
+        await record({ failed }, "acceptance");
+      }
+    } finally {
+      process.env = env;
+    }
+    await record();
+    expect(JSON.parse(readFileSync(checkout.resolve(file), "utf8")))
+      .to.have.keys("acceptance", "acceptance@1.29", "backups")
+      .and.to.nested.include({
+        "acceptance.versions.kubernetes": "1.34.3",
+        "acceptance.plugins.docker": "stub",
+      });
+    const [first] = await listDueShards(checkout.path);
+    expect(first).to.match(/^acceptance@1\.29 +failed: /);
   });
 
   it("include a failure that has saved its seed", async () => {
