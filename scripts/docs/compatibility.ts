@@ -6,11 +6,20 @@ import { findShardOf, shards } from "../../tests/runner/shards";
 import type { Versions } from "../../tests/runner/versions";
 import { formatLink, renderGeneratedPage, renderTable, toAnchor } from "./markdown";
 
-/** The parts of tests/long/results.json that decide a status, by shard. */
+/** The parts of tests/long/results.json that decide a status, by the keys of that file. */
 export type ShardResults = Readonly<Record<string, Counts & Versions & { specs: string }>>;
 
 const evidenceFile = "contributing/test-evidence.md";
 const statuses = ["Tested", "No recorded pass", "Untested"] as const;
+
+/** Titles by the keys of a result's `versions`. */
+const software = {
+  opennebula: "OpenNebula",
+  kubernetes: "Kubernetes",
+  node: "Node.js",
+  pulumi: "Pulumi CLI",
+};
+const providers = ["docker", "kubernetes", "random", "tls"];
 
 function readText(path: string): string {
   return readFileSync(join(packageRoot(), path), "utf8");
@@ -20,52 +29,59 @@ function readText(path: string): string {
 export function renderCompatibility(): string {
   const results = JSON.parse(readText("tests/long/results.json")) as ShardResults;
   const sections = readText(evidenceFile).split(/^## /m).slice(1);
-  const rows = sections.map((section) => renderArea(section, results));
   return renderGeneratedPage("Compatibility: tested versions and platforms", [
-    "This table shows how far the [supported versions](../getting-started/requirements.md#supported-versions) and platforms are tested. Each area links to its tests' conditions and gaps.",
+    "Not every [supported version](../getting-started/requirements.md#supported-versions) is tested. Please [report](https://github.com/opennebula-kubernetes/opennebula-kubernetes/issues) your results.",
     "",
-    "- **Tested:** its tests run in CI, or passed their latest recorded run.",
-    "- **No recorded pass:** a test exists, but its latest run failed or none is recorded.",
-    "- **Untested:** no test uses the real software.",
+    "## Tested versions",
     "",
-    ...renderTable(["Area", ...statuses], rows),
+    ...renderTable(["Software", "Versions"], listTestedVersions(results)),
     "",
-    "If an untested combination works or fails for you, please [report it](https://github.com/opennebula-kubernetes/opennebula-kubernetes/issues).",
+    "## Platforms",
+    "",
+    'Headings link to the test conditions. "No recorded pass" means that a test failed or has no result.',
+    "",
+    ...sections.flatMap((section) => renderArea(section, results)),
   ]);
 }
 
 function renderArea(section: string, results: ShardResults): string[] {
-  const [area = "", ...lines] = section.split("\n");
-  const rows = lines.filter((line) => line.startsWith("|")).slice(2);
-  const subjects = rows.map((row) => {
-    const cells = row.split("|").slice(1, -1);
-    return { name: cells[0]?.trim(), status: findStatus(cells.at(-1) ?? "", results) };
+  const [area = ""] = section.split("\n");
+  const subjects = [...section.matchAll(/^- \*\*(.+?)\*\*(?: \((.+?)\))?/gm)].map(
+    ([, name = "", specs = ""]) => ({ name, status: findStatus(specs, results) }),
+  );
+  // The page is about platforms, so it lists only the gaps among the features.
+  const listed = area === "Features" ? statuses.slice(1) : statuses;
+  const lines = listed.flatMap((status) => {
+    const names = subjects.filter((subject) => subject.status === status).map(({ name }) => name);
+    return names.length === 0 ? [] : [`- **${status}:** ${names.join(" · ")}`];
   });
-  const cells = statuses.map((column) => [
-    ...(column === "Tested" ? listTestedVersions(area, results) : []),
-    ...subjects.filter(({ status }) => status === column).map(({ name }) => name),
-  ]);
-  const link = formatLink(area, `../../${evidenceFile}${toAnchor(area)}`);
-  return [link, ...cells.map((names) => names.join("; "))];
+  return [`### ${formatLink(area, `../../${evidenceFile}${toAnchor(area)}`)}`, "", ...lines, ""];
 }
 
-/** Lists the versions of an area's software, such as Kubernetes, with which a shard has passed. */
-function listTestedVersions(area: string, results: ShardResults): string[] {
-  const versions = Object.values(results)
-    .filter(isComplete)
-    .flatMap((result) => result.versions[area.toLowerCase()] ?? []);
-  return [...new Set(versions)].filter((version) => version !== "unknown").sort();
+/** Returns a table row for each program, with the real versions with which a shard has passed. */
+export function listTestedVersions(results: ShardResults): string[][] {
+  const passed = Object.values(results).filter(isComplete);
+  const format = (kind: "versions" | "plugins", key: string) => {
+    const versions = passed.flatMap((result) => result[kind]?.[key]?.match(/^\d.*/)?.[0] ?? []);
+    return [...new Set(versions)].sort().join(", ") || "No recorded pass";
+  };
+  return [
+    ...Object.entries(software).map(([key, title]) => [title, format("versions", key)]),
+    ...providers.map((key) => [`\`@pulumi/${key}\``, format("plugins", key)]),
+  ];
 }
 
-/** Returns the status that a "Specs" cell of the test evidence proves. Throws if it names a spec that doesn't exist. */
-export function findStatus(cell: string, results: ShardResults): (typeof statuses)[number] {
-  const specs = [...cell.matchAll(/`(.+?)`/g)].map(([, name = ""]) => `${name}.spec.ts`);
+/** Returns the status that the specs of a test evidence entry prove. Throws if a spec doesn't exist. */
+export function findStatus(list: string, results: ShardResults): (typeof statuses)[number] {
+  const specs = [...list.matchAll(/`(.+?)`/g)].map(([, name = ""]) => `${name}.spec.ts`);
   const missing = specs.find((spec) => !existsSync(join(packageRoot(), "tests", spec)));
   if (missing !== undefined) {
-    throw new Error(`${evidenceFile} names tests/${missing}, which doesn't exist. Update its row.`);
+    throw new Error(
+      `${evidenceFile} names tests/${missing}, which doesn't exist. Update its entry.`,
+    );
   }
   if (specs.length === 0) return "Untested";
-  const isProven = !cell.includes("Manual:") && specs.every((spec) => hasPassed(spec, results));
+  const isProven = !list.startsWith("manual:") && specs.every((spec) => hasPassed(spec, results));
   return isProven ? "Tested" : "No recorded pass";
 }
 

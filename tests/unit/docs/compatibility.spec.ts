@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { findStatus } from "../../../scripts/docs/compatibility";
+import { findStatus, listTestedVersions } from "../../../scripts/docs/compatibility";
 
 // docs.spec.ts checks that the page has these statuses.
 describe("the status in the compatibility table", () => {
@@ -38,7 +38,21 @@ describe("the status in the compatibility table", () => {
   });
 
   it("isn't Tested if the spec doesn't select the platform", () => {
-    expect(findStatus(`Manual: ${cell}`, { quickstart })).to.equal("No recorded pass");
+    expect(findStatus(`manual: ${cell}`, { quickstart })).to.equal("No recorded pass");
+  });
+
+  it("lists the versions of every passing result, but no stubs", () => {
+    const plugins = { docker: "5.0.0", tls: "stub" };
+    const rows = listTestedVersions({
+      quickstart: { ...quickstart, versions: { kubernetes: "1.34.3" }, plugins },
+      "quickstart@1.29": { ...quickstart, versions: { kubernetes: "1.29.1" } },
+      "quickstart@1.30": { ...quickstart, versions: { kubernetes: "1.30.1" }, failed: 1 },
+    });
+    expect(rows).to.include.deep.members([
+      ["Kubernetes", "1.29.1, 1.34.3"],
+      ["`@pulumi/docker`", "5.0.0"],
+      ["`@pulumi/tls`", "No recorded pass"],
+    ]);
   });
 
   it("is Untested without a spec, and an error with an unknown one", () => {
