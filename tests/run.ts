@@ -114,11 +114,11 @@ async function runInSequence(
 async function runIntegrationSuites(
   suites: readonly Suite[],
   mochaArgs: readonly string[],
-  buildsImage: boolean,
+  sharesImage: boolean,
 ): Promise<ResultsBySpec> {
   const stopTimer = startTimer();
-  const repository = buildsImage ? await shareImage() : undefined;
-  if (buildsImage) timings.push(`image build: ${stopTimer()}`);
+  const repository = sharesImage ? await shareImage() : undefined;
+  if (sharesImage) timings.push(`image build: ${stopTimer()}`);
   const runs = ["Docker", "cluster"]
     .map((resource) => suites.filter((suite) => suite.resource === resource))
     .filter((queue) => queue.length > 0)
@@ -207,7 +207,7 @@ async function main(): Promise<number> {
     integration[0] !== undefined && (await integration[0].findSkipReason?.()) === undefined;
   const [localResults, integrationResults] = await Promise.all([
     runTogether(local, mochaArgs, canIntegrate ? "buffer" : "stream"),
-    runIntegrationSuites(integration, mochaArgs, canIntegrate),
+    runIntegrationSuites(integration, mochaArgs, canIntegrate && shard?.buildsImage !== true),
   ]);
   const results = { ...buildResults, ...localResults, ...integrationResults };
   const total = printSummary(shard === undefined ? suites : withSpecs, root, results);

@@ -10,6 +10,8 @@ export interface Shard {
   readonly blocksRelease?: boolean;
   /** Whether the specs inject faults that only the stub packages can simulate. */
   readonly stubs?: boolean;
+  /** Whether the specs build their own image, and don't need the shared test image. */
+  readonly buildsImage?: boolean;
   /** Number of specs that share the cluster at a time, for specs that mostly wait and measure no time. Default: 1. */
   readonly jobs?: number;
 }

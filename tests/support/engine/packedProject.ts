@@ -11,7 +11,7 @@ export class PackedProject extends TempDir {
   /** Creates the project with this program. The checkout that provides the package must be built. */
   static async create(program: string, checkout = projectRoot): Promise<PackedProject> {
     useInstalledEngine();
-    const project = new PackedProject(createTempDir());
+    const project = new this(createTempDir());
     const compilerOptions = {
       target: "ES2022",
       module: "nodenext",
@@ -64,15 +64,8 @@ export class PackedProject extends TempDir {
     const target = this.resolve("node_modules", packageName);
     rmSync(dirname(target), { recursive: true, force: true });
     mkdirSync(target, { recursive: true });
-    const pack = ["pack", "--silent", "--ignore-scripts", "--pack-destination", this.path];
-    const archive = (await runForOutput("npm", pack, { cwd: checkout })).trim().split("\n").at(-1);
-    await runForOutput("tar", [
-      "-xzf",
-      this.resolve(archive ?? ""),
-      "-C",
-      target,
-      "--strip-components=1",
-    ]);
+    const archive = this.resolve(await this.pack(checkout));
+    await runForOutput("tar", ["-xzf", archive, "-C", target, "--strip-components=1"]);
     this.write(
       `node_modules/.bin/${packageName}`,
       `#!/bin/sh\nexec '${this.cli.join("' '")}' "$@"\n`,
@@ -91,5 +84,12 @@ export class PackedProject extends TempDir {
       mkdirSync(dirname(link), { recursive: true });
       symlinkSync(join(projectRoot, "node_modules", name), link);
     }
+  }
+
+  /** Packs a built checkout into the project's directory, and returns the archive's name. */
+  protected async pack(checkout: string): Promise<string> {
+    const args = ["pack", "--silent", "--ignore-scripts", "--pack-destination", this.path];
+    const output = await runForOutput("npm", args, { cwd: checkout });
+    return output.trim().split("\n").at(-1) ?? "";
   }
 }

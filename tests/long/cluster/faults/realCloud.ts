@@ -5,6 +5,7 @@ import { getLoadBalancerSkipReason } from "../../../support/cluster/loadBalancer
 import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
 import { getTestbedSkipReason } from "../../../support/hosts/testbed";
+import { getConfiguredRepository } from "../../../support/image/packageRepository";
 import { getTestImage } from "../../../support/image/testImage";
 import type { Cleanup } from "../../../support/mocha/cleanup";
 import { skipBecause } from "../../../support/mocha/skip";
@@ -28,7 +29,8 @@ export const withBackups = {
 export async function requireRealHosts(context: Context): Promise<void> {
   const gap = getTestbedSkipReason() ?? getLoadBalancerSkipReason();
   if (gap !== undefined) skipBecause(context, gap);
-  if ((await getTestImage()).isStub) {
+  // A configured repository has real packages, which saves building the image.
+  if (getConfiguredRepository() === undefined && (await getTestImage()).isStub) {
     skipBecause(context, "the fake oned can't manage hosts");
   }
 }

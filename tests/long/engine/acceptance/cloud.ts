@@ -2,9 +2,10 @@ import type { OpenNebulaArgs } from "../../../../index";
 import type { OnedAccess } from "../../../image/support/xmlRpc";
 import { findFreeLoadBalancerIp } from "../../../support/cluster/loadBalancer";
 import { waitForLeaderPod } from "../../../support/cluster/replicaSettings";
-import { PackedProject } from "../../../support/engine/packedProject";
+import type { PackedProject } from "../../../support/engine/packedProject";
 import { execInPod, removeNamespace } from "../../../support/kubernetes/kubectl";
 import type { Cleanup } from "../../../support/mocha/cleanup";
+import { getTestRegistry } from "../../../support/mocha/prerequisites";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { readReadmeProgram } from "../../../support/util/manualExamples";
 import { runForOutput } from "../../../support/util/runCommand";
@@ -12,6 +13,7 @@ import { sampleKeys } from "../../../support/util/sampleKeys";
 import type { KvmHost } from "../../cluster/faults/kvmHost";
 import { addUnpreparedServer } from "../../cluster/faults/realCloud";
 import { Guests } from "../hosts/guests";
+import { NpmProject } from "./npmProject";
 
 /** The README's program in a project with the packed package, and two servers without OpenNebula. */
 export class ReadmeCloud {
@@ -27,7 +29,8 @@ export class ReadmeCloud {
     readonly hosts: readonly [KvmHost, KvmHost],
   ) {}
 
-  static async create(remains: Cleanup): Promise<ReadmeCloud> {
+  /** Creates the servers, and the project with the package of a built checkout. */
+  static async create(remains: Cleanup, checkout: string): Promise<ReadmeCloud> {
     const hosts = [
       await addUnpreparedServer(remains),
       await addUnpreparedServer(remains, 1),
@@ -35,10 +38,10 @@ export class ReadmeCloud {
     for (const { host } of hosts) {
       for (const other of hosts) host.addHostsEntry(other.host.name, other.host.address);
     }
-    const cloud = new ReadmeCloud(await PackedProject.create(readReadmeProgram()), hosts);
+    const cloud = new ReadmeCloud(await NpmProject.create(readReadmeProgram(), checkout), hosts);
     remains.add(() => removeNamespace(cloud.namespace));
     cloud.project.write("key", sampleKeys.pkcs1.privateKey, 0o600);
-    await cloud.type("pulumi config set registry registry.example.net");
+    await cloud.type(`pulumi config set registry ${requireInitialized(getTestRegistry())}`);
     await cloud.moveTo("one.example.net");
     return cloud;
   }

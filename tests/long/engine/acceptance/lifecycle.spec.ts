@@ -1,18 +1,21 @@
 import { expect } from "chai";
 import { callAsOneadmin } from "../../../image/support/xmlRpc";
 import { lowCpuServices, waitForLeaderPod } from "../../../support/cluster/replicaSettings";
+import { selectProviderSdks } from "../../../support/engine/plugins";
 import { eventually } from "../../../support/image/docker";
 import { startRepository } from "../../../support/image/packageRepository";
-import { compileCommit, releaseWithoutDrain } from "../../../support/image/release";
-import { buildImageOfCommit, getTestImage } from "../../../support/image/testImage";
+import { compileCommit, releaseWithoutPathTest } from "../../../support/image/release";
 import { kubectl, readJsonPath } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { skipAfterFailure } from "../../../support/mocha/skip";
 import { readManualCommands } from "../../../support/util/manualCommands";
+import { createTempDir } from "../../../support/util/tempDir";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
 import { readField } from "../operations/busyCloud";
 import { ReadmeCloud } from "./cloud";
 import { Tenant } from "./tenant";
+
+const pathWarning = /\d+ of \d+ hosts|network paths/;
 
 // The tests share one cloud and run in order.
 describe("The life of a cloud with a busy tenant", function () {
@@ -26,27 +29,35 @@ describe("The life of a cloud with a busy tenant", function () {
 
   const readQemuPid = () => cloud.hosts[0].runAsRoot("pgrep -f '[g]uest=one-0,'");
   const readPodUid = () => readJsonPath("{.metadata.uid}", "pod", "-n", "one", "one-0");
+  const readContainerIds = () =>
+    readJsonPath("{.status..containerID}", "pod", "-n", "one", "one-0");
+  const reachesOneGate = async (port: number) => (await request(port)).includes('"ID":"0"');
+
+  /** Adds a `tproxy` entry that forwards the guests' port 8080 to OneGate. */
+  function forwardToOneGate(remoteAddr: string): void {
+    const entry = { servicePort: 8080, remoteAddr, remotePort: 5030 };
+    cloud.set({ tproxy: { enabled: true, entries: [entry] } });
+  }
 
   /** Asserts that the tenant gets on, and that the first VM has never restarted and reaches OneGate. */
   async function expectWorkingCloud(): Promise<void> {
     await tenant.advance();
     expect(await readQemuPid(), "the first VM's process").to.equal(qemu);
     expect(await cloud.guests.read(0, "LCM_STATE"), "RUNNING").to.equal("3");
-    const reachesOneGate = async () => (await request(5030)).includes('"ID":"0"');
-    await eventually("the guest reaches OneGate", reachesOneGate, 120, 1000);
+    await eventually("the guest reaches OneGate", () => reachesOneGate(5030), 120, 1000);
   }
 
   /** Updates the cloud, and asserts that none of the tenant's operations fails. */
   async function expectHarmlessUpdate(): Promise<void> {
     tenant.errors.clear();
-    expect(await cloud.up()).not.to.match(/\d+ of \d+ hosts|network paths/);
+    expect(await cloud.up()).not.to.match(pathWarning);
     await expectWorkingCloud();
     expect([...tenant.errors]).to.deep.equal([]);
   }
 
   before(async function () {
     await requireRealHosts(this);
-    cloud = await ReadmeCloud.create(remains);
+    cloud = await ReadmeCloud.create(remains, await compileCommit(releaseWithoutPathTest));
   });
 
   after(() => {
@@ -54,20 +65,26 @@ describe("The life of a cloud with a busy tenant", function () {
     return remains.run();
   });
 
-  it("begins with the previous release, which provisions two hosts", async () => {
+  it("begins with the previous release, which builds the image and provisions two hosts", async () => {
     const storeKey = readManualCommands("hosts/add-hosts.md", "Add a host");
     await cloud.type(storeKey.replace("~/.ssh/id_ed25519", "key"));
-    await cloud.project.install(await compileCommit(releaseWithoutDrain));
     const { url, keyUrl, version } = await startRepository();
     cloud.set({
       version,
-      image: { reference: (await buildImageOfCommit(releaseWithoutDrain)).reference },
       hypervisors: cloud.hosts.map((host) => host.toHypervisorArgs()),
       storage: { datastores: { accessMode: "ReadWriteMany" } },
       // Only requests: three replicas must fit on the test bed's node.
       services: lowCpuServices,
     });
     cloud.set(`backup: { include: ["datastores"], password: config.getSecret("backup.password") },
+      image: {
+        build: {
+          registry: config.require("registry"),
+          packageRepository: "${url}",
+          packageKey: "${keyUrl}",
+          network: "host",
+        },
+      },
       enrolment: {
         login: { privateKey: config.requireSecret("enrolment.login.privateKey") },
         packageRepository: "${url}",
@@ -85,14 +102,45 @@ describe("The life of a cloud with a busy tenant", function () {
     await expectWorkingCloud();
   });
 
-  // The previous release's pod doesn't drain, so an operation may fail.
   it("updates to this release", async () => {
     await cloud.project.install();
-    cloud.set({ image: { reference: (await getTestImage()).reference } });
     await cloud.up();
     await expectWorkingCloud();
     const print = readManualCommands("hosts/add-hosts.md", "Add a host without root SSH access");
     await cloud.hosts[1].runAsRoot(await cloud.type(print));
+  });
+
+  it("uses the SDK version of each provider", async () => {
+    const { deployment } = JSON.parse(await cloud.type("pulumi stack export")) as {
+      deployment: { resources: { type: string; inputs?: { version?: string } }[] };
+    };
+    const used = deployment.resources
+      .filter(({ type }) => type.startsWith("pulumi:providers:"))
+      .map(({ type, inputs }) => [type.replace("pulumi:providers:", "@pulumi/"), inputs?.version]);
+    expect(used).to.have.deep.members(Object.entries(await selectProviderSdks()));
+  });
+
+  it("previews no changes in a second checkout", async () => {
+    await cloud.project.commit();
+    const checkout = createTempDir();
+    await cloud.type(`umask 002
+      git clone . '${checkout}'
+      cd '${checkout}'
+      npm ci
+      pulumi preview --stack test --diff --expect-no-changes`);
+  });
+
+  it("adds a `tproxy` entry without a restart or a failed call", async () => {
+    const containers = await readContainerIds();
+    tenant.errors.clear();
+    tenant.failedCalls.clear();
+    forwardToOneGate("one.example.net");
+    expect(await cloud.up()).not.to.match(pathWarning);
+    await eventually("the guest reaches the new entry", () => reachesOneGate(8080), 15);
+    expect(await readContainerIds())
+      .to.contain("://")
+      .and.to.equal(containers);
+    expect([...tenant.failedCalls, ...tenant.errors]).to.deep.equal([]);
   });
 
   it("rejects a wrong setting before the pod stops", async () => {
@@ -117,11 +165,12 @@ describe("The life of a cloud with a busy tenant", function () {
     cloud.set({ monitorAddress: "192.0.2.50" });
   });
 
-  it("changes `hostname`, `monitorAddress` and `tproxy`", async () => {
+  it("drains and restarts for a new `hostname` at a new address", async () => {
+    const uid = await readPodUid();
     await cloud.moveTo("cloud.example.net");
-    const entry = { servicePort: 8080, remoteAddr: "cloud.example.net", remotePort: 5030 };
-    cloud.set({ tproxy: { enabled: true, entries: [entry] } });
+    forwardToOneGate("cloud.example.net");
     await expectHarmlessUpdate();
+    expect(await readPodUid()).not.to.equal(uid);
     expect(await request(8080)).to.contain('"ID":"0"');
   });
 

@@ -10,6 +10,8 @@ export class Tenant {
   readonly vms: number[] = [];
   /** The errors that oned has reported for these VMs. */
   readonly errors = new Set<string>();
+  /** The errors of failed API calls. */
+  readonly failedCalls = new Set<string>();
   private vm: number | undefined;
   private isStopping = false;
   private loop: Promise<void> | undefined;
@@ -53,7 +55,10 @@ export class Tenant {
   private async run(): Promise<void> {
     while (!this.isStopping || this.vm !== undefined) {
       // The API is down during restarts. `waitUntil` reports a persistent failure.
-      await this.takeStep().catch((error: unknown) => (this.status = String(error)));
+      await this.takeStep().catch((error: unknown) => {
+        this.status = String(error);
+        this.failedCalls.add(this.status);
+      });
       await sleep(2000);
     }
   }
