@@ -273,7 +273,7 @@ class MonitoringTransportTest < Minitest::Test
     File.write("#{directory}/one_im_test", DRIVER, perm: 0o755)
     %w[STOP_MONITOR START_MONITOR].each { |type| File.mkfifo("#{directory}/#{type}") }
     monitord, connection = UNIXSocket.pair
-    start { DriverRelay.new(["#{directory}/one_im_test", directory], { 'PORT' => '4124' }, @hosts, @receiver).serve(connection) }
+    start { DriverRelay.new(["#{directory}/one_im_test", directory], -> { { 'PORT' => '4124' } }, @hosts, @receiver).serve(connection) }
     xml = '<HOST><NETWORK><PORT>1</PORT></NETWORK></HOST><MONITOR_CONFIGURATION><NETWORK><PORT>9</PORT></NETWORK></MONITOR_CONFIGURATION>'
     monitord.write("INIT\n", format_line('STOP_MONITOR', xml, status: '-'), format_line('START_MONITOR', xml, status: '-'))
     assert_match(/\AINIT SUCCESS/, monitord.gets)

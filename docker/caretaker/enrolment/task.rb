@@ -70,11 +70,12 @@ module Enrolment
       [!steps.preflight.failed?, report(steps.missed.except(*steps.failures.keys), @plan.strict?), report(steps.failures, !@plan.warn_only?)].all?
     end
 
-    # Keeps hosts that couldn't be reached for the role catch-up, and the plan without the login, which only the Job has.
+    # Keeps hosts that couldn't be reached for the role catch-up, and the plan without the login, which only the Job has. They get
+    # the addresses that the pod has by then.
     def remember(missed)
       return FileUtils.rm_f(MISSED) if missed.empty?
 
-      Kept.write(MISSED, JSON.generate(hosts: missed, plan: JSON.parse(@text).merge('login' => nil, 'preflight' => false)))
+      Kept.write(MISSED, JSON.generate(hosts: missed, plan: JSON.parse(@text).except('addresses').merge('login' => nil, 'preflight' => false)))
     end
 
     # Returns whether the enrolment may end well in spite of these.

@@ -13,7 +13,7 @@ list_driver_names() {
   grep -v '^ *#' "$2" | tr '\n' ' ' | { grep -oE "\b$1 *= *\[[^]]*\]" || (($? == 1)); } | sed -nE 's/.*[[, ]NAME *= *"([^"]*)".*/\1/p'
 }
 
-# simulate_hypervisors ROOT: must follow the user's settings, which could restore a real driver
+# simulate_hypervisors ROOT LINES: must follow the user's settings, which could restore a real driver. Appends its settings to the file LINES.
 simulate_hypervisors() {
   local name program=/usr/bin/ruby driver=$SIMULATION/machine_driver.rb vm_drivers monitor_drivers
   { vm_drivers=$(list_driver_names VM_MAD "$1$ONED_CONF") && monitor_drivers=$(list_driver_names IM_MAD "$1$MONITORD_CONF"); } ||
@@ -30,7 +30,7 @@ simulate_hypervisors() {
       print_setting "$MONITORD_CONF" "IM_MAD/\"$name\"/EXECUTABLE" quoted /usr/bin/ruby
       print_setting "$MONITORD_CONF" "IM_MAD/\"$name\"/ARGUMENTS" quoted "$SIMULATION/hypervisors.rb"
     done <<<"$monitor_drivers"
-  } | format_settings >"$TMPDIR/simulation"
+  } | format_settings | tee -a "$2" >"$TMPDIR/simulation"
   run_onecfg_patch "$TMPDIR/simulation" "$1" || stop "the drivers can't be simulated: $(get_onecfg_error)"
   say "the drivers are simulated"
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Writes /etc/one and the remotes directory: the packaged files, then the user's files, then the settings.
 
-load configuration/onecfg configuration/settings configuration/remotes configuration/patches federation/settings \
+load configuration/addresses configuration/onecfg configuration/settings configuration/remotes configuration/patches federation/settings \
   edge/capacity login/drivers simulation/drivers
 
 readonly STAGED_ROOT=$TMPDIR/copy ORIGINAL=$TMPDIR/original USER_CONFIG_FILES=/etc/opennebula/config-files
@@ -10,7 +10,7 @@ readonly LINES_FILE=$TMPDIR/lines USER_LINES=$TMPDIR/user-lines
 
 # write_configuration HOME [COUNT]: applies all of the user's settings, or the first COUNT
 write_configuration() {
-  local built_in_count
+  local addresses address_count built_in_count
   rm -rf "$STAGED_ROOT" "$ORIGINAL"
   mkdir -p "$STAGED_ROOT/etc/one" "$STAGED_ROOT/var/lib/one/remotes/etc"
   cp -a "$PRISTINE/etc/." "$STAGED_ROOT/etc/one/"
@@ -19,6 +19,10 @@ write_configuration() {
   [[ ! -e $STAGED_ROOT/etc/one/defaultrc ]] || sed -i 's/^PRIORITY=19$/PRIORITY=0/' "$STAGED_ROOT/etc/one/defaultrc"
   copy_user_files configFiles "$USER_CONFIG_FILES" "$STAGED_ROOT/etc/one"
   copy_user_files remotes "$USER_REMOTES" "$STAGED_ROOT/var/lib/one/remotes" -path "$USER_REMOTES/etc/*"
+  ! uses_address_config_map || save_unpatched_address_files "$STAGED_ROOT"
+  addresses=$(read_initial_addresses)
+  print_host_address_lines "$addresses" | write_secret "$LINES_FILE"
+  address_count=$(wc -l <"$LINES_FILE")
   {
     print_pod_settings
     print_raft_settings
@@ -26,7 +30,7 @@ write_configuration() {
     print_address_settings
     print_database_settings
     print_encryption_settings
-  } | format_settings | write_secret "$LINES_FILE"
+  } | format_settings >>"$LINES_FILE"
   { print_encrypted_attributes && print_restricted_attributes; } >>"$LINES_FILE"
   built_in_count=$(wc -l <"$LINES_FILE")
   { read_user_settings "$SETTINGS/settings" && list_secret_settings; } | write_secret "$USER_LINES"
@@ -34,7 +38,8 @@ write_configuration() {
   [[ ! -s $USER_LINES ]] || cp -a "$STAGED_ROOT" "$ORIGINAL"
   run_onecfg_patch "$LINES_FILE" "$STAGED_ROOT" || report_rejected_setting "$built_in_count"
   [[ ! -s $USER_LINES ]] || verify_files "$built_in_count"
-  ! is_simulated || simulate_hypervisors "$STAGED_ROOT"
+  ! is_simulated || simulate_hypervisors "$STAGED_ROOT" "$LINES_FILE"
+  ! uses_address_config_map || tail -n "+$((address_count + 1))" "$LINES_FILE" | save_address_state "$addresses"
   write_monitor_keys "$STAGED_ROOT/etc/one/monitor"
   replace_contents "$STAGED_ROOT/etc/one" /etc/one
   replace_contents "$PRISTINE/remotes" /var/lib/one/remotes

@@ -96,20 +96,7 @@ print_raft_settings() {
 print_address_settings() {
   print_setting "$ONED_CONF" HOSTNAME quoted "${OPENNEBULA_HOSTNAME:-}"
   print_setting "$ONED_CONF" ONEGATE_ENDPOINT quoted "${OPENNEBULA_ONEGATE_ENDPOINT:-}"
-  print_setting "$MONITORD_CONF" NETWORK/MONITOR_ADDRESS quoted "${OPENNEBULA_MONITOR_ADDRESS:-}"
   print_setting "$MONITORD_CONF" NETWORK/PORT text "${OPENNEBULA_MONITOR_PORT:-}"
-  print_tproxy_settings
-}
-
-# print_tproxy_settings: OpenNebula requires Ruby symbols as keys, and no empty values
-print_tproxy_settings() {
-  local entries
-  [[ -n ${OPENNEBULA_TPROXY:-} ]] || return 0
-  entries=$(jq -ce 'if type != "array" then error("not a list") else . end
-    | map(with_entries(select(.value != null and .value != []) | .key |= ":" + .))' \
-    <<<"$OPENNEBULA_TPROXY" 2>/dev/null) ||
-    stop "OPENNEBULA_TPROXY isn't a JSON list of objects. Example: [{\"service_port\":5030,\"remote_addr\":\"198.51.100.7\",\"remote_port\":5030}]."
-  [[ $entries == '[]' ]] || print_setting "$NETWORK_CONF" :tproxy json "$entries"
 }
 
 print_database_settings() {

@@ -14,7 +14,7 @@ module Monitoring
     # The agent lists the host's own reports first, so a longer reply loses only reports that guests contribute to.
     MAX_REPLY_BYTES = 4 * Message::MAX_PAYLOAD_BYTES
 
-    # `host_values` are the NETWORK settings for hosts, which differ from those of onemonitord.
+    # `host_values` returns the current NETWORK settings for hosts, which differ from those of onemonitord.
     def initialize(command, host_values, hosts, receiver)
       @command = command
       @host_values = host_values
@@ -69,7 +69,7 @@ module Monitoring
       host = @hosts[request.host_id]
       before, tag, settings = request.payload.rpartition('<MONITOR_CONFIGURATION>')
       settings = settings.sub(%r{<NETWORK>.*?</NETWORK>}m) do |network|
-        @host_values.reduce(network) { |xml, (name, value)| xml.sub(%r{<#{name}>.*?</#{name}>}m) { "<#{name}><![CDATA[#{value}]]></#{name}>" } }
+        @host_values.call.reduce(network) { |xml, (name, value)| xml.sub(%r{<#{name}>.*?</#{name}>}m) { "<#{name}><![CDATA[#{value}]]></#{name}>" } }
       end
       key = "<MONITOR_KEY>#{host.key.unpack1('H*')}</MONITOR_KEY>" if host && request.type == 'START_MONITOR'
       request.with("#{before}#{tag}#{key}#{settings}")

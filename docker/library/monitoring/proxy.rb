@@ -57,7 +57,7 @@ module Monitoring
     # Returns a script that connects onemonitord to the driver.
     def serve_driver(index, command)
       server = UNIXServer.new("#{Control::DIRECTORY}/driver-#{index}")
-      values = @settings.list_host_values
+      values = @settings.method(:list_host_values)
       Thread.new { loop { DriverRelay.new(command, values, @hosts, @receiver).serve(server.accept) } }
       "#{server.path}.sh".tap { |script| File.write(script, "exec nc -N -U #{server.path}\n") }
     end

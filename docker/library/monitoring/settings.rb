@@ -13,6 +13,11 @@ module Monitoring
     # The loopback port of onemonitord.
     attr_reader :internal_port
 
+    # Returns the NETWORK values that can change while the proxy runs.
+    def self.read_current_values
+      Template.parse(File.read(DECLARED)).assoc('NETWORK').last.slice('MONITOR_ADDRESS')
+    end
+
     def initialize(text = File.read(DECLARED))
       @attributes = Template.parse(text)
       @network = @attributes.assoc('NETWORK').last
@@ -43,7 +48,7 @@ module Monitoring
     # Returns the NETWORK values for hosts, by name.
     def list_host_values
       public_key = @network['PUBKEY'].to_s
-      { **@network.slice('MONITOR_ADDRESS', 'PORT'), 'PUBKEY' => public_key.empty? ? '' : File.read(public_key) }
+      { **Settings.read_current_values, **@network.slice('PORT'), 'PUBKEY' => public_key.empty? ? '' : File.read(public_key) }
     end
 
     # Returns a function that decodes the payload of an unsealed message, or nil if such messages aren't allowed.

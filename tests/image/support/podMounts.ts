@@ -4,7 +4,7 @@ export type PodMounts = Readonly<Record<string, string>>;
 /** Shell script that creates the volumes as a kubelet does: owned by root, with the fsGroup as their group. */
 export const createPodDirectories = `
 cd /pod
-mkdir data remotes etc run tmp vartmp credentials hostkey settings secret-settings database database-ca hypervisors monitor-key account own-remotes repository repository-secrets tls
+mkdir addresses data remotes etc run tmp vartmp credentials hostkey settings secret-settings database database-ca hypervisors monitor-key account own-remotes repository repository-secrets tls
 mkdir -p job/run job/tmp job/log
 chown -R root:9869 * && chmod 2777 remotes etc run tmp vartmp job/* && chmod 2775 data repository
 printf %s "$PASSWORD" >credentials/oneadmin-password
@@ -45,6 +45,7 @@ export const commonMounts = {
   vartmp: "/var/tmp",
   credentials: "/etc/opennebula/credentials:ro",
   hostkey: "/etc/opennebula/hostkey:ro",
+  addresses: "/etc/opennebula/addresses:ro",
   settings: "/etc/opennebula/settings:ro",
   "secret-settings": "/etc/opennebula/secret-settings:ro",
   database: "/etc/opennebula/database:ro",
