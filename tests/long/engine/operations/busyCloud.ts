@@ -45,7 +45,7 @@ export class BusyCloud {
   /** Overrides the timeout of API calls. */
   callSeconds: number | undefined;
   private megabits = 0;
-  private proxyPort = 8000;
+  private restarts = 0;
 
   private constructor(
     readonly stack: UserCloud,
@@ -140,14 +140,10 @@ export class BusyCloud {
     await eventually("the pods are ready", isReady, 600, 2000);
   }
 
-  /** Changes `tproxy` with plain `pulumi up`, and returns its output. */
-  addProxyEntry(): Promise<string> {
-    const entry = {
-      servicePort: ++this.proxyPort,
-      remoteAddr: this.stack.address,
-      remotePort: 5030,
-    };
-    return this.stack.up({ tproxy: { enabled: true, entries: [entry] } }, "--skip-preview");
+  /** Restarts the pods with plain `pulumi up` and a new pod annotation, and returns its output. */
+  restartPods(): Promise<string> {
+    const annotations = { "example.net/restart": String(++this.restarts) };
+    return this.stack.up({ pod: { annotations } }, "--skip-preview");
   }
 
   /** Lists the reconciler's steps in the leader's log. */

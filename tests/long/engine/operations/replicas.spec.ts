@@ -16,9 +16,9 @@ describe("Running operations with three replicas", function () {
   skipAfterFailure(this);
   const getCloud = useBusyCloud("operations-replicas", () => Promise.resolve({ replicas: 3 }));
 
-  it("finish during an update of tproxy, which names them", async () => {
+  it("finish during an update, which names them", async () => {
     const cloud = getCloud();
-    const output = await expectDrain(cloud, () => cloud.addProxyEntry());
+    const output = await expectDrain(cloud, () => cloud.restartPods());
     expect(output).to.match(/Draining one-\d: waiting up to 300 s for VM \d+/);
   });
 

@@ -20,9 +20,9 @@ describe("Running operations with one replica and the bundled database", functio
     database: { bundled: { reference: await pushDatabaseImage(), size: "1Gi" } },
   }));
 
-  it("finish during an update of tproxy, which names them", async () => {
+  it("finish during an update, which names them", async () => {
     const cloud = getCloud();
-    const output = await expectDrain(cloud, () => cloud.addProxyEntry());
+    const output = await expectDrain(cloud, () => cloud.restartPods());
     expect(output).to.match(/Draining one-0: waiting up to 300 s for VM \d+/);
   });
 
@@ -51,7 +51,7 @@ describe("Running operations with one replica and the bundled database", functio
     const cloud = getCloud();
     await cloud.stack.up({ drainTimeoutSeconds: 5 }, "--skip-preview");
     const update = async () => {
-      expect(await cloud.addProxyEntry()).to.match(/warning: Draining one-0: interrupting VM \d+/);
+      expect(await cloud.restartPods()).to.match(/warning: Draining one-0: interrupting VM \d+/);
     };
     await expectSettlement(cloud, 0, update, 1);
   });
