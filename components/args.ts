@@ -99,6 +99,7 @@ export interface OpenNebulaArgs {
    * addresses that `hostname` rejects are also rejected here. If unset, `expose.type` "LoadBalancer" uses the load
    * balancer's address, and the Service's cluster IP is used if `hostname` also defaults to it. Otherwise "auto" is
    * used, or the Service's DNS name with multiple `replicas`. Sets `NETWORK/MONITOR_ADDRESS` in /etc/one/monitord.conf.
+   * Pod restart: sometimes.
    */
   monitorAddress?: pulumi.Input<string>;
   /**
@@ -113,7 +114,7 @@ export interface OpenNebulaArgs {
    * @group VMs and hosts
    */
   onegateEndpoint?: pulumi.Input<string>;
-  /** Transparent proxy on the hypervisors, through which VMs reach OneGate. Default: disabled. */
+  /** Transparent proxy on the hypervisors, through which VMs reach OneGate. Default: disabled. Pod restart: sometimes. */
   tproxy?: TransparentProxy;
   /**
    * Enables and configures the OpenNebula services in the pod. Default: all services except OneForm and OneKS.

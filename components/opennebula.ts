@@ -101,8 +101,13 @@ export class OpenNebula extends pulumi.ComponentResource {
 
     const scope = guards.attach(this, createScope(this, settings, guards.cluster));
     const runtime = createRuntime(scope, settings, listFencingRoles(settings));
-    const afterPreflight = createPreflightCheck(scope, runtime, settings, args);
-    const context = { scope, afterPreflight, runtime, settings };
+    const { afterPreflight, imageApiVersion } = createPreflightCheck(
+      scope,
+      runtime,
+      settings,
+      args,
+    );
+    const context = { scope, afterPreflight, imageApiVersion, runtime, settings };
 
     const volumes = createVolumes(scope, settings, buildDatastoreAccess(settings.pod).volumeMounts);
     const database = createDatabase(afterPreflight, runtime, settings);

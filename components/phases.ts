@@ -17,7 +17,7 @@ import {
 } from "./extras";
 import { createFederation } from "./federation";
 import { createRecovery, enrollHypervisors } from "./hypervisors";
-import { createMigratorsLogin } from "./image";
+import { createMigratorsLogin, isOwnImage } from "./image";
 import { createInternetProxy } from "./internetProxy";
 import { labelNamespace, type Scope, withDependencies, withHooks } from "./kubernetes";
 import { createLdapCaVolume, listLoginChanges } from "./login";
@@ -26,12 +26,14 @@ import type { Network } from "./network";
 import {
   buildDrainPart,
   buildTimeZonePart,
+  createHostAddresses,
   createStartJob,
   createStatefulSet,
+  type HostAddressesPart,
   type PodCore,
   type PodPart,
 } from "./pod";
-import { createPreflight, preflightComponent } from "./preflight";
+import { createPreflight, type Preflight, preflightComponent } from "./preflight";
 import { createFiles, type FilesPart } from "./remotes";
 import type { Settings } from "./resolve";
 import { buildCostChanges, createShowback } from "./showback";
@@ -41,22 +43,20 @@ import type { Guards } from "./updateGuards";
 import { createVmBackup, createVmBackupVolume } from "./vmBackup";
 import type { Runtime } from "./workload";
 
-export interface PhaseContext {
+export interface PhaseContext extends Preflight {
   /** Scope of resources that only need the namespace. */
   readonly scope: Scope;
-  /** Scope of resources that wait until the preflight pod has succeeded. */
-  readonly afterPreflight: Scope;
   readonly runtime: Runtime;
   readonly settings: Settings;
 }
 
-/** Creates the preflight pod and its copies of the configuration. Returns a scope that waits for the pod. */
+/** Creates the preflight pod and its copies of the configuration. */
 export function createPreflightCheck(
   scope: Scope,
   runtime: Runtime,
   settings: Settings,
   args: OpenNebulaArgs,
-): Scope {
+): Preflight {
   const parts = [
     ...Object.values(createConfigurationFiles(scope, settings, preflightComponent)),
     buildTimeZonePart(settings),
@@ -89,6 +89,7 @@ export interface PodFeatures {
   readonly podParts: readonly PodPart[];
   /** Resources that must exist before the pods start. */
   readonly prerequisites: readonly (pulumi.Resource | undefined)[];
+  readonly hostAddresses: HostAddressesPart;
   readonly remotes: FilesPart;
   readonly tls: Certificate;
   /** The ConfigMap with the result of the last backup; undefined without backups. */
@@ -99,18 +100,24 @@ export interface PodFeatures {
 
 /** Creates the configuration files and the pod's optional features. A disabled feature adds nothing to the pod. */
 export function createPodFeatures(
-  { scope, afterPreflight, runtime, settings }: PhaseContext,
+  { scope, afterPreflight, imageApiVersion, runtime, settings }: PhaseContext,
   volumes: PodVolumes,
   network: Network,
   { replicas, restore }: Record<"replicas" | "restore", PodPart>,
 ): PodFeatures {
   const { patch, remotes, configFiles } = createConfigurationFiles(afterPreflight, settings);
+  const hostAddresses = createHostAddresses(afterPreflight, settings, network, {
+    reference: runtime.image,
+    isOwn: isOwnImage(settings.image, settings.version),
+    apiVersion: imageApiVersion,
+  });
   const tls = createTls(scope, runtime, settings, network);
   const backupResult = createBackupResult(scope, settings.backup);
   const copyResult = createReplicationResult(scope, settings);
   const migratorsLogin = createMigratorsLogin(scope, settings);
   // This order determines the order of containers and volumes, so changing it restarts the pods.
   const podParts = [
+    hostAddresses,
     patch,
     tls,
     remotes,
@@ -128,8 +135,8 @@ export function createPodFeatures(
     migratorsLogin.podPart,
     buildExtrasPart(settings.pod, runtime),
   ];
-  const prerequisites = [tls.certificate, migratorsLogin.secret];
-  return { podParts, prerequisites, remotes, tls, backupResult, copyResult };
+  const prerequisites = [tls.certificate, migratorsLogin.secret, hostAddresses.configMap];
+  return { podParts, prerequisites, hostAddresses, remotes, tls, backupResult, copyResult };
 }
 
 /** The resources that every front-end has, whichever features are enabled. */

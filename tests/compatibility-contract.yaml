@@ -40,6 +40,8 @@ resources:
   kubernetes:batch/v1:Job one-vm-backup: opennebula-kubernetes:index:OpenNebula one
   kubernetes:batch/v1:Job one-vm-backup-copy: opennebula-kubernetes:index:OpenNebula one
   kubernetes:cert-manager.io/v1:Certificate one-tls: opennebula-kubernetes:index:OpenNebula one
+  kubernetes:core/v1:ConfigMap one-addresses: opennebula-kubernetes:index:OpenNebula one
+  kubernetes:core/v1:ConfigMap one-addresses-staged: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:ConfigMap one-alerts: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:ConfigMap one-backup-result: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:ConfigMap one-copy-result: opennebula-kubernetes:index:OpenNebula one
@@ -164,6 +166,8 @@ objects:
   kubernetes:batch/v1:Job one-vm-backup: auto-named by Pulumi
   kubernetes:batch/v1:Job one-vm-backup-copy: auto-named by Pulumi
   kubernetes:cert-manager.io/v1:Certificate one-tls: one-tls
+  kubernetes:core/v1:ConfigMap one-addresses: one-addresses
+  kubernetes:core/v1:ConfigMap one-addresses-staged: one-addresses-staged
   kubernetes:core/v1:ConfigMap one-alerts: one-alerts
   kubernetes:core/v1:ConfigMap one-backup-result: auto-named by Pulumi
   kubernetes:core/v1:ConfigMap one-copy-result: auto-named by Pulumi

@@ -5,11 +5,13 @@ import type { CredentialSecrets } from "../configuration";
 import type { FrontEndSecrets, KeyRotationSettings } from "../credentials";
 import {
   buildAutonamedMetadata,
+  buildRule,
   createServiceAccount,
   listResultRules,
   type Scope,
 } from "../kubernetes";
 import {
+  buildHostAddresses,
   buildPathFacts,
   type ExposeSettings,
   type Network,
@@ -18,8 +20,8 @@ import {
   serializeProxyEntries,
   type TransparentProxySettings,
 } from "../network";
-import { buildSshClient, type FrontEnd } from "../pod";
-import { getIfKnown, mapInput } from "../validation";
+import { buildSshClient, type FrontEnd, type HostAddressesPart } from "../pod";
+import { getIfKnown, mapInput, withDefault } from "../validation";
 import { createJob, type Runtime } from "../workload";
 import type { EnrollmentSettings } from "./enrollmentSettings";
 import type { RecoverySettings } from "./fencing/settings";
@@ -32,6 +34,7 @@ export const enrollmentComponent = "enrolment";
 
 export interface EnrollmentDependencies extends Pick<FrontEnd, "statefulSet"> {
   readonly network: Network;
+  readonly hostAddresses: Pick<HostAddressesPart, "configMap">;
   readonly secrets: CredentialSecrets;
   /** Names of the objects that hold the custom remote scripts. A name changes with its object's content. */
   readonly remotes: { readonly names: readonly pulumi.Input<string>[] };
@@ -41,6 +44,7 @@ export interface EnrollmentDependencies extends Pick<FrontEnd, "statefulSet"> {
 /** Settings that determine which hypervisors are enrolled and how they are configured. */
 export interface EnrollmentJobSettings {
   readonly version: string;
+  readonly replicas: number;
   readonly hypervisors?: pulumi.Input<readonly HypervisorSettings[]>;
   readonly enrolment: EnrollmentSettings;
   readonly recovery?: Pick<RecoverySettings, "lease">;
@@ -52,7 +56,7 @@ export interface EnrollmentJobSettings {
 
 /** Builds the JSON plan that docker/library/roles/enrol reads. */
 export function buildEnrollmentPlan(
-  settings: Omit<EnrollmentJobSettings, "keyRotation">,
+  settings: Omit<EnrollmentJobSettings, "keyRotation" | "replicas">,
   { network, credentials }: Pick<EnrollmentDependencies, "network" | "credentials">,
   packageLoginSecret?: pulumi.Output<string>,
 ): pulumi.Output<string> {
@@ -85,6 +89,8 @@ export function buildEnrollmentPlan(
       },
     }),
     hostname: omitAutoAddress(network.hostname),
+    // The enrollment begins when the pods have applied these.
+    addresses: buildHostAddresses(settings, network),
     // Pass only the additional keys of a rotation. The front-end reads the active keys from its Secrets.
     furtherKeys: { ssh: ssh.valid.slice(1), host: host.valid.slice(1) },
     // Only images of earlier releases read `monitor` and `onegate`. A changed value reruns the Job.
@@ -135,7 +141,12 @@ export function createEnrollmentJob(
   const { enrolment, hypervisors = [] } = settings;
   const resultName = result.metadata.name;
   const metadata = buildAutonamedMetadata(scope, enrollmentComponent);
-  const rules = listResultRules(resultName, frontEnd.statefulSet.metadata.name);
+  const pods = Array.from({ length: settings.replicas }, (_, index) => `${scope.name}-${index}`);
+  const rules = [
+    ...listResultRules(resultName, frontEnd.statefulSet.metadata.name),
+    // An annotation makes the kubelet refresh the pod's mounted addresses.
+    buildRule("pods", ["patch"], ...pods),
+  ];
   // A Job runs only once, so include a digest of its inputs: a change replaces the Job, which then runs again.
   const digest = pulumi
     .all([getHostConfigDigest(settings, frontEnd), attempt])
@@ -149,7 +160,15 @@ export function createEnrollmentJob(
     requests: { cpu: "25m", memory: "32Mi" },
     ...buildSshClient(scope, frontEnd, {
       result: resultName,
-      env: [{ name: "OPENNEBULA_SETTINGS_DIGEST", value: digest }],
+      env: [
+        { name: "OPENNEBULA_SETTINGS_DIGEST", value: digest },
+        { name: "OPENNEBULA_PODS", value: pods.join(" ") },
+        // After a killed update and a revert, only the UID shows that the hosts may have had other addresses.
+        {
+          name: "OPENNEBULA_ROLLOUT",
+          value: withDefault(frontEnd.hostAddresses.configMap.metadata.uid, ""),
+        },
+      ],
       volumes: [{ name: planMount.name, configMap: { name: plan.metadata.name } }, ...keys],
       volumeMounts: [planMount, ...keys.map(buildKeysMount)],
     }),

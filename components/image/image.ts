@@ -138,6 +138,11 @@ export function planImage(
   return { imageName, buildArgs };
 }
 
+/** Returns true if this release builds the image, or has published it. */
+export function isOwnImage({ build, reference }: ImageSettings, version: string): boolean {
+  return build !== undefined || reference === findPublishedImage(version);
+}
+
 /** Builds the image if requested, and returns its reference. A pushed image is referenced by digest. */
 export function createImage(
   { name, version, opts }: Pick<Scope, "name" | "version" | "opts">,

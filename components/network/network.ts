@@ -61,11 +61,20 @@ export function createNetwork(
     // If one of these environment variables is empty, the pod keeps OpenNebula's default for that setting.
     env: [
       { name: "OPENNEBULA_HOSTNAME", value: omitAutoAddress(addresses.hostname) },
-      { name: "OPENNEBULA_MONITOR_ADDRESS", value: omitAutoAddress(addresses.monitorAddress) },
       { name: "OPENNEBULA_MONITOR_PORT", value: String(settings.monitorPort) },
       { name: "OPENNEBULA_ONEGATE_ENDPOINT", value: addresses.onegateEndpoint },
-      { name: "OPENNEBULA_TPROXY", value: serializeProxyEntries(settings, addresses) },
     ],
+  };
+}
+
+/** Builds the addresses that only the hosts use, so that a pod can apply them while it runs. */
+export function buildHostAddresses(
+  { tproxy }: Pick<NetworkSettings, "tproxy">,
+  { monitorAddress, onegateRemoteAddr }: Pick<Addresses, "monitorAddress" | "onegateRemoteAddr">,
+) {
+  return {
+    monitorAddress: omitAutoAddress(monitorAddress),
+    tproxy: buildProxyEntries(tproxy, onegateRemoteAddr),
   };
 }
 

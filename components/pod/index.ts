@@ -3,6 +3,7 @@ export { buildDaemonContainer, type PodCore, podNameVariable } from "./podSpec";
 export { type PodPart, type RolloutGuard, buildTimeZonePart, getPodAnnotations } from "./parts";
 export { publicRunMount } from "./confinement";
 export { buildDrainPart, getRolloutDrainSeconds, parseDrainSeconds } from "./drain";
+export * from "./hostAddresses";
 export { createStartJob, startComponent } from "./startJob";
 export { createStatefulSet, type FrontEnd } from "./statefulset";
 export { resolvePodArgs } from "./settings";

@@ -1,4 +1,4 @@
 // Verifies that new pods can start before any running pod is stopped.
 export { isPermanentStartError } from "./outcome";
-export { createPreflight } from "./pod";
+export { createPreflight, type Preflight } from "./pod";
 export { preflightComponent } from "./podSpec";

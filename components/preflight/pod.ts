@@ -7,10 +7,12 @@ import {
   isBarePodRejection,
   noBarePodsVariable,
   type Scope,
+  type Step,
   withDependencies,
   withHooks,
 } from "../kubernetes";
 import { getPodAnnotations, type PodPart } from "../pod";
+import { awaitKnownString } from "../pulumiInternals";
 import { GuardError } from "../util";
 import { beforeChange, mergeHooks, onFailure } from "../validation";
 import { noEvictionAnnotations, noSidecarLabels, type Runtime } from "../workload";
@@ -23,6 +25,7 @@ import {
   findSidecarFailure,
   listWorkloadImages,
   type PreflightPodState,
+  readFrontEndImage,
   waitForOutcome,
 } from "./outcome";
 import {
@@ -44,16 +47,21 @@ interface Subject {
   readonly hooks: pulumi.ResourceHookBinding;
 }
 
-/**
- * Runs a preflight pod that verifies the images, the configuration and user-supplied objects before any running pod is stopped. Returns a
- * scope whose resources change only if the pod succeeded and the image supports all inputs.
- */
+/** The result of the preflight check. */
+export interface Preflight {
+  /** Scope whose resources change only if the check succeeded and the image supports all inputs. */
+  readonly afterPreflight: Scope;
+  /** API version of the front-end's image. Undefined if the pod hasn't run, and if a Job runs the check. */
+  readonly imageApiVersion: Promise<number | undefined>;
+}
+
+/** Runs a preflight pod that verifies the images, the configuration and user-supplied objects before any running pod is stopped. */
 export function createPreflight(
   scope: Scope,
   runtime: Runtime,
   settings: PreflightPodSettings,
   { args, parts, hooks }: Subject,
-): Scope {
+): Preflight {
   const configuration = buildConfigurationCheck(settings, parts);
   const objectCheck = buildObjectCheck(settings, runtime, configuration);
   const annotations = { ...noEvictionAnnotations, ...getPodAnnotations(scope, parts) };
@@ -91,7 +99,22 @@ export function createPreflight(
       findMigratorsFailure(result, oldInputs, newInputs);
     if (violation !== undefined) throw new GuardError("PreflightFailed", violation);
   });
-  return withHooks(withDependencies(scope, ...steps), check);
+  return {
+    afterPreflight: withHooks(withDependencies(scope, ...steps), check),
+    imageApiVersion: readImageApiVersion(steps),
+  };
+}
+
+async function readImageApiVersion(steps: readonly Step[]): Promise<number | undefined> {
+  const status = pulumi
+    .output(steps)
+    .apply((resources) => resources.flat().find(k8s.core.v1.Pod.isInstance)?.status);
+  const version = await awaitKnownString(
+    pulumi
+      .output(status)
+      .apply((known) => readFrontEndImage({ status: known }).version?.toString()),
+  );
+  return version === undefined ? undefined : Number(version);
 }
 
 /**

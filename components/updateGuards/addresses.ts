@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import {
   type Cluster,
   connectToNamespace,
+  findLive,
   getClientSelector,
   getObjectPath,
   type LiveFrontEnd,
@@ -10,14 +11,15 @@ import {
   withHooks,
 } from "../kubernetes";
 import {
+  buildHostAddresses,
   buildPathFacts,
   type Network,
   type NetworkSettings,
   omitAutoAddress,
-  serializeProxyEntries,
 } from "../network";
+import { addressesKey, addressesSuffix } from "../pod";
 import { awaitKnownString } from "../pulumiInternals";
-import { getErrorMessage, GuardError } from "../util";
+import { getErrorMessage, GuardError, tryParseJson } from "../util";
 import { arrayAt, beforeChange, stringAt, valueAt } from "../validation";
 import { getInitVariable } from "./inputChanges/restore";
 
@@ -27,8 +29,10 @@ interface AddressGuardSettings extends NetworkSettings {
 
 /** The addresses of an update. */
 export interface AddressProposal {
-  /** The `prepare` container's address variables, without their prefix. */
-  readonly variables: Readonly<Record<string, pulumi.Input<string>>>;
+  /** The `prepare` container's variable for `hostname`. */
+  readonly hostname: pulumi.Input<string>;
+  /** The JSON for the ConfigMap with the other addresses. */
+  readonly hostAddresses: pulumi.Input<string>;
   /** JSON for docker/caretaker/paths/proposal.rb. */
   readonly addresses: pulumi.Input<string>;
 }
@@ -53,11 +57,8 @@ export function createAddressGuard(
   }
   const { hostname, monitorAddress } = network;
   const regressions = findPathRegressions(frontEnd, {
-    variables: {
-      HOSTNAME: omitAutoAddress(hostname),
-      MONITOR_ADDRESS: omitAutoAddress(monitorAddress),
-      TPROXY: serializeProxyEntries(settings, network),
-    },
+    hostname: omitAutoAddress(hostname),
+    hostAddresses: pulumi.jsonStringify(buildHostAddresses(settings, network)),
     addresses: pulumi.jsonStringify({
       hostname,
       monitorAddress,
@@ -79,14 +80,14 @@ export function createAddressGuard(
 /** Returns a message for each working path that an update would break. If that can't be tested, only warns. */
 export async function findPathRegressions(
   frontEnd: LiveFrontEnd,
-  { variables, addresses }: AddressProposal,
+  proposal: AddressProposal,
 ): Promise<string[]> {
   const live = await connectToNamespace(frontEnd);
   if (live === undefined) return [];
   const { cluster, namespace } = live;
   const { object: statefulSet } = await cluster.find("StatefulSet", frontEnd.name, namespace);
-  if (statefulSet === undefined || !(await hasChanges(statefulSet, variables))) return [];
-  const json = await awaitKnownString(addresses);
+  if (statefulSet === undefined || !(await hasChanges(frontEnd, statefulSet, proposal))) return [];
+  const json = await awaitKnownString(proposal.addresses);
   if (json === undefined) return [];
   try {
     const pod = await findLeader(cluster, namespace, frontEnd.name, statefulSet);
@@ -101,12 +102,21 @@ export async function findPathRegressions(
   }
 }
 
-async function hasChanges(statefulSet: unknown, variables: AddressProposal["variables"]) {
-  const changes = Object.entries(variables).map(
-    async ([name, value]) =>
-      (await awaitKnownString(value)) !== (getInitVariable(statefulSet, "prepare", name) ?? ""),
-  );
-  return (await Promise.all(changes)).includes(true);
+async function hasChanges(frontEnd: LiveFrontEnd, statefulSet: unknown, proposal: AddressProposal) {
+  const hostname = getInitVariable(statefulSet, "prepare", "HOSTNAME") ?? "";
+  if (hostname !== (await awaitKnownString(proposal.hostname))) return true;
+  const { object } = await findLive(frontEnd, "ConfigMap", frontEnd.name + addressesSuffix.current);
+  const deployed =
+    stringAt(object, ["data", addressesKey])?.trim() ?? formatAddressVariables(statefulSet);
+  return deployed !== (await awaitKnownString(proposal.hostAddresses));
+}
+
+/** Returns the addresses of an earlier release, which has no ConfigMap, in the ConfigMap's format. */
+function formatAddressVariables(statefulSet: unknown): string {
+  const monitorAddress = getInitVariable(statefulSet, "prepare", "MONITOR_ADDRESS") ?? "";
+  const entries = getInitVariable(statefulSet, "prepare", "TPROXY");
+  const tproxy = typeof entries === "string" ? tryParseJson(entries) : undefined;
+  return JSON.stringify({ monitorAddress, tproxy: tproxy ?? [] });
 }
 
 /** Returns the API path of the pod that the Services lead to. */

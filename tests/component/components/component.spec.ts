@@ -24,6 +24,7 @@ describe("OpenNebula component", () => {
         "RandomPassword one-backup-password",
         "RandomPassword one-password",
       ],
+      ...["ConfigMap one-addresses-staged", "ConfigMap one-addresses"],
       ...["Secret one-credentials", "Secret one-host-key", "StatefulSet one"],
       ...["Service one", "Service one-headless"],
       ...["ServiceAccount one-start", "Role one-start", "RoleBinding one-start", "Job one-start"],
@@ -62,7 +63,7 @@ describe("OpenNebula component", () => {
     const { errors, resources } = await deploy(args, { preview: true });
     expect(errors).to.deep.equal([]);
     const objects = resources.filter(({ type }) => type.startsWith("kubernetes:"));
-    expect(objects).to.have.length(21);
+    expect(objects).to.have.length(23);
   });
 
   it("coexists with a second instance in the same stack", async () => {

@@ -204,7 +204,8 @@ const resources: Readonly<Record<string, Invariant>> = {
         !Object.values(sources)
           .flat()
           .some((urn) => urnSuffixes.some((suffix) => urn.endsWith(suffix))),
-      objects,
+      // The enrollment Job is meant to be deleted along with the addresses, so that it runs again.
+      objects.filter(({ kind, name }) => kind !== "Job" || name !== "one-hypervisors"),
     );
   },
   "every object is in the front-end's namespace and has the managed-by label": (objects) =>
@@ -276,7 +277,11 @@ describe("across all scenarios", () => {
         "create events all",
       ],
       "one-first-endpoint": ["get services one", "patch pods one-first-endpoint"],
-      "one-hypervisors": ["get,patch configmaps one-hypervisors-result-1a2b3c", ...events],
+      "one-hypervisors": [
+        "get,patch configmaps one-hypervisors-result-1a2b3c",
+        ...events,
+        "patch pods one-0",
+      ],
       "one-raft": [
         "get,patch,watch pods one-0,one-1,one-2",
         "get,patch configmaps one-raft",

@@ -40,6 +40,8 @@ describe("load balancer with a hostname instead of an IP address", () => {
       engine.project.stack.preview(options),
     );
     expect(previewed).to.deep.equal([
+      `replace ConfigMap ${name}-addresses`,
+      `replace ConfigMap ${name}-addresses-staged`,
       `replace ConfigMap ${name}-hypervisors`,
       `replace Job ${name}-hypervisors`,
       `replace Job ${name}-start`,

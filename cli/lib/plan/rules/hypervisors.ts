@@ -24,6 +24,7 @@ import {
   hasChangedInputs,
   restartsFrontEnd,
 } from "./inputs";
+import { findAddressSteps } from "./resources";
 
 const configPath = "data[hypervisors.json]";
 const settingsDigest = "spec.template.spec.containers[hypervisors].env[OPENNEBULA_SETTINGS_DIGEST]";
@@ -45,7 +46,9 @@ export const hypervisorsRule: PlanRule = (change) => {
   const config = findStep(change, "ConfigMap", "-hypervisors");
   const key = findStep(change, "Secret", "-monitor-key");
   if (job === undefined || !change.exists) return [];
-  const steps = [job, config, key].filter((step) => step !== undefined);
+  const steps = [job, config, key, ...findAddressSteps(change)].filter(
+    (step) => step !== undefined,
+  );
   if (job.operation === "create" || job.operation === "delete") {
     return [describeJob(change, job.operation, steps)];
   }

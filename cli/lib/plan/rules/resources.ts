@@ -1,3 +1,4 @@
+import { addressesSuffix } from "../../../../components/pod";
 import { componentType } from "../../../../components/util";
 import { getName } from "../../kubernetes/objects";
 import type { PlanStep } from "../compare/step";
@@ -117,4 +118,11 @@ function formatRelease(step: PlanStep): string {
   const next =
     operation === "delete" || newName === oldName ? "" : ` It manages ${kind} ${newName} instead.`;
   return `The stack no longer manages ${kind} ${oldName}, which remains${location}.${next}`;
+}
+
+/** Returns the steps of the ConfigMaps from which the pods read `monitorAddress` and `tproxy`. */
+export function findAddressSteps(change: FrontEndChange): PlanStep[] {
+  return Object.values(addressesSuffix).flatMap(
+    (suffix) => findStep(change, "ConfigMap", suffix) ?? [],
+  );
 }

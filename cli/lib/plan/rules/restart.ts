@@ -18,7 +18,7 @@ import {
   type RestartReason,
   restartsFrontEnd,
 } from "./inputs";
-import { findPlaceholderSteps, findPreflightSteps } from "./resources";
+import { findAddressSteps, findPlaceholderSteps, findPreflightSteps } from "./resources";
 
 // Typical time from deleting a pod until its replacement is ready. The preflight pod has already pulled the image.
 const defaultRestartSeconds = 20;
@@ -85,7 +85,7 @@ function listAffectedServices(change: FrontEndChange): string[] {
 
 /**
  * Returns the routine steps that accompany every pod change, which the plan doesn't list: the preflight and placeholder
- * pods, the startup Job, the headless Service, and the showback CronJob unless its schedule changes.
+ * pods, the startup Job, the addresses, the headless Service, and the showback CronJob unless its schedule changes.
  */
 function findDependentSteps(change: FrontEndChange): PlanStep[] {
   const headless = findStep(change, "Service", "-headless");
@@ -98,6 +98,7 @@ function findDependentSteps(change: FrontEndChange): PlanStep[] {
     headless?.operation === "update" ? headless : undefined,
     isDependent ? showback : undefined,
     ...findPlaceholderSteps(change),
+    ...findAddressSteps(change),
   ];
   return steps.filter((step) => step !== undefined);
 }

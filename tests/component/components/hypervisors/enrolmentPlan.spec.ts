@@ -41,6 +41,7 @@ describe("the enrollment plan", () => {
       preflight: false,
       paths: { test: true },
       hostname: "10.43.0.9",
+      addresses: { monitorAddress: "10.43.0.9", tproxy: [] },
       furtherKeys: { ssh: [], host: [] },
       monitor: { address: "10.43.0.9", port: 4124 },
       serviceAddress: "one.one.svc.cluster.local",

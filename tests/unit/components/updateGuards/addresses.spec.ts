@@ -10,18 +10,27 @@ const prepare: JsonObject = {
 };
 const statefulSet = { spec: { replicas: 3, template: { spec: { initContainers: [prepare] } } } };
 
-async function propose(hostname: string, exec: Cluster["exec"]) {
+async function propose(hostname: string, exec: Cluster["exec"], deployed?: string) {
+  const configMap = { data: deployed === undefined ? null : { "addresses.json": `${deployed}\n` } };
   const pods = { items: [{ metadata: { name: "one-2" } }] };
   const cluster = new Cluster(
     (_, path) =>
-      Promise.resolve({ status: 200, body: path.includes("leader") ? pods : statefulSet }),
+      Promise.resolve({
+        status: 200,
+        body: path.includes("leader")
+          ? pods
+          : path.endsWith("one-addresses")
+            ? configMap
+            : statefulSet,
+      }),
     exec,
   );
   const frontEnd = { name: "one", namespace: "one", cluster: () => Promise.resolve(cluster) };
   let regressions: string[] | undefined;
   const { warnings } = await runGuard(async () => {
     regressions = await findPathRegressions(frontEnd, {
-      variables: { HOSTNAME: hostname, TPROXY: "" },
+      hostname,
+      hostAddresses: '{"monitorAddress":"","tproxy":[]}',
       addresses: hostname,
     });
   });
@@ -38,6 +47,13 @@ describe("The test of new addresses before an update", () => {
       "/api/v1/namespaces/one/pods/one-2",
       "new",
     ]);
+  });
+
+  it("compares `monitorAddress` and `tproxy` with the ConfigMap, if there is one", async () => {
+    const same = await propose("old", echo, '{"monitorAddress":"","tproxy":[]}');
+    const other = await propose("old", echo, '{"monitorAddress":"a","tproxy":[]}');
+    expect(same.regressions).to.deep.equal([]);
+    expect(other.regressions).to.have.length(2);
   });
 
   const failures: Record<string, Cluster["exec"]> = {
