@@ -7,17 +7,20 @@ runtime:
     packagemanager: npm
     typescript: false
 requiredPulumiVersion: ">=3.248.0"
-# Each key is an input of the component (docs/reference/configuration.md). An empty string or map means "unset". Pulumi requires a
-# value for every declared key, so inputs whose empty value has a meaning aren't declared here (`backup: {}` enables backups).
+# Each key after `protect` is an input of the component (docs/reference/configuration.md). An empty string or map means "unset". Pulumi
+# requires a value for every declared key, so inputs whose empty value has a meaning aren't declared here (`backup: {}` enables backups).
 config:
   name:
     description: Name of the front-end, and of its StatefulSet, Services and namespace.
     default: opennebula
+  protect:
+    description: Whether Pulumi rejects the deletion of the front-end, also by `destroy`.
+    default: false
   version:
     description: 'OpenNebula version, 7.0 or later: a release series such as "7.4", or an exact release such as "7.4.0".'
     default: 7.4.0
   image:
-    description: "Container image of the front-end: an existing image, or one built from this package's Dockerfile. Members: reference, build, pullPolicy, pullSecrets. Empty: the image published with this release."
+    description: "Container image of the front-end: an existing image, or one built from this package's Dockerfile. Members: reference, build, pullPolicy, pullSecrets. Empty: the image published with this release, which a clone doesn't have."
     default: {}
   packageLogin:
     description: "Login for the package repository of the OpenNebula Enterprise Edition, or for a mirror. Members: repository, username, password. Empty: none, which selects the Community Edition."
@@ -32,7 +35,7 @@ config:
     description: "Number of front-end pods: 1, or 3 or 5 for high availability."
     default: 1
   raft:
-    description: "Raft leader election among `replicas`. Members: electionTimeoutMilliseconds, electionStaggerMilliseconds. Empty: failover within 2.5 seconds, preferring the first pod."
+    description: "Raft leader election among `replicas`. Members: electionTimeoutMilliseconds, electionStaggerMilliseconds. Empty: an election timeout of 2.5 seconds, preferring the first pod."
     default: {}
   timeZone:
     description: 'IANA time zone, such as "Europe/Berlin". Empty: UTC for OpenNebula, and the time zone of kube-controller-manager for schedules.'

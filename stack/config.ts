@@ -5,10 +5,11 @@ import { getArgsSpec, resolveTypeRef, getInputType, type TypeSpec } from "../com
 import type { OpenNebulaArgs } from "../index";
 import { warnAboutPlaintextSecrets } from "./plaintextSecrets";
 
-/** The component's name and arguments, read from the stack configuration. */
+/** The component's name, arguments and resource options, read from the stack configuration. */
 export interface ComponentConfig {
   readonly name: string;
   readonly args: OpenNebulaArgs;
+  readonly options: pulumi.ComponentResourceOptions;
 }
 
 /** Reads one configuration key per component argument. The component itself validates names, types and values. */
@@ -25,7 +26,15 @@ export function readComponentConfig(): ComponentConfig {
   const defaults = Object.keys(others).length > 0 ? {} : { image: getDefaultImage(version) };
   const args: OpenNebulaArgs = { ...defaults, version, ...omitEmpty(given), ...others };
   warnAboutPlaintextSecrets(config.name, args);
-  return { name: config.require("name"), args };
+  return { name: config.require("name"), args, options: readResourceOptions(config) };
+}
+
+function readResourceOptions({ name }: pulumi.Config): pulumi.ComponentResourceOptions {
+  const key = `${name}:protect`;
+  const protect = pulumi.runtime.getConfig(key) ?? "false";
+  if (protect === "true") return { protect: true };
+  if (protect === "false") return {};
+  throw new pulumi.RunError(`${key}: must be true or false.`);
 }
 
 function checkPrefixes(prefix: string): void {
@@ -56,7 +65,7 @@ function getDefaultImage(version: string): Image {
 
 // Unknown keys are passed on, so that the component rejects them with a suggestion.
 function readUnknownKeys({ name }: pulumi.Config): Readonly<Record<string, unknown>> {
-  const known = ["name", ...Object.keys(getArgsSpec().properties ?? {})];
+  const known = ["name", "protect", ...Object.keys(getArgsSpec().properties ?? {})];
   const given = Object.entries(pulumi.runtime.allConfig())
     .filter(([key]) => key.startsWith(`${name}:`))
     .map(([key, text]) => [key.slice(name.length + 1), parseValue(text)] as const);

@@ -2,8 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { OpenNebula } from "../index";
 import { readComponentConfig } from "./config";
 
-const { name, args } = readComponentConfig();
-const frontEnd = new OpenNebula(name, args);
+const { name, args, options } = readComponentConfig();
+const frontEnd = new OpenNebula(name, args, options);
 
 export const {
   hostname,

@@ -18,9 +18,16 @@ const undeclared = [
   ...keysEnabledWhenEmpty,
 ];
 
-const nameKey = {
-  description: "Name of the front-end, and of its StatefulSet, Services and namespace.",
-  default: "opennebula",
+/** The keys that aren't inputs of the component. */
+const programKeys = {
+  name: {
+    description: "Name of the front-end, and of its StatefulSet, Services and namespace.",
+    default: "opennebula",
+  },
+  protect: {
+    description: "Whether Pulumi rejects the deletion of the front-end, also by `destroy`.",
+    default: false,
+  },
 };
 
 /** Defaults for inputs that the component requires. */
@@ -32,7 +39,7 @@ export async function renderProjectFile(): Promise<string> {
   const { inputs, types } = readSchema();
   const keys = Object.entries(inputs).filter(([key]) => !undeclared.includes(key));
   const config = [
-    ["name", nameKey] as const,
+    ...Object.entries(programKeys),
     ...keys.map(([key, spec]) => [key, declareKey(key, spec, types)] as const),
   ];
   const text = dump({ config: Object.fromEntries(config) }, { lineWidth: -1 });

@@ -266,7 +266,11 @@ describe("the pages for Pulumi's Registry", () => {
 /** Validates a stack configuration file as the component does, and returns its inputs. */
 function resolveStack(yaml: string): object {
   const { config } = load(yaml) as { config: Record<string, unknown> };
-  const { name: _name, ...args } = Object.fromEntries(
+  const {
+    name: _name,
+    protect: _protect,
+    ...args
+  } = Object.fromEntries(
     Object.entries(config).map(([key, value]) => [key.replace(`${packageName}:`, ""), value]),
   );
   const image = { reference: "registry.example.net/opennebula:7.4.0" };

@@ -93,7 +93,7 @@ describe("the built-in stack's configuration", () => {
     expect(listUnsupportedInputs(1, (await stackConfig({})).args)).to.deep.equal([]);
   });
 
-  it("has a key for every argument, plus only `name`", () => {
+  it("has a key for every argument, plus only `name` and `protect`", () => {
     const { properties = {} } = getArgsSpec();
     // These have no value that means "unset": see scripts/docs/projectFile.ts.
     const undeclared = [
@@ -105,6 +105,7 @@ describe("the built-in stack's configuration", () => {
     expect([...Object.keys(declared), ...undeclared]).to.have.members([
       ...Object.keys(properties),
       "name",
+      "protect",
     ]);
   });
 
@@ -153,6 +154,18 @@ describe("the built-in stack's configuration", () => {
       expect(await getFailure(config)).to.contain(hint);
     });
   }
+
+  it("sets no resource option unless `protect` is true", async () => {
+    for (const protect of [undefined, false]) {
+      expect((await stackConfig({ protect })).options).to.deep.equal({});
+    }
+  });
+
+  it("rejects a `protect` that isn't a boolean", async () => {
+    for (const protect of ["yes", "", 1, { enabled: true }]) {
+      expect(await getFailure({ protect })).to.contain("project:protect: must be true or false");
+    }
+  });
 
   it("requires a version and a name", async () => {
     for (const key of ["version", "name"]) {

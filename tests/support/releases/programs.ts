@@ -53,7 +53,7 @@ export function toProgram(stack: string): Program {
   const text = stack
     .replaceAll(`${packageName}:`, "")
     .replaceAll(/directory: [\w/]+/g, `directory: ${directory}`);
-  const { name: _, ...args } = getObject(load(text) as JsonObject, "config");
+  const { name: _name, protect: _protect, ...args } = getObject(load(text) as JsonObject, "config");
   Object.assign(getObject(args, "enrolment", "login"), {
     privateKey: sampleKeys.openssh.privateKey,
   });
