@@ -5,6 +5,7 @@ export type Series = readonly [name: string, values: readonly number[]];
 
 /**
  * Formats a table row of docs/reference/benchmarks.md: a series, its baseline from the same rounds, and their ratio.
+ * A single round has no ratio, because it can't tell a difference from noise.
  */
 export function formatFigure(
   unit: string,
@@ -12,17 +13,26 @@ export function formatFigure(
   [baselineName, baselineValues]: Series,
 ): string {
   const ratios = values.map((value, round) => value / (baselineValues[round] ?? NaN));
-  const baseline = `${baselineName}: ${formatSpread(baselineValues, unit)}`;
-  const cells = [name, formatSpread(values, unit), baseline, formatSpread(ratios, "×")];
+  const baseline = `${baselineName}: ${formatNumber(median([...baselineValues]))} ${unit}`;
+  const cells = [name, formatSpread(values, ` ${unit}`), baseline];
+  if (ratios.length > 1 && ratios.every(Number.isFinite)) cells.push(formatSpread(ratios));
   return `| ${cells.join(" | ")} |`;
 }
 
-/** Formats the median and the range. */
-function formatSpread(values: readonly number[], unit: string): string {
+/** Formats the median, and the range unless its ends round to the same number. */
+function formatSpread(values: readonly number[], suffix = ""): string {
   const all = [...values];
-  const round3 = (value: number): string => String(Number(value.toPrecision(3)));
-  const limits = all.length > 1 ? ` (${round3(min(all))} to ${round3(max(all))})` : "";
-  return `${round3(median(all))} ${unit}${limits}`;
+  const [lowest, highest] = [formatNumber(min(all)), formatNumber(max(all))];
+  const range = lowest === highest ? "" : ` (${lowest} to ${highest})`;
+  return `${formatNumber(median(all))}${suffix}${range}`;
+}
+
+/** Rounds to two significant digits, because the rounds on a shared server differ by several percent. */
+function formatNumber(value: number): string {
+  return value.toLocaleString("en-US", {
+    minimumSignificantDigits: 2,
+    maximumSignificantDigits: 2,
+  });
 }
 
 /**

@@ -37,7 +37,7 @@ async function measure(runs: number): Promise<readonly string[]> {
         [`${hosts} hosts`, rounds.map(({ normal }) => normal[key])],
       );
     return [
-      compare("%", "stored"),
+      compare("%", "lost"),
       compare("ms", "delay"),
       compare("CPU", "CPU"),
       compare("MB", "memory"),
@@ -80,7 +80,7 @@ async function sample(
     });
   const { processors, megabytes } = await load;
   return {
-    stored: (100 * Number(rows)) / (count("MONITOR_VM") * vmsPerHost + count("MONITOR_HOST")),
+    lost: 100 - (100 * Number(rows)) / (count("MONITOR_VM") * vmsPerHost + count("MONITOR_HOST")),
     CPU: processors,
     memory: megabytes,
     delay: quantile(delays, 0.95),
