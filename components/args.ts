@@ -21,7 +21,7 @@ import type { Tls } from "./tls";
 import type { VmBackup } from "./vmBackup";
 import type { Scheduling } from "./workload";
 
-/** Inputs of the `OpenNebula` component. Only `version` is required. */
+/** Inputs of the `OpenNebula` component. `version` is required, and so is `image` unless one is published for it. */
 export interface OpenNebulaArgs {
   /**
    * OpenNebula version, 7.0 or later: a release series such as "7.4", or an exact release such as "7.4.0". With
@@ -32,7 +32,7 @@ export interface OpenNebulaArgs {
   version: string;
   /**
    * Container image of the front-end: an existing image, or one built from this package's Dockerfile. Default: the
-   * image published with this release.
+   * image published with this release, which a clone doesn't have.
    */
   image?: Image;
   /**
@@ -58,7 +58,7 @@ export interface OpenNebulaArgs {
    */
   replicas?: number;
   /**
-   * Raft leader election among `replicas`. Default: failover within 2.5 seconds, preferring the first pod.
+   * Raft leader election among `replicas`. Default: an election timeout of 2.5 seconds, preferring the first pod.
    * @group Availability and data
    */
   raft?: Raft;

@@ -9,6 +9,13 @@ const guides: readonly (readonly [RegExp, string, string])[] = [
   [/BackupCopy/, "Immutable copy errors", "error-messages.md#immutable-copy-errors"],
   [/VmBackup/, "VM backup errors", "error-messages.md#vm-backup-errors"],
   [/Backup/, "Front-end backup errors", "error-messages.md#front-end-backup-errors"],
+  [/NetworkPath/, "Network paths", "../configuration/host-connectivity.md#test-the-network-paths"],
+  [
+    /Interrupted/,
+    "Stuck operations",
+    "../operations/updates.md#resolve-an-operation-that-stays-stuck",
+  ],
+  [/SiteFailedOver/, "Site failover", "../backup/site-failover.md#when-the-first-site-returns"],
   [/HostOutOfService/, "Host maintenance", "../hosts/maintenance.md"],
   [
     /HostUnprotected/,

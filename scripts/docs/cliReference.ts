@@ -23,7 +23,7 @@ export async function renderCliReference(): Promise<string> {
     commands.map(formatCode).join(", "),
   ]);
   return renderGeneratedPage("CLI reference", [
-    "All commands, flags and exit codes of the command line tool, `npx opennebula-kubernetes COMMAND`.",
+    "All commands, flags and exit codes of the command line tool, `npx opennebula-kubernetes COMMAND [options]`.",
     "",
     "## Shared options",
     "",
@@ -94,11 +94,13 @@ function describeCommand(
     .replace(optionLine, (line, option: string, description: string) =>
       shared.has(`${option} ${description}`) ? "" : line,
     )
-    .replace(/^Options:\n(?=\n)/m, "")
+    .replace(/^Options:\n/m, "")
     // An example without arguments adds nothing to the heading.
     .replace(new RegExp(`^Example: .* ${command}(?: --stack \\w+)?$`, "m"), "")
     .trimEnd()
     .split(/\n{2,}/);
-  const usage = ["```text", [usageLine, ...details].join("\n\n"), "```", ""];
+  const hasArguments = !usageLine.endsWith("[options]");
+  const blocks = hasArguments ? [usageLine, ...details] : details;
+  const usage = blocks.length === 0 ? [] : ["```text", blocks.join("\n\n"), "```", ""];
   return [`## ${command}`, "", escapeTags(summary.replaceAll("\n", " ")), "", ...usage];
 }

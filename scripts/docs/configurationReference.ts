@@ -130,24 +130,13 @@ function renderObjectType({ name, type, paths }: Section, sources: Sources): str
   return [`### ${name}`, "", `${formatPaths(paths)}. ${escapeTags(doc)}`, "", ...properties, ""];
 }
 
-function renderEnum({ name, type, paths }: Section, sources: Sources): string[] {
-  const members = (type.enum ?? []).map((member) => [
-    formatCode(JSON.stringify(member.value)),
-    formatCode(`${name}.${member.name}`),
-    member.description ?? "",
-  ]);
-  const described = members.some(([, , meaning]) => meaning !== "");
-  const head = described ? ["Value", "TypeScript", "Description"] : ["Value", "TypeScript"];
-  const rows = members.map((cells) => cells.slice(0, head.length));
-  const doc = sources.docs.get(name) ?? "";
-  return [
-    `### ${name}`,
-    "",
-    `${formatPaths(paths)}. ${escapeTags(doc)}`,
-    "",
-    ...renderTable(head, rows),
-    "",
-  ];
+function renderEnum({ name, type }: Section, sources: Sources): string[] {
+  const members = (type.enum ?? []).map(({ value, name: member, description }) => {
+    const item = `- ${formatCode(JSON.stringify(value))} (${formatCode(`${name}.${member}`)})`;
+    return description ? `${item}: ${escapeTags(description)}` : item;
+  });
+  const doc = sources.docs.get(name);
+  return [`### ${name}`, "", ...(doc ? [escapeTags(doc), ""] : []), ...members, ""];
 }
 
 function renderOutputType({ name, type, paths }: Section, sources: Sources): string[] {

@@ -15,7 +15,7 @@ export function readSections(): Readonly<Record<string, readonly string[]>> {
 /** Returns the manual's start page as Markdown. */
 export function renderTableOfContents(): string {
   return renderGeneratedPage("Documentation", [
-    "This manual explains how to run the OpenNebula front-end on Kubernetes with the `opennebula-kubernetes` Pulumi component. During an outage, start with the [incident runbook](operations/runbook.md).",
+    "The first three sections cover the core: deploy the OpenNebula front-end on Kubernetes, connect hosts, and preview changes. Read the optional sections when you need them. During an outage, start with the [incident runbook](operations/runbook.md).",
     "",
     "- `up`, `preview` and `destroy` mean either plain `pulumi` or the optional CLI, `npx opennebula-kubernetes`. Text that applies only to the CLI says so. Other commands, such as `status` and `check`, belong to the CLI.",
     "- TypeScript fragments are [inputs of the component](getting-started/deploy.md#add-inputs-and-secrets). In a clone, [translate them to stack files](getting-started/stack-files.md).",
