@@ -1,27 +1,23 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import * as v from "valibot";
 import { splitNameAndTag } from "../../../components/image";
 import { packageName } from "../../../components/util";
 import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
+import type { Container, CronJob, Job, KubeObject } from "../../lib/kubernetes/kinds";
 import { toPulumiError, type ExecOptions, type PulumiCli } from "../../lib/pulumi/cli/runner";
+import { type InputPath, listKnownItems } from "../../lib/pulumi/componentValues";
 import type { DesiredState } from "../../lib/pulumi/desiredState";
 import { UsageError } from "../../lib/util/errors";
 import { findPlugin } from "../../lib/util/executables";
-import {
-  asObject,
-  getObject,
-  getObjects,
-  getString,
-  type Json,
-  type JsonObject,
-} from "../../lib/util/json";
+import { flag, maybe, maybeString, parseShape, recordOf } from "../../lib/util/shape";
 
 export interface BundledImage {
   /** Name and tag in the target registry, without host and path. */
   readonly name: string;
   /** Property path of the input that references the image. */
-  readonly setting: string;
+  readonly setting: InputPath;
   /** Platform of the image, such as "linux/amd64". */
   readonly platform: string;
 }
@@ -87,7 +83,7 @@ export interface UsedImage {
   /** The image reference, as it appears in the pod specs. */
   readonly reference: string;
   /** Property path of the input that references the image. */
-  readonly setting: string;
+  readonly setting: InputPath;
   /** Name and tag in the target registry, without host and path. */
   readonly name: string;
   /** How to build the image, or undefined if the stack uses an existing one. */
@@ -99,12 +95,12 @@ export interface UsedImage {
 export function listUsedImages({ resources, images }: DesiredState): UsedImage[] {
   const found = new Map<string, UsedImage>();
   const containers = resources.flatMap(({ object = {} }) => listContainers(object));
-  const isLocal = containers.some((container) => container["imagePullPolicy"] === "Never");
+  const isLocal = containers.some((container) => container.imagePullPolicy === "Never");
   for (const container of containers) {
-    const reference = getString(container, "image") ?? "";
+    const reference = container.image ?? "";
     found.set(reference, {
       reference,
-      setting: container["name"] === "server" ? "database.bundled.reference" : "image.reference",
+      setting: container.name === "server" ? "database.bundled.reference" : "image.reference",
       name: getBundleName(reference),
       build: images.find(({ name }) => name === reference),
       isLocal,
@@ -113,11 +109,14 @@ export function listUsedImages({ resources, images }: DesiredState): UsedImage[]
   return [...found.values()];
 }
 
-function listContainers(object: JsonObject): JsonObject[] {
-  const spec = getObject(object, "spec");
-  return [spec, getObject(spec, "jobTemplate", "spec")]
-    .map((owner) => getObject(owner, "template", "spec"))
-    .flatMap((pod) => [...getObjects(pod, "initContainers"), ...getObjects(pod, "containers")]);
+/** An object of any kind that may have a pod template or a Job template. */
+type Workload = KubeObject & { spec?: Job["spec"] & CronJob["spec"] };
+
+function listContainers({ spec }: Workload): Container[] {
+  return [spec?.template?.spec, spec?.jobTemplate?.spec?.template?.spec].flatMap((pod) => [
+    ...listKnownItems(pod?.initContainers),
+    ...listKnownItems(pod?.containers),
+  ]);
 }
 
 /** Returns the last path segment of a reference with a tag, which is derived from the digest if there is none. */
@@ -150,18 +149,18 @@ export function listRequiredPlugins(directory: string): Plugin[] {
 }
 
 function listDependencyPlugins(directory: string): Plugin[] {
-  const packages = Object.keys(getObject(readPackage(directory), "dependencies"));
+  const packages = Object.keys(readPackage(directory).dependencies);
   const { resolve } = createRequire(join(realpathSync(directory), "package.json"));
   return packages.flatMap((name) => {
     const candidates = (resolve.paths(name) ?? []).map((modules) => join(modules, name));
     const path = candidates.find(existsSync) ?? join(directory, "node_modules", name);
     if (name === packageName) return listDependencyPlugins(path);
     const found = readPackage(path);
-    const plugin = getObject(found, "pulumi");
+    const plugin = found.pulumi;
     // Skip the Docker provider: it only builds images, and the bundle already contains the built images.
-    if (plugin["resource"] !== true || name === "@pulumi/docker") return [];
-    const version = getString(plugin, "version") ?? getString(found, "version") ?? "";
-    return [{ name: getString(plugin, "name") ?? name.split("/").at(-1) ?? "", version }];
+    if (plugin?.resource !== true || name === "@pulumi/docker") return [];
+    const version = plugin.version ?? found.version ?? "";
+    return [{ name: plugin.name ?? name.split("/").at(-1) ?? "", version }];
   });
 }
 
@@ -182,8 +181,14 @@ export async function ensurePlugin(
   return file;
 }
 
-function readPackage(directory: string): JsonObject {
+const packageShape = v.object({
+  version: maybeString,
+  dependencies: recordOf(v.unknown()),
+  pulumi: maybe(v.object({ resource: flag, name: maybeString, version: maybeString })),
+});
+
+function readPackage(directory: string) {
   const file = join(directory, "package.json");
   if (!existsSync(file)) throw new Error(`${file} doesn't exist. Run npm ci.`);
-  return asObject(JSON.parse(readFileSync(file, "utf8")) as Json);
+  return parseShape(packageShape, readFileSync(file, "utf8"), file);
 }

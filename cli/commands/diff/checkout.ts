@@ -1,9 +1,10 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import * as v from "valibot";
 import { getErrorMessage, tryOrUndefined, UsageError } from "../../lib/util/errors";
 import { runGit } from "../../lib/util/git";
-import { isObject } from "../../lib/util/json";
+import { matchShape } from "../../lib/util/shape";
 import { load } from "../../lib/yaml/jsYaml";
 import { readProject } from "../../lib/yaml/project";
 import { provideDependencies } from "./dependencies";
@@ -101,7 +102,7 @@ function resolveCommit(root: string, ref: string): string | undefined {
 
 function parseProjectName(text: string): unknown {
   const content = tryOrUndefined(() => load(text));
-  return isObject(content) ? content["name"] : undefined;
+  return matchShape(v.object({ name: v.unknown() }), content)?.name;
 }
 
 /**

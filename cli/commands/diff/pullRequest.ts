@@ -1,9 +1,10 @@
 import * as fs from "node:fs";
 import { setTimeout } from "node:timers/promises";
+import * as v from "valibot";
 import type { CommentLimit } from "../../lib/plan/markdown";
 import { UsageError, getRequestErrorMessage } from "../../lib/util/errors";
-import { type Json, getString, getValue } from "../../lib/util/json";
 import { readJsonResponse, limits } from "../../lib/util/limits";
+import { checkShape, matchShape, maybe, maybeString, stringOrEmpty } from "../../lib/util/shape";
 
 /** The API endpoints for the comments of one pull request or merge request. */
 export interface CommentThread {
@@ -17,8 +18,8 @@ export interface CommentThread {
   /** The API request that returns the user to whom the access token belongs. */
   readonly user: { readonly url: string; readonly query?: object };
   readonly limit: CommentLimit;
-  /** The compared commit, and the URL and JSON path at which the platform reports the latest commit. */
-  readonly head: { readonly commit: string; readonly url: string; readonly key: string[] };
+  /** The compared commit, and the URL at which the platform reports the latest commit. */
+  readonly head: { readonly commit: string; readonly url: string };
 }
 
 /** Returns the pull request that the current GitHub Actions workflow runs for. */
@@ -42,7 +43,7 @@ export function getGitHubThread(env: NodeJS.ProcessEnv): CommentThread {
     },
     user: graphql === "" ? { url: `${api}/user` } : { url: graphql, query },
     limit: { bytes: 65_000, rest: `[the job summary](${run})` },
-    head: { commit, url: `${api}/repos/${repository}/pulls/${number}`, key: ["head", "sha"] },
+    head: { commit, url: `${api}/repos/${repository}/pulls/${number}` },
   };
 }
 
@@ -63,7 +64,7 @@ export function getGitLabThread(env: NodeJS.ProcessEnv): CommentThread {
     headers: { "private-token": requireVariable(env, "GITLAB_TOKEN") },
     user: { url: `${api}/user` },
     limit: { bytes: 900_000, rest: `[the job log](${env["CI_JOB_URL"] ?? ""})` },
-    head: { commit, url: mergeRequest, key: ["sha"] },
+    head: { commit, url: mergeRequest },
   };
 }
 
@@ -73,11 +74,15 @@ function requireVariable(env: NodeJS.ProcessEnv, name: string): string {
   throw new UsageError("MissingEnvironmentVariable", `Can't post the comment: ${name} isn't set.`);
 }
 
+const commitShape = v.object({ sha: maybeString });
+const eventShape = v.object({
+  pull_request: v.object({ number: v.number(), head: maybe(commitShape) }),
+});
+
 function readPullRequest(file = ""): { readonly number: number; readonly commit: string } {
-  const event = fs.existsSync(file) ? (JSON.parse(fs.readFileSync(file, "utf8")) as Json) : null;
-  const number = getValue(event, "pull_request", "number");
-  const commit = getString(event, "pull_request", "head", "sha") ?? "";
-  if (typeof number === "number") return { number, commit };
+  const event: unknown = fs.existsSync(file) ? JSON.parse(fs.readFileSync(file, "utf8")) : null;
+  const request = matchShape(eventShape, event)?.pull_request;
+  if (request !== undefined) return { number: request.number, commit: request.head?.sha ?? "" };
   throw new UsageError(
     "NotAPullRequest",
     "Can't post the comment: this run isn't for a pull request.",
@@ -98,25 +103,30 @@ export async function postComment(thread: CommentThread, body: string): Promise<
   return true;
 }
 
+// GitHub reports the latest commit as `head.sha`, GitLab as `sha`.
+const pullRequestShape = v.object({ head: maybe(commitShape), sha: maybeString });
+
 async function isOutdated(thread: CommentThread): Promise<boolean> {
-  const { commit, url, key } = thread.head;
+  const { commit, url } = thread.head;
   if (commit === "") return false;
   // If the request fails, assume that there is no newer commit: some tokens can comment but not read.
   const response = await sendRequest(thread, "GET", url).catch(() => null);
-  return (getString(response as Json, ...key) ?? commit) !== commit;
+  const request = matchShape(pullRequestShape, response);
+  return (request?.head?.sha ?? request?.sha ?? commit) !== commit;
 }
 
-interface User {
-  readonly login?: string;
-  readonly username?: string;
-}
+const userShape = v.object({ login: maybeString, username: maybeString });
+type User = v.InferOutput<typeof userShape>;
 
-interface Comment {
-  readonly id: number;
-  readonly body: string;
-  readonly user?: User;
-  readonly author?: User;
-}
+const viewerShape = v.object({ data: v.object({ viewer: userShape }) });
+
+const commentShape = v.object({
+  id: v.number(),
+  body: stringOrEmpty,
+  user: maybe(userShape),
+  author: maybe(userShape),
+});
+type Comment = v.InferOutput<typeof commentShape>;
 
 async function findExistingComment(
   thread: CommentThread,
@@ -125,7 +135,8 @@ async function findExistingComment(
   let self: string | undefined;
   for (let page = 1; ; page++) {
     const url = `${thread.comments}?per_page=100&page=${page}`;
-    const comments = (await sendRequest(thread, "GET", url)) as Comment[];
+    const response = await sendRequest(thread, "GET", url);
+    const comments = checkShape(v.array(commentShape), response, `the comments on ${thread.name}`);
     for (const comment of comments.filter(({ body }) => body.startsWith(marker))) {
       // Update only a comment by the token's user. Another user could post the marker and later edit the plan.
       self ??= await getTokenUser(thread);
@@ -139,7 +150,7 @@ async function getTokenUser(thread: CommentThread): Promise<string> {
   const { url, query } = thread.user;
   const response = await sendRequest(thread, query === undefined ? "GET" : "POST", url, query);
   const name = getUserName(
-    (response as { data?: { viewer?: User } }).data?.viewer ?? (response as User),
+    matchShape(viewerShape, response)?.data.viewer ?? matchShape(userShape, response),
   );
   if (name !== undefined) return name;
   throw new UsageError(

@@ -1,5 +1,4 @@
 import { randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { hasErrorCode, packageName } from "../../../components/util";
@@ -10,8 +9,8 @@ import { type StackPlan, getDecidingPlan } from "../../lib/plan/plan";
 import type { EditedFile } from "../../lib/plan/uncertainty/edits";
 import { UsageError, getErrorMessage, tryOrUndefined } from "../../lib/util/errors";
 import { formatShortList } from "../../lib/util/format";
-import { tryParseJson, getString } from "../../lib/util/json";
 import { limits } from "../../lib/util/limits";
+import { readPackageIdentity } from "../../lib/util/packageJson";
 import { readProject } from "../../lib/yaml/project";
 import { checkOutCommit, type GitCheckout } from "./checkout";
 import { listEditedFiles } from "./editedFiles";
@@ -168,7 +167,7 @@ export async function evaluateSnapshot(
 function readPackageVersion(directory: string): string | undefined {
   const require = createRequire(resolve(directory, "index.js"));
   const file = tryOrUndefined(() => require.resolve(`${packageName}/package.json`));
-  return file && getString(tryParseJson(readFileSync(file, "utf8")), "version");
+  return file && readPackageIdentity(file)?.version;
 }
 
 /** Adds the Pulumi preview and the live checks to a plan, if the options request them. */

@@ -1,9 +1,10 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { ManifestFile } from "../../lib/evaluate/manifestFiles";
-import { getKind, getName, hasLabels } from "../../lib/kubernetes/objects";
+import { isKind, type PersistentVolumeClaim, type StatefulSet } from "../../lib/kubernetes/kinds";
+import { getName, hasLabels } from "../../lib/kubernetes/objects";
+import { listKnownItems } from "../../lib/pulumi/componentValues";
 import { UsageError } from "../../lib/util/errors";
-import { getObject, getObjects, getString, type JsonObject } from "../../lib/util/json";
 import { toYaml } from "../../lib/yaml/jsYaml";
 import { readYaml } from "../../lib/yaml/project";
 
@@ -74,21 +75,21 @@ export function preserveClaimTemplates(
   return files.map((file) => {
     const { content } = file.manifest;
     const filePath = path.join(directory, file.file);
-    if (getKind(content) !== "StatefulSet" || !fs.existsSync(filePath)) return file;
+    if (!isKind(content, "StatefulSet") || !fs.existsSync(filePath)) return file;
     const previous = getClaimTemplates(readYaml(filePath));
     if (previous.length === 0 || joinNames(previous) !== joinNames(getClaimTemplates(content))) {
       return file;
     }
-    const spec = { ...getObject(content, "spec"), volumeClaimTemplates: previous };
+    const spec = { ...content.spec, volumeClaimTemplates: previous };
     const kept = { ...content, spec };
     return { ...file, manifest: { ...file.manifest, content: kept }, text: toYaml(kept) };
   });
 }
 
-function getClaimTemplates(statefulSet: JsonObject): JsonObject[] {
-  return getObjects(statefulSet, "spec", "volumeClaimTemplates");
+function getClaimTemplates(statefulSet: StatefulSet): PersistentVolumeClaim[] {
+  return listKnownItems(statefulSet.spec?.volumeClaimTemplates);
 }
 
-function joinNames(templates: readonly JsonObject[]): string {
-  return templates.map((template) => getString(template, "metadata", "name") ?? "").join();
+function joinNames(templates: readonly PersistentVolumeClaim[]): string {
+  return templates.map(getName).join();
 }

@@ -6,16 +6,17 @@ import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
 import { getResourceClass, type Registration } from "../../lib/evaluate/resources/registration";
 import { placeholderPrefix } from "../../lib/evaluate/resources/secrets";
 import { isFrontEnd } from "../../lib/kubernetes/frontEnd";
+import { filterByKind, type KubeObject } from "../../lib/kubernetes/kinds";
 import { getKind, getName, getNamespace, getReplicas } from "../../lib/kubernetes/objects";
-import { formatList, formatShortList } from "../../lib/util/format";
 import {
-  formatJson,
-  getObjects,
-  getString,
-  isObject,
-  type Json,
-  type JsonObject,
-} from "../../lib/util/json";
+  getPlainString,
+  getRecordedInputs,
+  getRecordedOutputs,
+  type InputName,
+  listKnownItems,
+} from "../../lib/pulumi/componentValues";
+import { formatList, formatShortList } from "../../lib/util/format";
+import { formatJson, isObject, type Json, type JsonObject } from "../../lib/util/json";
 
 /** Formats the output of `manifests --verbose`. `out` is the directory of the manifests. */
 export function formatEvaluation(evaluation: Evaluation, out: string): string {
@@ -214,14 +215,15 @@ function buildFrontEndRows({ name, inputs, state }: Registration, evaluation: Ev
   const statefulSet = objects.find((object) => isFrontEnd(object) && getName(object) === name);
   const pods = getReplicas(statefulSet);
   const location = `${name} in namespace ${(statefulSet && getNamespace(statefulSet)) ?? "default"}`;
-  const sunstone =
-    getString(state, "endpoints", "fireedge") ??
-    getString(evaluation.outputs, "endpoints", "fireedge");
-  const hosts = getObjects(inputs, "hypervisors").map((host) => getString(host, "name") ?? "");
+  const getSunstone = (outputs: JsonObject) =>
+    getPlainString(getRecordedOutputs({ outputs }).endpoints?.fireedge);
+  const sunstone = getSunstone(state) ?? getSunstone(evaluation.outputs);
+  const { version, hypervisors } = getRecordedInputs({ inputs });
+  const hosts = listKnownItems(hypervisors).map((host) => getPlainString(host.name) ?? "");
   return [
     [
       "OpenNebula",
-      `${getString(inputs, "version") ?? ""}, ${location}, ${pods === 1 ? "1 pod" : `${pods} pods`}`,
+      `${getPlainString(version) ?? ""}, ${location}, ${pods === 1 ? "1 pod" : `${pods} pods`}`,
     ],
     ...(sunstone === undefined ? [] : [["Sunstone", formatAddress(sunstone, evaluation)] as const]),
     ...buildVolumeRows(objects, statefulSet),
@@ -236,15 +238,15 @@ function formatAddress(url: string, { placeholders }: Evaluation): string {
 }
 
 function buildVolumeRows(
-  objects: readonly JsonObject[],
-  statefulSet: JsonObject | undefined,
+  objects: readonly KubeObject[],
+  statefulSet: KubeObject | undefined,
 ): Row[] {
-  const isInNamespace = (object: JsonObject): boolean =>
+  const isInNamespace = (object: KubeObject): boolean =>
     statefulSet !== undefined && getNamespace(object) === getNamespace(statefulSet);
-  const sizes = objects
-    .filter((object) => getKind(object) === "PersistentVolumeClaim" && isInNamespace(object))
+  const sizes = filterByKind(objects, "PersistentVolumeClaim")
+    .filter(isInNamespace)
     .map((claim) => {
-      const size = getString(claim, "spec", "resources", "requests", "storage") ?? "";
+      const size = getPlainString(claim.spec?.resources?.requests?.["storage"]) ?? "";
       return `${getName(claim) ?? ""} (${size})`;
     });
   return sizes.length === 0 ? [] : [["Volumes", formatShortList(sizes)]];
@@ -252,7 +254,7 @@ function buildVolumeRows(
 
 /** Lists the features that most front-ends need later and that this front-end lacks. */
 function formatMissingFeatures({ inputs }: Registration): string {
-  const has = (key: string): boolean => isSet(inputs[key]);
+  const has = (key: InputName): boolean => isSet(inputs[key]);
   const missing = [
     has("hypervisors") ? "" : "hosts for VMs (`hypervisors`)",
     has("backup") ? "" : "backups (`backup`)",

@@ -2,8 +2,8 @@ import type { CommandContext } from "../../lib/pulumi/commandContext";
 import type { ClusterConnection } from "../../lib/pulumi/connection";
 import type { DesiredState } from "../../lib/pulumi/desiredState";
 import type { Backend } from "../../lib/pulumi/state/backend";
+import type { StateResource } from "../../lib/pulumi/state/deployment";
 import { getErrorMessage } from "../../lib/util/errors";
-import type { JsonObject } from "../../lib/util/json";
 import { withTimeoutFallback } from "../../lib/util/timeouts";
 import type { UpOptions } from "./options";
 
@@ -11,7 +11,7 @@ import type { UpOptions } from "./options";
 export interface UpContext {
   readonly upOptions: UpOptions;
   readonly backend: Backend;
-  readonly stateResources: readonly JsonObject[];
+  readonly stateResources: readonly StateResource[];
   /** True if the state has pending operations from an interrupted command. */
   readonly isInterrupted: boolean;
   /** Connection to the cluster. Undefined if it is unreachable, in which case Pulumi reports the error. */

@@ -2,17 +2,16 @@ import { componentType } from "../../../components/util";
 import { listUnrelatedWorkloads } from "../../lib/frontend/workloads";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { findCommandPod } from "../../lib/kubernetes/frontEnd";
-import { getName } from "../../lib/kubernetes/objects";
+import type { KubeObject } from "../../lib/kubernetes/kinds";
+import { getName, getNamespace } from "../../lib/kubernetes/objects";
+import {
+  getPlainString,
+  getRecordedOutputs,
+  listKnownItems,
+} from "../../lib/pulumi/componentValues";
+import { getDeclaredObject, type StateResource } from "../../lib/pulumi/state/deployment";
 import { listStateFrontEnds } from "../../lib/pulumi/state/state";
 import { formatList, formatShortList } from "../../lib/util/format";
-import {
-  getObject,
-  getObjects,
-  getString,
-  getStrings,
-  getValue,
-  type JsonObject,
-} from "../../lib/util/json";
 import type { UpContext } from "./context";
 import type { UpOptions } from "./options";
 
@@ -33,12 +32,11 @@ export async function findUnintendedLoss(
   const lost = pvcs.filter(({ name, namespace }) => !retained.includes(`${namespace}/${name}`));
   const frontEnds = stateResources
     .filter(({ type }) => type === componentType)
-    .map((resource) => getString(resource, "urn") ?? "")
-    .map((urn) => ({ urn, name: urn.split("::").at(-1) ?? "" }));
+    .map(({ urn }) => ({ urn, name: urn.split("::").at(-1) ?? "" }));
   const desired = (await getDesiredState(30))?.frontEnds ?? {};
   for (const { urn, name } of frontEnds) {
     const args = desired[name];
-    const isRetained = args !== undefined && getValue(args, "storage", "retain") !== false;
+    const isRetained = args !== undefined && args.storage?.retain !== false;
     const volumes = lost.filter(({ parent }) => parent === urn).map((pvc) => pvc.name);
     if (!isRetained || volumes.length === 0) continue;
     return (
@@ -57,11 +55,9 @@ export async function findUnintendedLoss(
 async function listRetainedClaims(api: Pick<KubeApi, "list"> | undefined): Promise<string[]> {
   const volumes = (await api?.list("v1", "PersistentVolume").catch(() => [])) ?? [];
   return volumes
-    .filter((volume) => getString(volume, "status", "phase") === "Bound")
-    .filter((volume) => getString(volume, "spec", "persistentVolumeReclaimPolicy") === "Retain")
-    .map((volume) =>
-      ["namespace", "name"].map((key) => getString(volume, "spec", "claimRef", key)).join("/"),
-    );
+    .filter((volume) => volume.status?.phase === "Bound")
+    .filter((volume) => volume.spec?.persistentVolumeReclaimPolicy === "Retain")
+    .map(({ spec }) => [spec?.claimRef?.namespace, spec?.claimRef?.name].join("/"));
 }
 
 /** Returns an error message if one of the namespaces has workloads that belong to none of the front-ends. */
@@ -104,23 +100,22 @@ export interface VolumeOutcome {
 }
 
 /** Determines which volumes `destroy` deletes. It uses the state, because `destroy` doesn't run the program. */
-export function getVolumeOutcome(resources: readonly JsonObject[]): VolumeOutcome {
+export function getVolumeOutcome(resources: readonly StateResource[]): VolumeOutcome {
   // Pulumi never deletes external resources, which the program only reads.
-  const managed = resources.filter((resource) => resource["external"] !== true);
+  const managed = resources.filter((resource) => resource.external !== true);
   const objects = managed.map((resource) => ({
-    type: (getString(resource, "type") ?? "").replace(/Patch$/, ""),
-    name: getString(resource, "inputs", "metadata", "name") ?? "",
-    namespace: getString(resource, "inputs", "metadata", "namespace") ?? "default",
-    parent: getString(resource, "parent"),
+    type: resource.type.replace(/Patch$/, ""),
+    name: getPlainString(getName(getDeclaredObject(resource))) ?? "",
+    namespace: getPlainString(getNamespace(getDeclaredObject(resource))) ?? "default",
+    parent: resource.parent,
     // Deleting a Patch resource leaves the Kubernetes object in place.
-    isKept:
-      resource["retainOnDelete"] === true || (getString(resource, "type") ?? "").endsWith("Patch"),
+    isKept: resource.retainOnDelete === true || resource.type.endsWith("Patch"),
   }));
   const namespaces = objects
     .filter(({ type, isKept }) => type === "kubernetes:core/v1:Namespace" && !isKept)
     .map(({ name }) => name);
   const pvcs = objects.filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim");
-  const isRetained = ({ isKept, namespace }: (typeof pvcs)[number]): boolean =>
+  const isRetained = ({ isKept, namespace }: Pvc): boolean =>
     isKept && !namespaces.includes(namespace);
   return {
     deleted: pvcs.filter((pvc) => !isRetained(pvc)),
@@ -130,7 +125,7 @@ export function getVolumeOutcome(resources: readonly JsonObject[]): VolumeOutcom
 }
 
 /** Lists the volumes that `destroy` deletes and retains. Returns "" if there are none. */
-export function describeVolumeOutcome(resources: readonly JsonObject[]): string {
+export function describeVolumeOutcome(resources: readonly StateResource[]): string {
   const { deleted, retained } = getVolumeOutcome(resources);
   const exception = deleted.some(({ isKept }) => isKept)
     ? ", unless their reclaim policy is Retain"
@@ -148,17 +143,16 @@ export function describeVolumeOutcome(resources: readonly JsonObject[]): string 
 /** Returns the resources that `destroy` deletes, taking --target, --exclude and --exclude-protected into account. */
 export function listDestroyTargets(
   { options: pulumiArgs }: Pick<UpOptions, "options">,
-  resources: readonly JsonObject[],
-): JsonObject[] {
+  resources: readonly StateResource[],
+): StateResource[] {
   const [targets = [], excluded = []] = [/^(--target|-t)$/, /^(--exclude|-x)$/].map((name) =>
     getFlagValues(pulumiArgs, name).map(toUrnPattern),
   );
-  const getUrn = (resource: JsonObject): string => getString(resource, "urn") ?? "";
-  const matches = (patterns: readonly RegExp[], resource: JsonObject): boolean =>
-    patterns.some((pattern) => pattern.test(getUrn(resource)));
+  const matches = (patterns: readonly RegExp[], resource: StateResource): boolean =>
+    patterns.some((pattern) => pattern.test(resource.urn));
   const dependencies = new Map(resources.map((resource) => [resource, listDependencies(resource)]));
-  const dependsOn = (resource: JsonObject, other: JsonObject): boolean =>
-    dependencies.get(resource)?.includes(getUrn(other)) === true;
+  const dependsOn = (resource: StateResource, other: StateResource): boolean =>
+    dependencies.get(resource)?.includes(other.urn) === true;
   // Pulumi either deletes the dependents of a target too (--target-dependents), or rejects the command.
   const selected = collectTransitively(
     resources.filter((resource) => targets.length === 0 || matches(targets, resource)),
@@ -168,8 +162,7 @@ export function listDestroyTargets(
   // Pulumi keeps the dependencies of an excluded resource, such as the namespace of a PVC.
   const retained = collectTransitively(
     resources.filter(
-      (resource) =>
-        matches(excluded, resource) || (excludesProtected && resource["protect"] === true),
+      (resource) => matches(excluded, resource) || (excludesProtected && resource.protect === true),
     ),
     (kept) => resources.filter((other) => dependsOn(kept, other)),
   );
@@ -202,16 +195,11 @@ function collectTransitively<T>(start: readonly T[], listNext: (item: T) => T[])
 }
 
 /** Returns the URNs that a resource depends on, including its parent and provider. */
-function listDependencies(resource: JsonObject): string[] {
-  const inputs = getObject(resource, "propertyDependencies");
-  const provider = getString(resource, "provider")?.split("::").slice(0, -1).join("::");
-  return [
-    ...[getString(resource, "parent"), getString(resource, "deletedWith"), provider].flatMap(
-      (urn) => urn ?? [],
-    ),
-    ...getStrings(resource, "dependencies"),
-    ...Object.keys(inputs).flatMap((name) => getStrings(inputs, name)),
-  ];
+function listDependencies(resource: StateResource): string[] {
+  const { parent, deletedWith, dependencies, propertyDependencies = {} } = resource;
+  const provider = resource.provider?.split("::").slice(0, -1).join("::");
+  const ofInputs = Object.values(propertyDependencies);
+  return [parent, deletedWith, provider, dependencies, ...ofInputs].flatMap((urns) => urns || []);
 }
 
 const agentScript = "/usr/local/lib/opennebula-kubernetes/caretaker.rb";
@@ -224,7 +212,7 @@ const cancelCommand = ["rm", "-f", "/run/one/leaving"] as const;
  */
 export async function scheduleMonitoringStop(
   api: Pick<KubeApi, "exec" | "list"> | undefined,
-  stateResources: readonly JsonObject[],
+  stateResources: readonly StateResource[],
 ): Promise<string> {
   const unreachable = await Promise.all(
     listStateFrontEnds(stateResources).map((statefulSet) => requestStop(api, statefulSet)),
@@ -240,7 +228,7 @@ export async function scheduleMonitoringStop(
  */
 export async function cancelMonitoringStop(
   api: Pick<KubeApi, "exec" | "list"> | undefined,
-  stateResources: readonly JsonObject[],
+  stateResources: readonly StateResource[],
 ): Promise<void> {
   if (api === undefined) return;
   // Ignore errors: if the pod is gone, so is the marker file that requests the stop.
@@ -257,7 +245,7 @@ export async function cancelMonitoringStop(
  */
 async function requestStop(
   api: Pick<KubeApi, "exec" | "list"> | undefined,
-  statefulSet: JsonObject,
+  statefulSet: KubeObject,
 ): Promise<string[] | undefined> {
   try {
     const output =
@@ -270,9 +258,9 @@ async function requestStop(
 }
 
 /** Returns the names of the hypervisors that the last `up` enrolled. */
-function listEnrolledHosts(stateResources: readonly JsonObject[]): string[] {
+function listEnrolledHosts(stateResources: readonly StateResource[]): string[] {
   return stateResources
-    .filter((resource) => resource["type"] === componentType)
-    .flatMap((resource) => getObjects(resource, "outputs", "hypervisorStates"))
-    .flatMap((host) => getString(host, "name") ?? []);
+    .filter((resource) => resource.type === componentType)
+    .flatMap((resource) => listKnownItems(getRecordedOutputs(resource).hypervisorStates))
+    .flatMap((host) => getPlainString(host.name) ?? []);
 }

@@ -3,9 +3,9 @@ import { commandName } from "../../lib/args/parser";
 import { toObjectRef } from "../../lib/kubernetes/client";
 import { getName } from "../../lib/kubernetes/objects";
 import type { PlanStep } from "../../lib/plan/compare/step";
+import { findComponent, type StateResource } from "../../lib/pulumi/state/deployment";
 import { listStateFrontEnds, readState } from "../../lib/pulumi/state/state";
 import { formatList } from "../../lib/util/format";
-import { getString, type JsonObject } from "../../lib/util/json";
 import type { UpContext } from "./context";
 import type { UpdatePlan } from "./plan";
 
@@ -23,12 +23,7 @@ export async function checkFrontEndDeletion(
     const isGone =
       cluster && statefulSet && (await cluster.api.find(toObjectRef(statefulSet))) === undefined;
     if (statefulSet === undefined || isGone === true) continue;
-    const component = stateResources.find(
-      (resource) =>
-        resource["type"] === componentType &&
-        getString(resource, "urn")?.endsWith(`::${name}`) === true,
-    );
-    const urn = getString(component, "urn") ?? "";
+    const urn = findComponent(stateResources, name)?.urn ?? "";
     const command = shell`destroy --stack ${backend.stack} --target ${urn} --target-dependents`;
     return (
       `\`up\` doesn't delete a running front-end, but ${describeChange(name, steps)} ` +
@@ -69,6 +64,6 @@ export async function detectConcurrentUpdate<
  * Identifies a state by its resources' modification times. The contents can't be compared, because secrets may be
  * re-encrypted.
  */
-function getFingerprint(resources: readonly JsonObject[]): string {
+function getFingerprint(resources: readonly StateResource[]): string {
   return JSON.stringify(resources.map(({ urn, id, modified }) => [urn, id, modified]));
 }

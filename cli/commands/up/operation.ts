@@ -8,6 +8,7 @@ import type { CommandResult, CommandContext } from "../../lib/pulumi/commandCont
 import type { ClusterConnection } from "../../lib/pulumi/connection";
 import { getSelectedStack } from "../../lib/pulumi/defaultStack";
 import { type Backend, findBackend } from "../../lib/pulumi/state/backend";
+import type { StateResource } from "../../lib/pulumi/state/deployment";
 import {
   loginHint,
   createLocalBackend,
@@ -16,7 +17,6 @@ import {
 import { readLocks, describeLocks } from "../../lib/pulumi/state/locks";
 import { readState } from "../../lib/pulumi/state/state";
 import { UsageError } from "../../lib/util/errors";
-import type { JsonObject } from "../../lib/util/json";
 import { withTimeoutFallback } from "../../lib/util/timeouts";
 import { readProject } from "../../lib/yaml/project";
 import { LazyDesiredState } from "./context";
@@ -179,7 +179,7 @@ async function withStackSelected(
 async function runRefreshOrDestroy(
   { stack, execOptions }: Backend,
   upOptions: UpOptions,
-  stateResources: readonly JsonObject[],
+  stateResources: readonly StateResource[],
   cluster: ClusterConnection | undefined,
   context: CommandContext,
 ): Promise<CommandResult> {

@@ -1,11 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import type { StepEventMetadata } from "@pulumi/pulumi/automation";
 import { toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
+import type { KubeObject } from "../../lib/kubernetes/kinds";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import type { DesiredState } from "../../lib/pulumi/desiredState";
 import { readUnfinished, readRestarts } from "../../lib/pulumi/state/history";
-import { asObject, isObject, type Json } from "../../lib/util/json";
+import { isObject, type Json } from "../../lib/util/json";
 import { withTimeoutFallback } from "../../lib/util/timeouts";
 import { readProject } from "../../lib/yaml/project";
 import type { UpContext } from "./context";
@@ -106,7 +107,7 @@ export async function areStepsNoOps(
   const changing = steps.filter(({ op }) => op !== "same" && op !== "read");
   if (changing.length === 0 || !changing.every(hasUnchangedInputs)) return false;
   const results = changing.map(async ({ new: state }) => {
-    const desired = asObject(state?.inputs);
+    const desired: KubeObject = state?.inputs ?? {};
     return containsAll(await api.find(toObjectRef(desired)), desired);
   });
   return (await Promise.all(results)).every(Boolean);

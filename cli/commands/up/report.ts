@@ -7,10 +7,15 @@ import { convertEngineSteps } from "../../lib/plan/engineSteps";
 import { formatObject } from "../../lib/plan/frontEnd";
 import { getExpectedSteps, type PlanItem } from "../../lib/plan/item";
 import type { PlanSection } from "../../lib/plan/plan";
+import {
+  getPlainString,
+  getRecordedOutputs,
+  listKnownItems,
+  type RecordedOutputs,
+} from "../../lib/pulumi/componentValues";
 import type { DowntimeSeconds } from "../../lib/pulumi/state/history";
 import { toSingleLine } from "../../lib/terminal/output";
 import { formatDuration, formatList, formatShortList } from "../../lib/util/format";
-import { type JsonObject, getObject, getObjects, getString } from "../../lib/util/json";
 import type { UpdatePlan } from "./plan";
 import type { EngineEventCollector } from "./progress/events";
 
@@ -22,24 +27,25 @@ export function formatFrontEndSummary({ completed }: EngineEventCollector): stri
     ({ type, op }) => type === componentType && op !== "delete",
   );
   return components.flatMap(({ urn, new: state }) => {
-    const outputs = getObject((state?.outputs ?? null) as JsonObject | null);
+    const outputs = getRecordedOutputs(state);
     const name = urn.split("::").at(-1) ?? "";
-    const url = getString(outputs, "endpoints", "fireedge");
+    const url = getPlainString(outputs.endpoints?.fireedge);
     return [
       url === undefined
         ? undefined
         : `Sunstone of ${name}: ${url} (${commandName} login shows the password)`,
-      formatPendingHosts(name, getObjects(outputs, "hypervisorStates")),
+      formatPendingHosts(name, outputs),
     ].filter((line) => line !== undefined);
   });
 }
 
-function formatPendingHosts(frontEnd: string, hosts: readonly JsonObject[]): string | undefined {
-  const pending = hosts.filter((host) => !/^(on|dsbl|off)$/.test(getString(host, "state") ?? ""));
+function formatPendingHosts(frontEnd: string, outputs: RecordedOutputs): string | undefined {
+  const hosts = listKnownItems(outputs.hypervisorStates);
+  const pending = hosts.filter((host) => !/^(on|dsbl|off)$/.test(getPlainString(host.state) ?? ""));
   if (pending.length === 0) return undefined;
   const descriptions = pending.map((host) => {
-    const [name = "", state = "not enrolled", error] = ["name", "state", "error"].map((key) =>
-      getString(host, key),
+    const [name = "", state = "not enrolled", error] = [host.name, host.state, host.error].map(
+      getPlainString,
     );
     return `${name} (${error === undefined ? state : toSingleLine(error)})`;
   });

@@ -1,7 +1,6 @@
 import type { StepEventMetadata } from "@pulumi/pulumi/automation";
 import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
 import type { PlanStep } from "../../lib/plan/compare/step";
-import { asObject, getString } from "../../lib/util/json";
 
 const pvcKind = "PersistentVolumeClaim";
 
@@ -15,16 +14,15 @@ export async function listUnboundPvcs(
 ): Promise<string[]> {
   const pvcs = steps
     .filter(({ op }) => op === "delete")
-    .map(({ old }) => toObjectRef(asObject(old?.inputs)))
+    .map(({ old }) => toObjectRef(old?.inputs ?? {}))
     .filter(({ kind }) => kind === pvcKind);
   const found = pvcs.map(async (pvc) => ((await isUnbound(api, pvc)) ? [pvc.name] : []));
   return (await Promise.all(found)).flat();
 }
 
 async function isUnbound(api: Pick<KubeApi, "find">, reference: ObjectRef): Promise<boolean> {
-  const pvc = await api.find(reference);
-  const volume = getString(pvc, "spec", "volumeName") ?? "";
-  return getString(pvc, "status", "phase") === "Pending" && volume === "";
+  const pvc = await api.find({ ...reference, kind: pvcKind });
+  return pvc?.status?.phase === "Pending" && !pvc.spec?.volumeName;
 }
 
 /**

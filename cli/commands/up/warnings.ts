@@ -12,9 +12,9 @@ import { findQuotaViolations } from "../../lib/preflight/cluster/namespaces";
 import { findBlockedTraffic } from "../../lib/preflight/network/networkPolicies";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { listFrontEndStatefulSets, type DesiredState } from "../../lib/pulumi/desiredState";
+import type { StateResource } from "../../lib/pulumi/state/deployment";
 import { listStateFrontEnds } from "../../lib/pulumi/state/state";
 import { toSingleLine } from "../../lib/terminal/output";
-import type { JsonObject } from "../../lib/util/json";
 import { withTimeoutFallback } from "../../lib/util/timeouts";
 import type { UpContext } from "./context";
 
@@ -65,7 +65,7 @@ async function listCriticalFindings(api: KubeApi, stack: DesiredState): Promise<
  */
 export async function describeUnreadyFrontEnds(
   api: Pick<KubeApi, "find" | "list">,
-  stateResources: readonly JsonObject[],
+  stateResources: readonly Pick<StateResource, "inputs">[],
 ): Promise<string[]> {
   const messages = listStateFrontEnds(stateResources).map(async (statefulSet) => {
     const name = getName(statefulSet) ?? "";

@@ -9,15 +9,17 @@ import {
   getInstanceName,
   isFrontEnd,
 } from "../kubernetes/frontEnd";
+import type { StatefulSet } from "../kubernetes/kinds";
 import { getName, getNamespace } from "../kubernetes/objects";
 import type { CommandContext } from "../pulumi/commandContext";
+import { getPlainString, getRecordedOutputs } from "../pulumi/componentValues";
 import { type DesiredState, listFrontEndStatefulSets } from "../pulumi/desiredState";
 import type { Backend } from "../pulumi/state/backend";
+import { getDeclaredObject, type StateResource } from "../pulumi/state/deployment";
 import { listStateFrontEnds } from "../pulumi/state/state";
 import { requireConfirmation } from "../terminal/prompt";
 import { UsageError } from "../util/errors";
 import { formatCount, formatList, formatShortList, formatTimeAgo } from "../util/format";
-import { asObject, getObject, getObjects, getString, type JsonObject } from "../util/json";
 import { withTimeoutFallback } from "../util/timeouts";
 import { checkDatabaseExists } from "./databaseGuard";
 import { checkNamespaceOwnership, findOwnershipConflict, findPulumiEntry } from "./ownership";
@@ -44,7 +46,7 @@ export interface AdoptionContext extends AdoptionOptions {
   /** Returns the program's error message, or undefined if the program succeeds. */
   readonly getProgramError: () => Promise<string | undefined>;
   readonly configured: ProviderSettings;
-  readonly stateResources: readonly JsonObject[];
+  readonly stateResources: readonly StateResource[];
   /** The state has pending operations whose result is unknown. */
   readonly isUncertain?: boolean;
 }
@@ -70,7 +72,7 @@ async function adoptFrontEnds(
   const isStale = await isStateStale(api, stateResources);
   const program = {
     restores: async (name: string): Promise<boolean> =>
-      "restore" in ((await context.getDesiredState())?.frontEnds?.[name] ?? {}),
+      (await context.getDesiredState())?.frontEnds?.[name]?.restore !== undefined,
     getError: context.getProgramError,
   };
   if (tracksAllFrontEnds(stateResources) && !isStale) {
@@ -97,7 +99,7 @@ async function adoptFrontEnds(
     await confirmAdoption(context, untracked, { ...found, missing, isStale }, log);
   }
   const state = await context.backend.exportState();
-  const current = getObjects(state, "deployment", "resources");
+  const current = state.deployment.resources;
   const resources = mergeResources(current, found.resources, context.configured);
   await importResources(context.backend, state, resources, log);
   return true;
@@ -106,7 +108,7 @@ async function adoptFrontEnds(
 /** Describes the running front-ends and the consequences of adopting them. Throws unless the user confirms. */
 async function confirmAdoption(
   { api, backend, isPreview, isApproved }: AdoptionContext,
-  untracked: readonly JsonObject[],
+  untracked: readonly StatefulSet[],
   found: ReconstructedState & { readonly isStale: boolean },
   log: CommandContext["log"],
 ): Promise<void> {
@@ -140,19 +142,18 @@ async function confirmAdoption(
  * created both.
  */
 function isFromInterruptedUpdate(
-  statefulSet: JsonObject,
-  stateResources: readonly JsonObject[],
+  statefulSet: StatefulSet,
+  stateResources: readonly StateResource[],
 ): boolean {
-  const used = JSON.stringify(getObject(statefulSet, "spec", "template"));
+  const used = JSON.stringify(statefulSet.spec?.template ?? {});
   return stateResources.some(
-    ({ type, inputs = null }) =>
-      type === "kubernetes:core/v1:Secret" &&
-      used.includes(JSON.stringify(getName(asObject(inputs)))),
+    ({ type, inputs = {} }) =>
+      type === "kubernetes:core/v1:Secret" && used.includes(JSON.stringify(getName(inputs))),
   );
 }
 
 /** Returns true if the state has at least one front-end, and a StatefulSet for each. */
-function tracksAllFrontEnds(stateResources: readonly JsonObject[]): boolean {
+function tracksAllFrontEnds(stateResources: readonly StateResource[]): boolean {
   const statefulSets = listStateFrontEnds(stateResources);
   const components = stateResources.filter(({ type }) => type === componentType);
   return statefulSets.length > 0 && statefulSets.length >= components.length;
@@ -162,13 +163,15 @@ function tracksAllFrontEnds(stateResources: readonly JsonObject[]): boolean {
 async function findUntrackedFrontEnds(
   api: KubeApi,
   stack: DesiredState,
-  stateResources: readonly JsonObject[],
-): Promise<JsonObject[]> {
-  const recorded = stateResources.filter((resource) => isFrontEnd(getObject(resource, "inputs")));
+  stateResources: readonly StateResource[],
+): Promise<StatefulSet[]> {
+  const recorded = stateResources.filter((resource) => isFrontEnd(getDeclaredObject(resource)));
   const untracked = listFrontEndStatefulSets(stack).filter(
     (object) => !recorded.some(({ id }) => id === getProviderObjectId(object)),
   );
-  const live = await Promise.all(untracked.map((object) => api.find(toObjectRef(object))));
+  const live = await Promise.all(
+    untracked.map((object) => api.find({ ...toObjectRef(object), kind: "StatefulSet" })),
+  );
   return live.filter((object) => object !== undefined);
 }
 
@@ -179,12 +182,12 @@ async function findUntrackedFrontEnds(
  */
 async function isStateStale(
   api: Pick<KubeApi, "find">,
-  recorded: readonly JsonObject[],
+  recorded: readonly StateResource[],
 ): Promise<boolean> {
-  const names = recorded.map((resource) => getString(resource, "id")?.split("/").at(-1));
+  const names = recorded.map((resource) => resource.id?.split("/").at(-1));
   const found = listStateFrontEnds(recorded).map(async (statefulSet) => {
-    const live = await api.find(toObjectRef(statefulSet));
-    const podTemplate = JSON.stringify(getObject(live, "spec", "template"));
+    const live = await api.find({ ...toObjectRef(statefulSet), kind: "StatefulSet" });
+    const podTemplate = JSON.stringify(live?.spec?.template ?? {});
     const [used] =
       new RegExp(`"${getName(statefulSet) ?? ""}-credentials-[0-9a-f]{8}"`).exec(podTemplate) ?? [];
     return used !== undefined && !names.includes(used.slice(1, -1));
@@ -198,42 +201,45 @@ async function isStateStale(
  */
 function findObjectsMissingFromState(
   { resources }: DesiredState,
-  recorded: readonly JsonObject[],
-): JsonObject[] {
+  recorded: readonly StateResource[],
+): StateResource[] {
   const statefulSets = listStateFrontEnds(recorded);
   const names = recorded
     // Keep only front-ends with outputs: Pulumi records outputs last, so they show that the first `up` completed.
     .filter(
       (resource) =>
-        resource["type"] === componentType && getString(resource, "outputs", "imageReference"),
+        resource.type === componentType &&
+        getPlainString(getRecordedOutputs(resource).imageReference),
     )
-    .map((resource) => getString(resource, "urn")?.split("::").at(-1))
+    .map((resource) => resource.urn.split("::").at(-1))
     .filter((name) => !statefulSets.some((statefulSet) => getName(statefulSet) === name));
-  return resources.flatMap(({ object }) =>
-    object !== undefined && names.includes(getInstanceName(object)) ? [{ inputs: object }] : [],
+  return resources.flatMap(({ urn = "", type, object }) =>
+    object !== undefined && names.includes(getInstanceName(object))
+      ? [{ urn, type, inputs: object }]
+      : [],
   );
 }
 
 /** Describes a live front-end: its name, version, age, and numbers of hypervisors and VMs. */
 async function describeLiveFrontEnd(
   api: KubeApi,
-  live: JsonObject,
+  live: StatefulSet,
   now = Date.now(),
 ): Promise<string> {
   const { version = "unknown" } = getDeployedRelease(live);
-  const since = getString(live, "metadata", "creationTimestamp") ?? "";
+  const since = live.metadata?.creationTimestamp ?? "";
   const changed = findPulumiEntry(live);
   const facts = [
     `OpenNebula ${version}`,
     `created on ${since.slice(0, 10)}`,
-    `last deployed ${formatTimeAgo(getString(changed, "time") ?? since, now)}`,
+    `last deployed ${formatTimeAgo(changed?.time ?? since, now)}`,
     // The host and VM counts are optional, so use a short timeout in case OpenNebula is down.
     ...(await withTimeoutFallback(countHostsAndVms(api, live), 8, [])),
   ];
   return `${getName(live) ?? ""} in namespace ${getNamespace(live) ?? ""} (${facts.join(", ")})`;
 }
 
-async function countHostsAndVms(api: KubeApi, live: JsonObject): Promise<string[]> {
+async function countHostsAndVms(api: KubeApi, live: StatefulSet): Promise<string[]> {
   const pod = await findCommandPod(api, live);
   const lines = await api.exec(pod, "oned", ["bash", "-c", script]);
   const [hosts, vms] = lines.trim().split(/\s+/);

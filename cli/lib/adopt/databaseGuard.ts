@@ -1,13 +1,15 @@
 import { getDataClaimName } from "../../../components/kubernetes";
 import { describeReattachment, isReleased, listClaimedVolumes } from "../../../components/storage";
 import { listOtherClaims } from "../../../components/updateGuards";
-import { componentType } from "../../../components/util";
 import { commandName } from "../args/parser";
 import { toObjectRef, type KubeApi } from "../kubernetes/client";
-import { describeTerminatingPvc, getInstanceName, isFrontEnd } from "../kubernetes/frontEnd";
+import { describeTerminatingPvc, getInstanceName } from "../kubernetes/frontEnd";
+import type { KubeObject } from "../kubernetes/kinds";
 import { getKind, getName, getNamespace, getObjectKey, getReplicas } from "../kubernetes/objects";
+import { getKnownObject, getRecordedInputs } from "../pulumi/componentValues";
+import { findComponent, getDeclaredObject, type StateResource } from "../pulumi/state/deployment";
+import { listStateFrontEnds } from "../pulumi/state/state";
 import { UsageError } from "../util/errors";
-import { type JsonObject, getObject, getString, getValue } from "../util/json";
 
 type Cluster = Pick<KubeApi, "find" | "list">;
 
@@ -28,16 +30,16 @@ interface Program {
  */
 export async function checkDatabaseExists(
   api: Cluster,
-  recorded: readonly JsonObject[],
+  recorded: readonly StateResource[],
   program: Program,
 ): Promise<void> {
-  const inputs = recorded.map((object) => getObject(object, "inputs"));
-  for (const statefulSet of inputs.filter(isFrontEnd)) {
+  const inputs = recorded.map(getDeclaredObject);
+  for (const statefulSet of listStateFrontEnds(recorded)) {
     const { name, namespace } = getObjectKey(statefulSet);
     const length = getReplicas(statefulSet) || 1;
     const names = Array.from({ length }, (_, ordinal) => getDataClaimName(name, ordinal));
     const pvcs = inputs.filter((object) => isFrontEndPvc(object, name, namespace));
-    const isData = (object: JsonObject): boolean => names.includes(getName(object) ?? "");
+    const isData = (object: KubeObject): boolean => names.includes(getName(object) ?? "");
     const live = await Promise.all(pvcs.map((claim) => api.find(toObjectRef(claim))));
     const found = live.filter((claim) => claim !== undefined);
     // With several replicas, one intact PVC is enough to keep the database.
@@ -57,31 +59,28 @@ export async function checkDatabaseExists(
     const released = (volume === undefined ? [] : [...names, ...listOtherClaims(name)])
       .map((claim) => listClaimedVolumes(volumes, claim, namespace)[0])
       .filter((retained) => retained !== undefined)
-      .filter((retained) => getString(retained, "status", "phase") !== "Bound");
+      .filter((retained) => retained.status?.phase !== "Bound");
     const message = await formatMessage(api, name, namespace, released, await program.getError());
     throw new UsageError("DatabaseLost", message);
   }
 }
 
-function isFrontEndPvc(object: JsonObject, frontEnd: string, namespace: string): boolean {
+function isFrontEndPvc(object: KubeObject, frontEnd: string, namespace: string): boolean {
   const isPvc = getKind(object) === "PersistentVolumeClaim";
   return isPvc && getInstanceName(object) === frontEnd && getNamespace(object) === namespace;
 }
 
 /** Returns true if the front-end uses a database server outside the cluster. */
-function usesExternalDatabase(recorded: readonly JsonObject[], name: string): boolean {
-  const component = recorded.find(
-    (object) => object["type"] === componentType && getString(object, "urn")?.endsWith(`::${name}`),
-  );
-  const database = getValue(component, "inputs", "database");
-  return database !== undefined && getValue(database, "bundled") === undefined;
+function usesExternalDatabase(recorded: readonly StateResource[], name: string): boolean {
+  const { database } = getRecordedInputs(findComponent(recorded, name));
+  return database !== undefined && getKnownObject(database)?.bundled === undefined;
 }
 
 async function formatMessage(
   api: Cluster,
   name: string,
   namespace: string,
-  released: readonly JsonObject[],
+  released: readonly KubeObject[],
   programError: string | undefined,
 ): Promise<string> {
   const reference = { apiVersion: "v1", kind: "Namespace", name: namespace };

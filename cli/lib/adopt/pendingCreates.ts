@@ -1,11 +1,12 @@
 import { packageName } from "../../../components/util";
 import { toObjectRef, type KubeApi } from "../kubernetes/client";
 import { getInstanceName } from "../kubernetes/frontEnd";
-import { getKind, getName } from "../kubernetes/objects";
+import type { KubeObject } from "../kubernetes/kinds";
+import { getAnnotation, getKind, getLabel, getName } from "../kubernetes/objects";
 import type { CommandContext } from "../pulumi/commandContext";
 import type { Backend } from "../pulumi/state/backend";
+import { getDeclaredObject, type StateResource } from "../pulumi/state/deployment";
 import { formatList } from "../util/format";
-import { type JsonObject, getObject, getObjects, getString } from "../util/json";
 import { findOwningStack, findPulumiEntry } from "./ownership";
 import { buildInterruptedState, importResources } from "./providerState";
 
@@ -19,14 +20,14 @@ export async function importPendingCreates(
   log: CommandContext["log"],
 ): Promise<boolean> {
   const state = await backend.exportState();
-  const recorded = getObjects(state, "deployment", "resources");
-  const pending = getObjects(state, "deployment", "pending_operations")
-    .filter((operation) => operation["type"] === "creating")
-    .map((operation) => getObject(operation, "resource"));
-  const imported: JsonObject[] = [];
+  const recorded = state.deployment.resources;
+  const pending = state.deployment.pending_operations
+    .filter((operation) => operation.type === "creating")
+    .map((operation) => operation.resource);
+  const imported: StateResource[] = [];
   for (const resource of pending.filter(hasFixedName)) {
-    if (recorded.some(({ urn }) => urn === resource["urn"])) continue;
-    const live = await api.find(toObjectRef(getObject(resource, "inputs")));
+    if (recorded.some(({ urn }) => urn === resource.urn)) continue;
+    const live = await api.find(toObjectRef(getDeclaredObject(resource)));
     if (live !== undefined && (await isCreatedBy(backend, resource, live))) {
       imported.push(buildInterruptedState(resource, live));
     }
@@ -34,12 +35,11 @@ export async function importPendingCreates(
   if (imported.length === 0) return false;
   await importResources(backend, state, [...recorded, ...imported], log);
   const titles = imported
-    .map((resource) => getObject(resource, "inputs"))
+    .map(getDeclaredObject)
     .map((object) => `${getKind(object)} ${getName(object) ?? ""}`);
   log(`The last \`up\` was killed after creating ${formatList(titles)}. The state is repaired.`);
   // Warn about other providers' pending resources, because after the state import Pulumi no longer does.
   for (const { urn, type } of pending) {
-    if (typeof urn !== "string" || typeof type !== "string") continue;
     if (/^(kubernetes|random|tls|docker):/.test(type)) continue;
     log(
       `Warning: The update was also creating ${urn}. Check whether the resource exists, and import or delete it.`,
@@ -49,24 +49,24 @@ export async function importPendingCreates(
 }
 
 /** Returns true for an object of the component that a second attempt would collide with. Patches and generated names don't collide. */
-function hasFixedName(resource: JsonObject): boolean {
-  const type = getString(resource, "type") ?? "";
-  const metadata = getObject(resource, "inputs", "metadata");
+function hasFixedName(resource: StateResource): boolean {
+  const { type } = resource;
+  const object = getDeclaredObject(resource);
   return (
     type.startsWith("kubernetes:") &&
     !type.endsWith("Patch") &&
-    getString(metadata, "labels", "app.kubernetes.io/managed-by") === packageName &&
-    getString(metadata, "annotations", "pulumi.com/autonamed") === undefined
+    getLabel(object, "app.kubernetes.io/managed-by") === packageName &&
+    getAnnotation(object, "pulumi.com/autonamed") === undefined
   );
 }
 
 /** Returns false if the object already existed, in which case the interrupted request would have failed. */
 async function isCreatedBy(
   backend: Backend,
-  resource: JsonObject,
-  live: JsonObject,
+  resource: StateResource,
+  live: KubeObject,
 ): Promise<boolean> {
   if (findPulumiEntry(live) === undefined) return false;
-  if (getInstanceName(live) !== getInstanceName(getObject(resource, "inputs"))) return false;
-  return (await findOwningStack(backend, getString(live, "metadata", "uid") ?? "")) === undefined;
+  if (getInstanceName(live) !== getInstanceName(getDeclaredObject(resource))) return false;
+  return (await findOwningStack(backend, live.metadata?.uid ?? "")) === undefined;
 }

@@ -5,10 +5,13 @@ import { buildResourceUrn, type Registration } from "../evaluate/resources/regis
 import { revealSecrets } from "../evaluate/resources/secrets";
 import { type KubeApi, toObjectRef } from "../kubernetes/client";
 import { getDeployedRelease, getInstanceName, isFrontEnd } from "../kubernetes/frontEnd";
+import type { KubeObject } from "../kubernetes/kinds";
 import { getKind, getName, getObjectKey } from "../kubernetes/objects";
+import type { RecordedInputs, RecordedOutputs } from "../pulumi/componentValues";
 import type { DesiredState } from "../pulumi/desiredState";
 import { readLiveStack } from "../pulumi/liveStack";
-import { asObject, type JsonObject } from "../util/json";
+import type { StateResource } from "../pulumi/state/deployment";
+import { mapObject } from "../util/json";
 import { findPulumiEntry } from "./ownership";
 import {
   buildGeneratedState,
@@ -21,14 +24,17 @@ import {
 /** A stack's state, reconstructed from the program and the cluster. */
 export interface ReconstructedState {
   /** Resources in `pulumi stack import` format. `provider` is "" for resources of a default provider. */
-  readonly resources: readonly JsonObject[];
+  readonly resources: readonly StateResource[];
   /** Declared resources that aren't in the cluster, which `up` creates. */
   readonly missing: readonly Registration[];
   /** Number of resources that the program no longer declares, which `up` deletes. */
   readonly orphanCount: number;
 }
 
-type Objects = ReadonlyMap<string, JsonObject>;
+type Objects = ReadonlyMap<string, KubeObject>;
+
+/** The part of a resource's state that depends on its type. */
+type ResourceValues = Pick<StateResource, "id" | "inputs" | "outputs">;
 
 /** Reconstructs the state from the desired state and the live objects. Changes nothing. */
 export async function reconstructState(
@@ -37,14 +43,14 @@ export async function reconstructState(
 ): Promise<ReconstructedState> {
   const registrations = (stack.registrations ?? []).filter(({ existing }) => !existing);
   const { pairs, leftOver } = await readLiveStack(api, stack.resources);
-  const objects = new Map<string, JsonObject>();
+  const objects = new Map<string, KubeObject>();
   for (const { resource, live } of pairs) {
     if (live !== undefined && resource.urn !== undefined) objects.set(resource.urn, live);
   }
   // Evaluation merges several patches of an object into one manifest, which belongs to the last patch.
   for (const { type, urn, inputs } of registrations) {
     if (!type.endsWith("Patch") || objects.has(urn)) continue;
-    const live = await api.find(toObjectRef(asObject(revealSecrets(inputs))));
+    const live = await api.find(toObjectRef(mapObject(inputs, revealSecrets)));
     if (live !== undefined) objects.set(urn, live);
   }
   const states = await buildStates(registrations, objects);
@@ -59,13 +65,13 @@ export async function reconstructState(
 async function buildStates(
   registrations: readonly Registration[],
   objects: Objects,
-): Promise<Map<string, JsonObject>> {
+): Promise<Map<string, StateResource>> {
   const matches = registrations.flatMap(({ urn, inputs }) => {
     const live = objects.get(urn);
     return live === undefined ? [] : [{ inputs, live }];
   });
   const values = recoverGeneratedValues(matches);
-  const states = new Map<string, JsonObject>();
+  const states = new Map<string, StateResource>();
   for (const resource of registrations) {
     // Skip the Secret's patches, and let `up` recreate them. With one shared field manager, they would remove each
     // other's passwords.
@@ -77,7 +83,7 @@ async function buildStates(
   return states;
 }
 
-function buildResourceState(resource: Registration, objects: Objects): object | undefined {
+function buildResourceState(resource: Registration, objects: Objects): ResourceValues | undefined {
   if (!resource.custom) return buildComponentState(resource, objects);
   if (resource.type.startsWith("pulumi:providers:")) return buildProviderState(resource);
   const live = objects.get(resource.urn);
@@ -88,29 +94,31 @@ function buildResourceState(resource: Registration, objects: Objects): object | 
  * Builds the state of a component. A front-end records the running version and image, against which the next update is
  * checked, because a database can't be downgraded.
  */
-function buildComponentState({ type, name, inputs }: Registration, objects: Objects): JsonObject {
-  const stateInputs = asObject(toStateSecrets(inputs));
+function buildComponentState(
+  { type, name, inputs }: Registration,
+  objects: Objects,
+): ResourceValues {
+  const stateInputs = mapObject(inputs, toStateSecrets);
   const statefulSet = [...objects.values()].find(
     (object) => isFrontEnd(object) && getName(object) === name,
   );
   if (type !== componentType) return { inputs: stateInputs, outputs: {} };
   const { version, image } = getDeployedRelease(statefulSet);
-  return {
-    inputs: { ...stateInputs, ...(version && { version }) },
-    outputs: { ...(image && { imageReference: image }) },
-  };
+  const running: RecordedInputs = version ? { version } : {};
+  const outputs: RecordedOutputs = image ? { imageReference: image } : {};
+  return { inputs: { ...stateInputs, ...running }, outputs };
 }
 
 /**
  * Builds the state of an explicit provider. Unknown settings are omitted, which doesn't count as a change of cluster.
  */
-function buildProviderState({ urn, inputs }: Registration): object {
+function buildProviderState({ urn, inputs }: Registration): ResourceValues {
   const known = Object.entries(inputs).filter(([, value]) => !hasPlaceholder(value));
-  const settings = toStateSecrets(Object.fromEntries(known));
+  const settings = mapObject(Object.fromEntries(known), toStateSecrets);
   return { id: urn.split("::").at(-1), inputs: settings, outputs: settings };
 }
 
-function buildCommonFields(resource: Registration): JsonObject {
+function buildCommonFields(resource: Registration): StateResource {
   const { urn, type, custom, parent, provider, lifecycle } = resource;
   const isProvider = type.startsWith("pulumi:providers:");
   return {
@@ -133,9 +141,9 @@ const retainedKinds = ["Namespace", "PersistentVolumeClaim"];
  * Each resource is named after its object.
  */
 function buildOrphanStates(
-  objects: readonly JsonObject[],
+  objects: readonly KubeObject[],
   registrations: readonly Registration[],
-): JsonObject[] {
+): StateResource[] {
   return objects
     .filter((object) => !isRetained(object) && findPulumiEntry(object) !== undefined)
     .map((object) => buildOrphanState(object, registrations))
@@ -146,7 +154,7 @@ function buildOrphanStates(
  * Returns true if an object outlives its stack. Old backups may be readable only with the passwords in the retained
  * Secret.
  */
-function isRetained(object: JsonObject): boolean {
+function isRetained(object: KubeObject): boolean {
   const name = getRetainedPasswordsName({ name: getInstanceName(object) ?? "" });
   return (
     retainedKinds.includes(getKind(object)) ||
@@ -155,12 +163,14 @@ function isRetained(object: JsonObject): boolean {
 }
 
 function buildOrphanState(
-  object: JsonObject,
+  object: KubeObject,
   registrations: readonly Registration[],
-): JsonObject | undefined {
+): StateResource | undefined {
   const { apiVersion, kind, name } = toObjectRef(object);
   const isSameKind = ({ type, inputs }: Registration): boolean =>
-    inputs["apiVersion"] === apiVersion && getKind(inputs) === kind && !type.endsWith("Patch");
+    toObjectRef(inputs).apiVersion === apiVersion &&
+    getKind(inputs) === kind &&
+    !type.endsWith("Patch");
   const sameKind = registrations.find(isSameKind);
   const owner = registrations.find(
     (resource) => resource.type === componentType && resource.name === getInstanceName(object),

@@ -1,7 +1,7 @@
 import { findUnknownConfigKeys } from "../../../components/util";
 import { decodeTextFile } from "../../../components/yaml";
 import { UsageError } from "../util/errors";
-import { getString, isObject, type Json, type JsonObject } from "../util/json";
+import { isObject, type Json, type JsonObject } from "../util/json";
 import { readSettingsFile } from "../util/limits";
 import type { Project } from "../yaml/project";
 
@@ -85,10 +85,8 @@ export function listConfigDeclarations(project: Project): ConfigDeclaration[] {
   });
 }
 
-function parseType(declaration: JsonObject): ConfigType {
-  const name = getString(declaration, "type");
-  if (name === undefined) return undefined;
-  const items = declaration["items"];
+function parseType({ type: name, items }: JsonObject): ConfigType {
+  if (typeof name !== "string" || name === "") return undefined;
   return { name, items: isObject(items) ? parseType(items) : undefined };
 }
 

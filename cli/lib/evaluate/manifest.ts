@@ -1,15 +1,14 @@
 import { createHash, scryptSync } from "node:crypto";
-import { getName } from "../kubernetes/objects";
+import type { KubeObject, ObjectMeta, StatefulSet } from "../kubernetes/kinds";
+import { getKind, getName } from "../kubernetes/objects";
+import { getKnownObject, getPlainString, listKnownItems } from "../pulumi/componentValues";
 import {
   asObject,
+  getFieldValue,
   isObject,
-  mapObject,
-  getObject,
-  getObjects,
-  sortKeysDeep,
-  getString,
-  getValue,
   type JsonObject,
+  mapObject,
+  sortKeysDeep,
 } from "../util/json";
 import type { ResourceRequest } from "./resources/registration";
 import { listImmutableFields } from "./resources/replacement";
@@ -51,7 +50,7 @@ export function renderManifest(
   namespace: string | undefined,
   generatedName?: string,
 ): Manifest {
-  const owner = getPlaceholderOwner(request);
+  const owner = getPlainString(getName(request.inputs)) ?? request.name;
   const base = omitEmptyEnvValues(addClaimTemplateKinds(applyDefaults(request.inputs, namespace)));
   const hidden = conceal(base, owner);
   const open = withSecrets ? reveal(base, owner) : hidden;
@@ -62,18 +61,12 @@ export function renderManifest(
   return { content, shown, confidential };
 }
 
-/** Returns the name used in an object's placeholders: `metadata.name` if known, otherwise the resource name. */
-function getPlaceholderOwner(request: ResourceRequest): string {
-  const name = getObject(request.inputs, "metadata")["name"];
-  return typeof name === "string" && name !== "" ? name : request.name;
-}
-
-function applyDefaults(inputs: JsonObject, namespace: string | undefined): JsonObject {
-  const declared = getObject(inputs, "metadata");
+function applyDefaults(inputs: KubeObject, namespace: string | undefined): JsonObject {
+  const declared = getKnownObject(inputs.metadata) ?? {};
   if (isSecret(declared)) return inputs;
   const metadata = omitPulumiAnnotations(declared);
-  const isScoped = !clusterScoped.has(getString(inputs, "kind") ?? "");
-  const known = getString(metadata, "namespace") ?? (isScoped ? namespace : undefined);
+  const isScoped = !clusterScoped.has(getKind(inputs));
+  const known = getPlainString(metadata.namespace) ?? (isScoped ? namespace : undefined);
   return {
     ...inputs,
     metadata: known === undefined ? metadata : { ...metadata, namespace: known },
@@ -84,12 +77,12 @@ function applyDefaults(inputs: JsonObject, namespace: string | undefined): JsonO
  * Adds `apiVersion` and `kind` to `volumeClaimTemplates`, as the API server does. Otherwise Argo CD reports permanent
  * drift.
  */
-function addClaimTemplateKinds(object: JsonObject): JsonObject {
-  const templates = getObjects(object, "spec", "volumeClaimTemplates");
+function addClaimTemplateKinds(object: StatefulSet): JsonObject {
+  const templates = listKnownItems(object.spec?.volumeClaimTemplates);
   if (templates.length === 0) return object;
   const kind = { apiVersion: "v1", kind: "PersistentVolumeClaim" };
   const volumeClaimTemplates = templates.map((template) => ({ ...kind, ...template }));
-  return { ...object, spec: { ...getObject(object, "spec"), volumeClaimTemplates } };
+  return { ...object, spec: { ...object.spec, volumeClaimTemplates } };
 }
 
 /**
@@ -109,10 +102,10 @@ function omitEmptyEnvValues(object: JsonObject): JsonObject {
 }
 
 // Removes annotations that only the provider reads, and `annotations` itself if nothing is left in it.
-function omitPulumiAnnotations(metadata: JsonObject): JsonObject {
+function omitPulumiAnnotations(metadata: ObjectMeta): ObjectMeta {
   const { annotations, ...rest } = metadata;
   if (annotations === undefined || isSecret(annotations)) return metadata;
-  const kept = Object.entries(getObject(metadata, "annotations")).filter(
+  const kept = Object.entries(getKnownObject(annotations) ?? {}).filter(
     ([key]) => !key.startsWith("pulumi.com/"),
   );
   return kept.length === 0 ? rest : { ...rest, annotations: Object.fromEntries(kept) };
@@ -136,7 +129,7 @@ function mapSecretData(
   object: JsonObject,
   change: (path: readonly string[], value: string) => string,
 ): JsonObject {
-  if (object["kind"] !== "Secret") return object;
+  if (getKind(object) !== "Secret") return object;
   const changeBase64: typeof change = (path, value) => {
     const text = Buffer.from(value, "base64").toString("latin1");
     return Buffer.from(change(path, text), "latin1").toString("base64");
@@ -153,21 +146,21 @@ function mapSecretData(
  * with each version, and users create Secrets manually under that name.
  */
 function getHashedFields(content: JsonObject): JsonObject {
-  const kind = getString(content, "kind") ?? "";
+  const kind = getKind(content);
   if (kind !== "Secret" && kind !== "ConfigMap") return content;
   const named: JsonObject = { kind };
   for (const field of listImmutableFields(content)) {
-    named[field] = getValue(content, ...field.split(".")) ?? null;
+    named[field] = getFieldValue(content, field.split(".")) ?? null;
   }
   return named;
 }
 
 function generateName(
   request: ResourceRequest,
-  content: JsonObject,
+  content: KubeObject,
   confidential: boolean,
 ): string {
-  const stem = getString(content, "metadata", "generateName") ?? `${request.name}-`;
+  const stem = getPlainString(content.metadata?.generateName) ?? `${request.name}-`;
   const text = JSON.stringify(sortKeysDeep(getHashedFields(content)));
   // Hash secret content with scrypt: the name is public, so a fast hash would allow brute-forcing a weak password.
   const hash = confidential
@@ -177,8 +170,8 @@ function generateName(
 }
 
 /** Sets an object's name and sorts its keys into canonical order. */
-export function finalizeManifest(object: JsonObject, name: string): JsonObject {
-  const { generateName: _, ...metadata } = getObject(object, "metadata");
+export function finalizeManifest(object: KubeObject, name: string): JsonObject {
+  const { generateName: _, ...metadata } = getKnownObject(object.metadata) ?? {};
   const named = { ...object, metadata: { ...metadata, name } };
   return asObject(sortKeysDeep(named, ["apiVersion", "kind", "metadata"]));
 }

@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
+import type { KubeObject } from "../kubernetes/kinds";
 import { getKind, getName, getNamespace } from "../kubernetes/objects";
 import { UsageError } from "../util/errors";
-import { getString, isObject, type Json, type JsonObject } from "../util/json";
+import { isObject, type Json, type JsonObject } from "../util/json";
 import { toYaml } from "../yaml/jsYaml";
 import { finalizeManifest, type Manifest } from "./manifest";
 
@@ -128,8 +129,8 @@ function getOrderPrefix(kind: string): string {
   return workloads.includes(kind) ? "80" : "90";
 }
 
-function getApiGroup(content: JsonObject): string {
-  return /^(.+)\//.exec(getString(content, "apiVersion") ?? "")?.[1] ?? "core";
+function getApiGroup(content: KubeObject): string {
+  return /^(.+)\//.exec(content.apiVersion ?? "")?.[1] ?? "core";
 }
 
 function formatResource(urn: string): string {

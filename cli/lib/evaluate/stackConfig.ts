@@ -3,8 +3,8 @@ import * as path from "node:path";
 import { shell } from "../../../components/util";
 import { getArgsSpec } from "../../../components/validation";
 import { UsageError } from "../util/errors";
-import { someDeep, isObject, mapObject, getObject, type Json, type JsonObject } from "../util/json";
-import { type Project, readProject, readYaml } from "../yaml/project";
+import { someDeep, isObject, mapObject, type Json, type JsonObject } from "../util/json";
+import { parseStackFile, type Project, readProject, readYaml } from "../yaml/project";
 import {
   checkConfigType,
   checkStackFileStructure,
@@ -63,12 +63,12 @@ export function readStackConfig(
 ): StackConfig {
   const file = resolveStackFile(project, stack);
   const content = file === undefined ? {} : readYaml(file);
-  const config = getObject(content, "config");
+  const { config, environment } = parseStackFile(content);
   if (file !== undefined) {
     checkStackFileStructure(file, content);
     checkDuplicateKeys(file, project, Object.keys(config));
   }
-  const hasEnvironment = content["environment"] !== undefined;
+  const hasEnvironment = environment !== undefined;
   const settings = new Map<string, Setting>();
   for (const [name, value] of Object.entries(config)) {
     settings.set(qualifyKey(project, name), { name, value });
@@ -102,7 +102,7 @@ export function readStackConfig(
   return {
     ...buildConfig(settings, declared),
     hasEnvironment,
-    environment: content["environment"],
+    environment,
     missingSettings: [...unresolved.keys()].map((name) => qualifyKey(project, name)),
     warnings: hasEnvironment ? [formatEnvironmentWarning(stack, [...unresolved.keys()])] : [],
   };
@@ -148,7 +148,7 @@ function formatEnvironmentWarning(stack: string, names: readonly string[]): stri
 /** Returns the `config` section of a stack configuration file, unprocessed. */
 export function readRawStackConfig(project: Project, stack: string): JsonObject {
   const file = resolveStackFile(project, stack);
-  return file === undefined ? {} : getObject(readYaml(file), "config");
+  return file === undefined ? {} : parseStackFile(readYaml(file)).config;
 }
 
 /**
@@ -157,7 +157,7 @@ export function readRawStackConfig(project: Project, stack: string): JsonObject 
  */
 export function importsEnvironment(project: Project, stack: string): boolean {
   const file = findStackFile(project, stack);
-  return file === undefined || readYaml(file)["environment"] !== undefined;
+  return file === undefined || parseStackFile(readYaml(file)).environment !== undefined;
 }
 
 /** Returns the path of a stack's configuration file, if it exists. `stack` may be a fully qualified name. */
@@ -191,7 +191,7 @@ export function checkStackFile(directory: string, stack: string): void {
   const isSetting = (key: string): boolean =>
     /:|^co?nfi?gs?/i.test(key) || Object.hasOwn(getArgsSpec().properties ?? {}, key);
   checkStackFileStructure(file, content, isSetting);
-  checkDuplicateKeys(file, project, Object.keys(getObject(content, "config")));
+  checkDuplicateKeys(file, project, Object.keys(parseStackFile(content).config));
 }
 
 /** Rejects a setting that appears both with and without its namespace. Pulumi would pick either value. */

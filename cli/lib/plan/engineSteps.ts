@@ -1,15 +1,9 @@
 import type { OpType, StepEventMetadata, StepEventStateMetadata } from "@pulumi/pulumi/automation";
 import { componentType } from "../../../components/util";
 import { signatureKey, signatures } from "../evaluate/resources/registration";
-import {
-  asObject,
-  isObject,
-  mapObject,
-  getObject,
-  getString,
-  type Json,
-  type JsonObject,
-} from "../util/json";
+import { isKind, type KubeObject } from "../kubernetes/kinds";
+import { getPlainString } from "../pulumi/componentValues";
+import { isObject, mapObject, type Json, type JsonObject } from "../util/json";
 import { splitPropertyPath } from "./compare/fields";
 import { diffInputs, GeneratedNames } from "./compare/generatedValues";
 import { isRenamed } from "./compare/identity";
@@ -128,7 +122,7 @@ export function toSnapshotResource(
   // The state may be null at run time, although Pulumi's event type declares it as undefined.
   if (!state) return undefined;
   const { inputs, generatedName } = extractGeneratedName(
-    sanitizeInputs(asObject(state.inputs), side, listChangedPaths(step)),
+    sanitizeInputs({ ...state.inputs }, side, listChangedPaths(step)),
   );
   return {
     key: getResourceKey(state.urn),
@@ -189,7 +183,7 @@ function sanitizeInputs(
   const sanitized = sanitizeObject(mapObject(inputs, toReadableValue), []);
   // The provider stores as `data` what the program passed as `stringData`.
   const { data, ...rest } = sanitized;
-  const isStringData = getString(inputs, "kind") === "Secret" && isSecret(inputs["data"]);
+  const isStringData = isKind(inputs, "Secret") && isSecret(inputs.data);
   return isStringData && data !== undefined ? { ...rest, stringData: data } : sanitized;
 }
 
@@ -214,12 +208,12 @@ function overlapsAny(path: readonly string[], changed: readonly (readonly string
   });
 }
 
-function extractGeneratedName(inputs: JsonObject): { inputs: JsonObject; generatedName?: string } {
-  const metadata = getObject(inputs, "metadata");
-  const { [autonamedAnnotation]: generated, ...annotations } = getObject(metadata, "annotations");
-  const generatedName = getString(metadata, "name");
+function extractGeneratedName(inputs: KubeObject): { inputs: JsonObject; generatedName?: string } {
+  const metadata = inputs.metadata ?? {};
+  const { [autonamedAnnotation]: generated, ...annotations } = metadata.annotations ?? {};
+  const generatedName = getPlainString(metadata.name);
   if (generated === undefined || generatedName === undefined) return { inputs };
   const { name: _, annotations: __, ...rest } = metadata;
-  if (Object.keys(annotations).length > 0) rest["annotations"] = annotations;
-  return { inputs: { ...inputs, metadata: rest }, generatedName };
+  const declared = Object.keys(annotations).length > 0 ? { ...rest, annotations } : rest;
+  return { inputs: { ...inputs, metadata: declared }, generatedName };
 }

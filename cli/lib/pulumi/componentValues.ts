@@ -5,7 +5,7 @@ import type { OpenNebula } from "../../../components/opennebula";
 import { isObject, type Json, type JsonObject } from "../util/json";
 
 /** Removes the Outputs and Promises from a union, and leaves the plain value. */
-type Plain<T> = T extends pulumi.OutputInstance<infer Value> ? Value : Awaited<T>;
+type Resolved<T> = T extends pulumi.OutputInstance<infer Value> ? Value : Awaited<T>;
 
 /** The placeholder or mask of a whole object. Each field reads as undefined. */
 type HiddenObject<T> = string & { readonly [Key in keyof T]?: never };
@@ -14,15 +14,15 @@ type HiddenObject<T> = string & { readonly [Key in keyof T]?: never };
 type Serialized<T, Secret> = unknown extends T
   ? Json
   : T extends readonly (infer Item)[]
-    ? Serialized<Plain<Item>, Secret>[] | string | Secret
+    ? Serialized<Resolved<Item>, Secret>[] | string | Secret
     : T extends object
       ? SerializedFields<T, Secret> | HiddenObject<T>
       : T | string | Secret;
 
 /** The fields of a serialized `T`. All are optional, because another version of the component may have written them. */
 export type SerializedFields<T, Secret = never> = string extends keyof T
-  ? Record<string, Serialized<Plain<NonNullable<T[keyof T]>>, Secret>>
-  : { readonly [Key in keyof T]?: Serialized<Plain<Required<T>[Key]>, Secret> };
+  ? Record<string, Serialized<Resolved<NonNullable<T[keyof T]>>, Secret>>
+  : { readonly [Key in keyof T]?: Serialized<NonNullable<Resolved<T[Key]>>, Secret> };
 
 /** A front-end's inputs, with each secret revealed or masked by a string. */
 export type FrontEndInputs = SerializedFields<OpenNebulaArgs>;
@@ -47,7 +47,7 @@ type FieldPath<T> = T extends string | number | boolean | readonly unknown[]
   : string extends keyof T
     ? never
     : {
-        [Key in keyof T & string]: Key | `${Key}.${FieldPath<Plain<NonNullable<T[Key]>>>}`;
+        [Key in keyof T & string]: Key | `${Key}.${FieldPath<Resolved<NonNullable<T[Key]>>>}`;
       }[keyof T & string];
 
 /** Types the inputs of a front-end whose secrets are revealed or masked. The component has validated them. */
@@ -66,7 +66,7 @@ export function getRecordedOutputs(component?: { readonly outputs?: Json }): Rec
 }
 
 /** Returns a recorded string, or undefined if it is empty or secret. */
-export function getPlainString(value: string | JsonObject | undefined): string | undefined {
+export function getPlainString(value: Json | undefined): string | undefined {
   return typeof value === "string" && value !== "" ? value : undefined;
 }
 

@@ -11,7 +11,6 @@ import { KubeApi, toObjectRef } from "../kubernetes/client";
 import { getClusterId } from "../kubernetes/cluster";
 import { isFrontEnd } from "../kubernetes/frontEnd";
 import { getErrorMessage, UsageError } from "../util/errors";
-import { getObject, getObjects, getString } from "../util/json";
 import { readProject } from "../yaml/project";
 import { PulumiUnavailableError, type ExecOptions } from "./cli/runner";
 import type { CommandContext } from "./commandContext";
@@ -19,6 +18,7 @@ import { readDeployedValues } from "./deployedValues";
 import type { DesiredState } from "./desiredState";
 import type { StackOptions } from "./options";
 import { type Backend, findBackend, readProviderSettings } from "./state/backend";
+import { getDeclaredObject, getRecordedUid } from "./state/deployment";
 import { type KnownCluster, readCluster } from "./state/history";
 import { readState } from "./state/state";
 
@@ -143,15 +143,15 @@ export async function checkStackCluster(
   if (known === undefined || clusterId === undefined || known.id === clusterId) return;
   const found = await backend;
   const state = await found?.exportState().catch(() => undefined);
-  const statefulSets = getObjects(state, "deployment", "resources").filter((resource) =>
-    isFrontEnd(getObject(resource, "inputs")),
+  const statefulSets = (state?.deployment.resources ?? []).filter((resource) =>
+    isFrontEnd(getDeclaredObject(resource)),
   );
   // Accept any cluster if the state has no front-end, as after `destroy`.
   if (state !== undefined && statefulSets.length === 0) return;
   for (const statefulSet of statefulSets) {
-    const live = await api.find(toObjectRef(getObject(statefulSet, "inputs")));
-    const uid = getString(live, "metadata", "uid");
-    if (uid !== undefined && uid === getString(statefulSet, "outputs", "metadata", "uid")) return;
+    const live = await api.find(toObjectRef(getDeclaredObject(statefulSet)));
+    const uid = live?.metadata?.uid;
+    if (uid !== undefined && uid === getRecordedUid(statefulSet)) return;
   }
   const stack = found?.stack ?? "";
   throw new UsageError(

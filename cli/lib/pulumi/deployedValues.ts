@@ -3,9 +3,8 @@ import { hasPlaceholder } from "../evaluate/resources/outputs";
 import { signatureKey } from "../evaluate/resources/registration";
 import { isSecret } from "../evaluate/resources/secrets";
 import {
-  getObjects,
-  getString,
-  getValue,
+  getFieldValue,
+  isObject,
   type Json,
   type JsonObject,
   replaceDeep,
@@ -25,8 +24,8 @@ export async function readDeployedValues(
 ): Promise<DeployedValues | undefined> {
   if (backend?.configuration === undefined) return undefined;
   const settings = Object.entries(hasEnvironment ? backend.configuration.values : {})
-    .filter(([, entry]) => getValue(entry, "secret") !== true)
-    .map(([key, entry]) => [key, getString(entry, "value") ?? ""] as const);
+    .filter(([, entry]) => entry.secret !== true)
+    .map(([key, entry]) => [key, entry.value ?? ""] as const);
   const frontEnds = registrations.filter(({ type }) => type === componentType);
   const incomplete = frontEnds
     // The component looks up its values by name, which front-ends under different parents can share.
@@ -34,10 +33,10 @@ export async function readDeployedValues(
     .map(({ name, urn, inputs }) => ({ name, urn, paths: listUnknownPaths(inputs) }))
     .filter(({ paths }) => paths.length > 0);
   if (settings.length + incomplete.length === 0) return undefined;
-  const state = incomplete.length === 0 ? {} : await backend.exportState();
-  const resources = getObjects(state, "deployment", "resources");
+  const state = incomplete.length === 0 ? undefined : await backend.exportState();
+  const resources = state?.deployment.resources ?? [];
   const deployed = incomplete.map(({ name, urn, paths }) => {
-    const inputs = resources.find((resource) => resource["urn"] === urn)?.["inputs"];
+    const inputs = resources.find((resource) => resource.urn === urn)?.inputs;
     return [name, pickValues(inputs, paths, limits.settings / 4 / incomplete.length)] as const;
   });
   return { decrypted: Object.fromEntries(settings), deployed: Object.fromEntries(deployed) };
@@ -61,12 +60,9 @@ function pickValues(
   const values: JsonObject = {};
   let remaining = maxBytes;
   for (const path of paths) {
-    const value = path.reduce(
-      (parent, key) => (Array.isArray(parent) ? parent[Number(key)] : getValue(parent, key)),
-      inputs,
-    );
+    const value = getFieldValue(inputs, path);
     const bytes = Buffer.byteLength(JSON.stringify([path, value]));
-    const hasSecret = someDeep(value, (part) => getValue(part, signatureKey) !== undefined);
+    const hasSecret = someDeep(value, (part) => isObject(part) && signatureKey in part);
     if (value === undefined || value === null || hasSecret || bytes > remaining) continue;
     values[JSON.stringify(path)] = value;
     remaining -= bytes;

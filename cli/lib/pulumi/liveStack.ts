@@ -1,7 +1,8 @@
 import { type ObjectRef, toObjectRef, type KubeApi } from "../kubernetes/client";
 import { getInstanceName } from "../kubernetes/frontEnd";
-import { getName, sortNewestFirst } from "../kubernetes/objects";
-import { type JsonObject, getString, getValue } from "../util/json";
+import type { KubeObject } from "../kubernetes/kinds";
+import { getLabel, getName, sortNewestFirst } from "../kubernetes/objects";
+import type { JsonObject } from "../util/json";
 import { type DesiredResource, isAutoName } from "./desiredState";
 
 /** A desired object and its live counterpart. */
@@ -107,21 +108,21 @@ function replaceNames(
   return JSON.parse(text) as JsonObject;
 }
 
-function findOrphans(pairs: readonly ObjectPair[], objects: readonly JsonObject[]): JsonObject[] {
+function findOrphans(pairs: readonly ObjectPair[], objects: readonly KubeObject[]): JsonObject[] {
   const getKey = (object: JsonObject): string => JSON.stringify(toObjectRef(object));
   const known = new Set(pairs.map(({ live = {} }) => getKey(live)));
   const owners = new Set(pairs.map(({ declared }) => getOwnerKey(declared)));
   return objects.filter((object) => {
     const owner = getOwnerKey(object);
     // Skip objects that have an owner, because Kubernetes garbage-collects them with that owner.
-    const isOwned = getValue(object, "metadata", "ownerReferences") !== undefined;
+    const isOwned = object.metadata?.ownerReferences !== undefined;
     return owner !== undefined && owners.has(owner) && !isOwned && !known.has(getKey(object));
   });
 }
 
 /** Returns a key made of an object's managed-by and instance labels. */
-function getOwnerKey(object: JsonObject): string | undefined {
-  const manager = getString(object, "metadata", "labels", "app.kubernetes.io/managed-by");
+function getOwnerKey(object: KubeObject): string | undefined {
+  const manager = getLabel(object, "app.kubernetes.io/managed-by");
   const instance = getInstanceName(object);
   return manager && instance && `${manager} ${instance}`;
 }

@@ -5,10 +5,8 @@ import {
   maskedArgument,
   secretArguments,
 } from "../evaluate/resources/imageBuilds";
-import { getObject, getString } from "../util/json";
-import { parseJsonOutput } from "./cli/runner";
 import type { StackOptions } from "./defaultStack";
-import type { Backend } from "./state/backend";
+import { type Backend, parseConfigValues } from "./state/backend";
 
 type ProgramOptions = Pick<StackOptions, "stack" | "cwd" | "program">;
 
@@ -24,8 +22,8 @@ export async function evaluateWithSecrets(
 async function readDecryptedConfig(backend?: Backend): Promise<Record<string, string>> {
   if (backend?.configuration === undefined) return {};
   const output = await backend.queryOrThrow(["config", "--json", "--show-secrets"]);
-  const settings = Object.entries(getObject(parseJsonOutput(output)));
-  return Object.fromEntries(settings.map(([key, entry]) => [key, getString(entry, "value") ?? ""]));
+  const settings = Object.entries(parseConfigValues(output));
+  return Object.fromEntries(settings.map(([key, entry]) => [key, entry.value ?? ""]));
 }
 
 /**

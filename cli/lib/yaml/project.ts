@@ -1,12 +1,40 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import * as v from "valibot";
 import { decodeTextFile, parseConfigYaml } from "../../../components/yaml";
 import { UsageError } from "../util/errors";
-import { isObject, getObject, getString, type JsonObject } from "../util/json";
+import { isObject, type JsonObject } from "../util/json";
 import { checkAliasExpansion, readSettingsFile } from "../util/limits";
+import { anyJson, maybeString } from "../util/shape";
 import { checkGoYamlCompatibility, checkYamlText, formatYamlError, getYamlHint } from "./mistakes";
 
 const projectFiles = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
+
+// A field of another type counts as missing, because Pulumi validates these files and reports the mistake.
+const lenientString = v.fallback(maybeString, undefined);
+
+const runtimeOptionsShape = v.object({
+  nodeargs: lenientString,
+  typescript: v.fallback(v.optional(v.boolean()), undefined),
+  tsconfig: lenientString,
+  virtualenv: lenientString,
+  binary: lenientString,
+});
+
+const runtimeShape = v.object({
+  name: lenientString,
+  options: v.fallback(runtimeOptionsShape, {}),
+});
+
+const projectShape = v.object({
+  name: lenientString,
+  runtime: v.fallback(v.union([v.string(), runtimeShape]), ""),
+  main: lenientString,
+  requiredPulumiVersion: lenientString,
+  stackConfigDir: lenientString,
+  /** A string is the deprecated form of `stackConfigDir`. */
+  config: v.optional(anyJson),
+});
 
 /** The parts of Pulumi.yaml that offline evaluation needs. */
 export interface Project {
@@ -16,7 +44,7 @@ export interface Project {
   /** The name of the `runtime`. */
   readonly language: string;
   /** The `runtime.options` section of Pulumi.yaml, unprocessed. */
-  readonly options: JsonObject;
+  readonly options: v.InferOutput<typeof runtimeOptionsShape>;
   /** The program's entry point: the `main` key of Pulumi.yaml, unprocessed. */
   readonly main: string | undefined;
   /** `runtime.options.nodeargs`: Node.js options, such as a loader. */
@@ -36,38 +64,42 @@ export interface Project {
 /** Reads the project file in a directory or its nearest ancestor. */
 export function readProject(from: string): Project {
   const file = findProjectFile(path.resolve(from));
-  const content = readYaml(file);
+  const content = v.parse(projectShape, readYaml(file));
   const directory = path.dirname(file);
-  const name = getString(content, "name");
+  const { name, runtime, config } = content;
   if (name === undefined) {
     throw new UsageError(
       "InvalidProjectFile",
       `${file}: "name" is missing. Give the project a name.`,
     );
   }
-  const runtime = getObject(content, "runtime");
-  const language = getString(runtime, "name") ?? getString(content, "runtime");
-  if (language === undefined) {
+  const language = typeof runtime === "string" ? runtime : runtime.name;
+  if (!language) {
     throw new UsageError(
       "InvalidProjectFile",
       `${file}: "runtime" is missing. Set the program's language, such as nodejs.`,
     );
   }
-  const options = getObject(runtime, "options");
-  const configDir = getString(content, "stackConfigDir") ?? getString(content, "config") ?? ".";
+  const options = typeof runtime === "string" ? {} : runtime.options;
+  const configDir = content.stackConfigDir ?? (typeof config === "string" ? config : ".");
   return {
     name,
     directory,
     language,
     options,
-    main: getString(content, "main"),
-    nodeArguments: splitArguments(getString(options, "nodeargs") ?? ""),
-    typeScript: options["typescript"] !== false,
-    tsconfig: getString(options, "tsconfig"),
-    requiredEngine: getString(content, "requiredPulumiVersion"),
-    config: getObject(content, "config"),
+    main: content.main,
+    nodeArguments: splitArguments(options.nodeargs ?? ""),
+    typeScript: options.typescript !== false,
+    tsconfig: options.tsconfig,
+    requiredEngine: content.requiredPulumiVersion,
+    config: isObject(config) ? config : {},
     stackConfigDir: path.resolve(directory, configDir),
   };
+}
+
+/** Returns the settings and the ESC imports from the content of a stack configuration file. */
+export function parseStackFile({ config, environment }: JsonObject) {
+  return { config: isObject(config) ? config : {}, environment };
 }
 
 // Splits a string into arguments at whitespace, keeping quoted text together as a shell does.

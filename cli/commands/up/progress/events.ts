@@ -6,7 +6,9 @@ import type {
 } from "@pulumi/pulumi/automation";
 import { guardTypePrefix } from "../../../../components/updateGuards";
 import { componentType } from "../../../../components/util";
-import { asObject, type Json, getString, getValue } from "../../../lib/util/json";
+import type { KubeObject } from "../../../lib/kubernetes/kinds";
+import { getPlainString, type RecordedOutputs } from "../../../lib/pulumi/componentValues";
+import type { Json, JsonObject } from "../../../lib/util/json";
 
 /** Collects the engine events of a preview or an update. */
 export class EngineEventCollector {
@@ -51,7 +53,10 @@ export class EngineEventCollector {
 }
 
 /** Outputs that reflect the live cluster and change on their own, for example with each backup. */
-const volatileOutputs = new Set(["hypervisorStates", "lastBackup"]);
+const volatileOutputs: ReadonlySet<string> = new Set<keyof RecordedOutputs>([
+  "hypervisorStates",
+  "lastBackup",
+]);
 
 interface ChangedOutput {
   /** Type of the resource that has the output. */
@@ -62,7 +67,9 @@ interface ChangedOutput {
 
 function listChangedOutputs({ op, type, old, new: state }: StepEventMetadata): ChangedOutput[] {
   if (op !== "same" || !old || !state || state.custom === true) return [];
-  const [before, after] = [asObject(old.outputs), asObject(state.outputs)];
+  // Outputs may be null at run time, although Pulumi's event type declares an object.
+  const before: JsonObject = { ...old.outputs };
+  const after: JsonObject = { ...state.outputs };
   return Object.keys({ ...before, ...after })
     .map((name) => ({ type, name, values: [before[name], after[name]] as const }))
     .filter(({ values: [previous, next] }) => !isDeepStrictEqual(previous, next));
@@ -109,9 +116,9 @@ function isCreation({ type, op }: StepEventMetadata): boolean {
 }
 
 function toAwaitedJob(state: StepEventStateMetadata | undefined): AwaitedJob | undefined {
-  const metadata = getValue(state?.inputs, "metadata");
-  const name = getString(metadata, "name");
+  const { metadata }: KubeObject = state?.inputs ?? {};
+  const name = getPlainString(metadata?.name);
   if (!state || name === undefined) return undefined;
   const { urn, parent } = state;
-  return { urn, parent, name, namespace: getString(metadata, "namespace") ?? "default" };
+  return { urn, parent, name, namespace: getPlainString(metadata?.namespace) ?? "default" };
 }

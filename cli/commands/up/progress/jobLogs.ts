@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from "node:util";
 import { isPermanentStartError } from "../../../../components/preflight";
 import { type KubeApi, toObjectRef } from "../../../lib/kubernetes/client";
+import type { Pod } from "../../../lib/kubernetes/kinds";
 import { hasLabels, sortNewestFirst } from "../../../lib/kubernetes/objects";
 import { truncate, escapeControlCharacters } from "../../../lib/terminal/output";
-import { getObjects, getString, type JsonObject } from "../../../lib/util/json";
 import { type AwaitedJob, AwaitedJobs } from "./events";
 
 /** Receives the latest log line of a Job. */
@@ -53,9 +53,9 @@ async function findNewestPod(api: KubeApi, { name, namespace }: AwaitedJob) {
   return sortNewestFirst(pods.filter((pod) => hasLabels(pod, { "job-name": name })))[0];
 }
 
-async function readLastLine(api: KubeApi, pod: JsonObject): Promise<string> {
+async function readLastLine(api: KubeApi, pod: Pod): Promise<string> {
   // The image prefixes each line with its entrypoint command, which is also the container name.
-  const container = getString(getObjects(pod, "spec", "containers")[0], "name") ?? "";
+  const container = pod.spec?.containers?.[0]?.name ?? "";
   const log = await api.log(toObjectRef(pod), { tailLines: 10 });
   const lines = log.split("\n").map((line) => cleanLine(line, container));
   return lines.filter((line) => line !== "").at(-1) ?? "";
@@ -80,11 +80,11 @@ function cleanLine(line: string, container: string): string {
 export async function abortIfStuck(
   api: KubeApi,
   { name, namespace }: AwaitedJob,
-  pod: JsonObject,
+  pod: Pod,
 ): Promise<void> {
   if (!hasLabels(pod, { "app.kubernetes.io/component": "trial" })) return;
-  const waiting = getObjects(pod, "status", "containerStatuses").map(
-    (container) => getString(container, "state", "waiting", "message") ?? "",
+  const waiting = (pod.status?.containerStatuses ?? []).map(
+    (container) => container.state?.waiting?.message ?? "",
   );
   if (!waiting.some(isPermanentStartError)) return;
   const metadata = { name, namespace };

@@ -4,13 +4,19 @@ import { commandName } from "../../../lib/args/parser";
 import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
 import { getClusterId } from "../../../lib/kubernetes/cluster";
 import { isFrontEnd } from "../../../lib/kubernetes/frontEnd";
+import type { KubeObject } from "../../../lib/kubernetes/kinds";
 import { getKind, getName, getNamespace } from "../../../lib/kubernetes/objects";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
+import { getPlainString } from "../../../lib/pulumi/componentValues";
 import type { ClusterConnection } from "../../../lib/pulumi/connection";
 import type { Backend } from "../../../lib/pulumi/state/backend";
+import {
+  getDeclaredObject,
+  getRecordedUid,
+  type StateResource,
+} from "../../../lib/pulumi/state/deployment";
 import { readCluster } from "../../../lib/pulumi/state/history";
 import { UsageError } from "../../../lib/util/errors";
-import { getObject, getString, type JsonObject } from "../../../lib/util/json";
 import type { UpOptions } from "../options";
 
 /**
@@ -18,7 +24,10 @@ import type { UpOptions } from "../options";
  * `up` would create a second cloud, and `destroy` would orphan the first.
  */
 export async function checkClusterIdentity(
-  { backend, resources }: { readonly backend: Backend; readonly resources: readonly JsonObject[] },
+  {
+    backend,
+    resources,
+  }: { readonly backend: Backend; readonly resources: readonly StateResource[] },
   { api, name }: ClusterConnection,
   { command, isNewCloud }: Pick<UpOptions, "command" | "isNewCloud">,
   log: CommandContext["log"],
@@ -56,15 +65,15 @@ export async function checkClusterIdentity(
 }
 
 /** Returns the cluster that the component recorded. A stack that only plain Pulumi has deployed has no cluster tag. */
-function findRecordedCluster(resources: readonly JsonObject[]) {
+function findRecordedCluster(resources: readonly StateResource[]) {
   const record = resources.find(({ type }) => type === `${guardTypePrefix}VolumeRecord`);
-  const id = getString(record, "inputs", "clusterId");
+  const id = getPlainString(record?.inputs?.["clusterId"]);
   return id === undefined ? undefined : { id, server: `whose kube-system namespace has UID ${id}` };
 }
 
 /** A Kubernetes object in the state. */
 interface StateObject {
-  readonly object: JsonObject;
+  readonly object: KubeObject;
   readonly uid: string | undefined;
 }
 
@@ -83,12 +92,12 @@ const stableKinds = ["Namespace", "PersistentVolumeClaim", "Service", "StatefulS
 /** Compares the front-ends in the state with those in the cluster by UID, because many clusters use the same names. */
 export function identifyFrontEnds(
   api: Pick<KubeApi, "find">,
-  stateResources: readonly JsonObject[],
+  stateResources: readonly StateResource[],
 ): Promise<FrontEndIdentity[]> {
   const objects = stateResources
     .map((resource) => ({
-      object: getObject(resource, "inputs"),
-      uid: getString(resource, "outputs", "metadata", "uid"),
+      object: getDeclaredObject(resource),
+      uid: getRecordedUid(resource),
     }))
     .filter(({ object }) => stableKinds.includes(getKind(object)));
   const statefulSets = objects.filter(({ object }) => isFrontEnd(object));
@@ -125,7 +134,7 @@ export function describeIdentityMismatch(
 }
 
 /** Returns an object's namespace, or the name of a Namespace. */
-function getOwningNamespace(object: JsonObject): string | undefined {
+function getOwningNamespace(object: KubeObject): string | undefined {
   return getKind(object) === "Namespace" ? getName(object) : getNamespace(object);
 }
 
@@ -140,7 +149,7 @@ async function compareUid(
   try {
     const live = await api.find(toObjectRef(object));
     if (live === undefined) return "missing";
-    return getString(live, "metadata", "uid") === uid ? "same" : "other";
+    return live.metadata?.uid === uid ? "same" : "other";
   } catch {
     return "unknown";
   }

@@ -2,16 +2,11 @@ import { isDeepStrictEqual } from "node:util";
 import { findClusterEntry, type ProviderSettings } from "../../../../components/kubeClient";
 import { loadKubeconfig } from "../../../../components/yaml";
 import { toStateSecret } from "../../../lib/adopt/providerState/secrets";
+import { kubernetesProviderType } from "../../../lib/kubernetes/cluster";
 import type { Backend } from "../../../lib/pulumi/state/backend";
+import { isDefaultProvider, type StateResource } from "../../../lib/pulumi/state/deployment";
 import { UsageError, tryOrUndefined } from "../../../lib/util/errors";
-import {
-  asObject,
-  type Json,
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-} from "../../../lib/util/json";
+import { isObject, type Json } from "../../../lib/util/json";
 import type { UpOptions } from "../options";
 import type { OperationTarget } from "./target";
 
@@ -42,8 +37,10 @@ export async function updateStateKubeconfig(
     );
   }
   const state = await backend.exportState();
-  const resources = getObjects(state, "deployment", "resources").map((resource) =>
-    isDefaultProvider(resource) ? withKubeconfig(resource, configured) : resource,
+  const resources = state.deployment.resources.map((resource) =>
+    resource.type === kubernetesProviderType && isDefaultProvider(resource)
+      ? withKubeconfig(resource, configured)
+      : resource,
   );
   await backend.importState(state, resources);
   return true;
@@ -56,22 +53,18 @@ export async function updateStateKubeconfig(
 function getActiveCluster(settings: ProviderSettings): Json | undefined {
   const { kubeconfig = "", context, cluster } = settings;
   const overrides = { ...(context && { context }), ...(cluster && { cluster }) };
-  return tryOrUndefined(() =>
-    findClusterEntry(asObject(loadKubeconfig(kubeconfig) as Json), overrides),
-  );
-}
-
-function isDefaultProvider(resource: JsonObject): boolean {
-  const isKubernetes = resource["type"] === "pulumi:providers:kubernetes";
-  return isKubernetes && /::default[^:]*$/.test(getString(resource, "urn") ?? "");
+  return tryOrUndefined(() => {
+    const config = loadKubeconfig(kubeconfig);
+    return isObject(config) ? findClusterEntry(config, overrides) : undefined;
+  });
 }
 
 function withKubeconfig(
-  provider: JsonObject,
+  provider: StateResource,
   { kubeconfig = "", context, cluster }: ProviderSettings,
 ) {
-  const [inputs, outputs] = [getObject(provider, "inputs"), getObject(provider, "outputs")];
-  if (inputs["kubeconfig"] === undefined) return provider;
+  const { inputs = {}, outputs } = provider;
+  if (!("kubeconfig" in inputs)) return provider;
   const settings = {
     kubeconfig: toStateSecret(kubeconfig),
     ...(context !== undefined && { context }),

@@ -21,8 +21,8 @@ import { requireConfirmation } from "../../../lib/terminal/prompt";
 import { writeFileAtomically } from "../../../lib/util/atomicWrite";
 import { UsageError } from "../../../lib/util/errors";
 import { formatList } from "../../../lib/util/format";
-import { isObject, type Json, type JsonObject, getObject } from "../../../lib/util/json";
-import { readProject, readYaml } from "../../../lib/yaml/project";
+import { isObject, type Json, type JsonObject } from "../../../lib/util/json";
+import { parseStackFile, readProject, readYaml } from "../../../lib/yaml/project";
 import type { UpOptions } from "../options";
 import { canPrompt, promptSecret, promptConfigSecrets } from "../prompts";
 
@@ -47,7 +47,7 @@ export async function resetPassphrase(
   if (previous !== undefined && !isApproved) await confirmReset(stack);
   const file = findStackFile(readProject(base.cwd), stack);
   const text = file === undefined ? "" : readFileSync(file, "utf8");
-  const paths = file === undefined ? [] : listEncryptedPaths(getObject(readYaml(file), "config"));
+  const paths = file === undefined ? [] : listEncryptedPaths(parseStackFile(readYaml(file)).config);
   if (paths.length > 0) {
     const [were, them] = paths.length === 1 ? ["was", "its value"] : ["were", "their values"];
     log(`${formatList(paths)} ${were} encrypted with the lost passphrase. Enter ${them} again.`);

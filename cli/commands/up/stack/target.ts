@@ -13,6 +13,7 @@ import type { CommandContext } from "../../../lib/pulumi/commandContext";
 import { type ClusterConnection, connectCluster } from "../../../lib/pulumi/connection";
 import type { DesiredState } from "../../../lib/pulumi/desiredState";
 import { type Backend, readProviderSettings } from "../../../lib/pulumi/state/backend";
+import { getDeclaredObject } from "../../../lib/pulumi/state/deployment";
 import {
   listStateFrontEnds,
   readState,
@@ -21,7 +22,6 @@ import {
 } from "../../../lib/pulumi/state/state";
 import { getErrorMessage, tryOrUndefined, UsageError } from "../../../lib/util/errors";
 import { formatList } from "../../../lib/util/format";
-import { getObject } from "../../../lib/util/json";
 import { readProject } from "../../../lib/yaml/project";
 import { describeVolumeOutcome, listDestroyTargets } from "../destroy";
 import { isUpOrPreview, type UpOptions } from "../options";
@@ -137,8 +137,8 @@ function getFrontEndProvider(
   if (!isUpOrPreview(upOptions) && resources.every(({ type }) => type !== componentType)) {
     return undefined;
   }
-  const statefulSet = resources.find((resource) => isFrontEnd(getObject(resource, "inputs")));
-  const provider = providers.find(({ reference }) => reference === statefulSet?.["provider"]);
+  const statefulSet = resources.find((resource) => isFrontEnd(getDeclaredObject(resource)));
+  const provider = providers.find(({ reference }) => reference === statefulSet?.provider);
   return provider === undefined
     ? configured
     : getProviderSettings(provider, configured, usesStateProviders(upOptions, env));

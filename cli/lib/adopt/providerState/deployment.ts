@@ -2,10 +2,15 @@ import { randomUUID } from "node:crypto";
 import type { ProviderSettings } from "../../../../components/kubeClient";
 import { packageName } from "../../../../components/util";
 import { kubernetesProviderType } from "../../kubernetes/cluster";
+import { getPlainString } from "../../pulumi/componentValues";
 import type { Backend } from "../../pulumi/state/backend";
+import {
+  type ExportedState,
+  isDefaultProvider,
+  type StateResource,
+} from "../../pulumi/state/deployment";
 import { getProviderReference } from "../../pulumi/state/state";
 import { UsageError } from "../../util/errors";
-import { type JsonObject, getString } from "../../util/json";
 import { toStateSecret } from "./secrets";
 
 /** Major versions of the providers whose state layout this adapter reproduces. */
@@ -17,11 +22,11 @@ const newestStateVersion = 4;
 /** Replaces the resources of an exported state. Throws for an unknown state format, and warns about untested providers. */
 export async function importResources(
   backend: Pick<Backend, "importState">,
-  state: JsonObject,
-  resources: JsonObject[],
+  state: ExportedState,
+  resources: StateResource[],
   log: (message: string) => void,
 ): Promise<void> {
-  const version = Number(state["version"]);
+  const { version = 0 } = state;
   if (version > newestStateVersion) {
     throw new UsageError(
       "UnsupportedStateVersion",
@@ -31,7 +36,7 @@ export async function importResources(
   for (const [name, major] of Object.entries(supportedProviderMajors)) {
     const untested = resources
       .filter(({ type }) => type === `pulumi:providers:${name}`)
-      .flatMap((provider) => getString(provider, "inputs", "version") ?? [])
+      .flatMap(({ inputs }) => getPlainString(inputs?.["version"]) ?? [])
       .find((used) => Number.parseInt(used) !== major);
     if (untested === undefined) continue;
     log(
@@ -43,47 +48,41 @@ export async function importResources(
 
 /** Merges reconstructed resources into the recorded ones, in the order that Pulumi requires: providers and parents first. */
 export function mergeResources(
-  recorded: readonly JsonObject[],
-  found: readonly JsonObject[],
+  recorded: readonly StateResource[],
+  found: readonly StateResource[],
   configured: ProviderSettings,
-): JsonObject[] {
+): StateResource[] {
   const providers = recorded.filter(isDefaultProvider);
   const others = recorded.filter((resource) => !isDefaultProvider(resource));
-  const all = new Map(others.map((resource) => [getString(resource, "urn") ?? "", resource]));
+  const all = new Map(others.map((resource) => [resource.urn, resource]));
   const objects = new Set([...all.values()].map(getObjectKey));
   for (const resource of found) {
-    const urn = getString(resource, "urn") ?? "";
+    const { urn } = resource;
     // Skip an object that the state already has under another URN, as an interrupted update may have recorded it.
     if (!all.has(urn) && objects.has(getObjectKey(resource) ?? "")) continue;
-    const needsProvider = resource["provider"] === "";
+    const needsProvider = resource.provider === "";
     const provider = needsProvider && ensureDefaultProvider(resource, providers, configured);
     all.set(urn, provider ? { ...resource, provider } : resource);
   }
   return [...providers, ...all.values()];
 }
 
-function isDefaultProvider(resource: JsonObject): boolean {
-  const [type = "", urn = ""] = [getString(resource, "type"), getString(resource, "urn")];
-  return type.startsWith("pulumi:providers:") && /::default[^:]*$/.test(urn);
-}
-
 /**
  * Returns the type and ID of a Kubernetes resource. Returns undefined for other resources, whose IDs needn't be unique.
  */
-function getObjectKey(resource: JsonObject): string | undefined {
-  const [kind = "", id = ""] = [getString(resource, "type"), getString(resource, "id")];
-  return kind.startsWith("kubernetes:") ? `${kind} ${id}` : undefined;
+function getObjectKey({ type, id = "" }: StateResource): string | undefined {
+  return type.startsWith("kubernetes:") ? `${type} ${id}` : undefined;
 }
 
 /** Returns the reference to a resource's default provider, and adds that provider to `providers` if it is missing. */
 function ensureDefaultProvider(
-  resource: JsonObject,
-  providers: JsonObject[],
+  resource: StateResource,
+  providers: StateResource[],
   { kubeconfig, context, cluster }: ProviderSettings,
 ): string {
-  const [stack = "", project = ""] = getString(resource, "urn")?.split("::") ?? [];
-  const type = `pulumi:providers:${getString(resource, "type")?.split(":")[0] ?? ""}`;
-  const known = providers.find((other) => other["type"] === type);
+  const [stack = "", project = ""] = resource.urn.split("::");
+  const type = `pulumi:providers:${resource.type.split(":")[0] ?? ""}`;
+  const known = providers.find((other) => other.type === type);
   if (known !== undefined) return getProviderReference(known);
   const inputs = {
     ...(kubeconfig !== undefined && { kubeconfig: toStateSecret(kubeconfig) }),

@@ -1,14 +1,9 @@
 import { isSecret, markSecret, revealSecrets } from "../../evaluate/resources/secrets";
-import { getKind, getName, getNamespace } from "../../kubernetes/objects";
-import {
-  asObject,
-  isObject,
-  type Json,
-  type JsonObject,
-  mapObject,
-  getObject,
-  getString,
-} from "../../util/json";
+import { isKind, type KubeObject } from "../../kubernetes/kinds";
+import { getName, getNamespace } from "../../kubernetes/objects";
+import { getKnownObject, getPlainString } from "../../pulumi/componentValues";
+import { getDeclaredObject, type StateResource } from "../../pulumi/state/deployment";
+import { asObject, isObject, type Json, type JsonObject, mapObject } from "../../util/json";
 import { findPulumiManager } from "../ownership";
 import { toStateSecret } from "./secrets";
 
@@ -23,19 +18,19 @@ export interface ObjectState extends JsonObject {
 }
 
 /** Builds the state of a declared object as the Kubernetes provider would have recorded it. */
-export function buildObjectState(declared: JsonObject, live: JsonObject): ObjectState {
-  const isAutonamed = getString(declared, "metadata", "name") === undefined;
+export function buildObjectState(declared: KubeObject, live: KubeObject): ObjectState {
+  const isAutonamed = getPlainString(getName(declared)) === undefined;
   const shape = isAutonamed ? addAutoName(declared, live) : declared;
   const inputs = asObject(projectLiveValues(mergeStringData(shape), live));
-  const { managedFields: _, ...metadata } = getObject(live, "metadata");
+  const { managedFields: _, ...metadata } = live.metadata ?? {};
   const outputs: JsonObject = {
     ...asObject(projectLiveValues(mergeStringData(shape), { ...live, metadata }, true)),
     __inputs: inputs,
-    __initialApiVersion: getString(live, "apiVersion") ?? "",
+    __initialApiVersion: live.apiVersion ?? "",
     ...buildFieldManagerOutput(live),
   };
   // Record a Secret's live data even if the program declares none, because Jobs write data into such Secrets.
-  if (getKind(live) === "Secret") outputs["data"] = toStateSecret(live["data"] ?? {});
+  if (isKind(live, "Secret")) outputs["data"] = toStateSecret(live.data ?? {});
   return { id: getProviderObjectId(live), inputs, outputs };
 }
 
@@ -43,11 +38,11 @@ export function buildObjectState(declared: JsonObject, live: JsonObject): Object
  * Builds the state of an object whose creation was interrupted. The outputs come from the inputs, whose secrets are encrypted.
  * `initErrors` makes Pulumi update the object, which waits for it to be ready and records the real outputs.
  */
-export function buildInterruptedState(resource: JsonObject, live: JsonObject): JsonObject {
-  const inputs = getObject(resource, "inputs");
+export function buildInterruptedState(resource: StateResource, live: KubeObject): StateResource {
+  const inputs = getDeclaredObject(resource);
   const outputs = {
     ...inputs,
-    metadata: { ...getObject(inputs, "metadata"), uid: getString(live, "metadata", "uid") ?? "" },
+    metadata: { ...inputs.metadata, uid: live.metadata?.uid ?? "" },
     __inputs: inputs,
     ...buildFieldManagerOutput(live),
   };
@@ -56,25 +51,25 @@ export function buildInterruptedState(resource: JsonObject, live: JsonObject): J
 }
 
 /** Returns the provider's ID of an object: `namespace/name`, or `name` if it is cluster-scoped. */
-export function getProviderObjectId(live: JsonObject): string {
+export function getProviderObjectId(live: KubeObject): string {
   return [getNamespace(live), getName(live)].filter((part) => part !== undefined).join("/");
 }
 
 // Records the object's field manager in the state, so that Pulumi can remove fields that the program drops.
-function buildFieldManagerOutput(live: JsonObject): JsonObject {
+function buildFieldManagerOutput(live: KubeObject): JsonObject {
   const name = findPulumiManager(live);
   return name === undefined ? {} : { __fieldManager: name };
 }
 
-function addAutoName(declared: JsonObject, live: JsonObject): JsonObject {
-  const metadata = getObject(declared, "metadata");
-  const annotations = { ...getObject(metadata, "annotations"), [autonamed]: "true" };
+function addAutoName(declared: KubeObject, live: KubeObject): JsonObject {
+  const metadata = getKnownObject(declared.metadata);
+  const annotations = { ...getKnownObject(metadata?.annotations), [autonamed]: "true" };
   return { ...declared, metadata: { ...metadata, name: getName(live) ?? "", annotations } };
 }
 
 /** Moves the `stringData` of a Secret into `data`, as the API server does. */
-function mergeStringData(object: JsonObject): JsonObject {
-  if (getKind(object) !== "Secret") return object;
+function mergeStringData(object: KubeObject): JsonObject {
+  if (!isKind(object, "Secret")) return object;
   const { stringData = {}, data = {}, ...rest } = object;
   const content = { ...asObject(revealSecrets(data)), ...asObject(revealSecrets(stringData)) };
   if (Object.keys(content).length === 0) return rest;

@@ -6,10 +6,10 @@ import {
   placeholderPrefix,
   revealSecrets,
 } from "../../evaluate/resources/secrets";
+import { isKind, type KubeObject } from "../../kubernetes/kinds";
+import { getPlainString } from "../../pulumi/componentValues";
 import {
   asObject,
-  getObject,
-  getString,
   isObject,
   type Json,
   type JsonObject,
@@ -114,7 +114,8 @@ function buildCertificateState(
   values: GeneratedValues,
 ): Promise<GeneratedState | undefined> {
   const certPem = output("certPem");
-  const key = values.get(getString(asObject(revealSecrets(inputs)), "privateKeyPem")?.trim() ?? "");
+  const { privateKeyPem = null } = inputs;
+  const key = values.get(getPlainString(revealSecrets(privateKeyPem))?.trim() ?? "");
   if (certPem === undefined || key === undefined) return Promise.resolve(undefined);
   const { serialNumber, validFrom, validTo, publicKey } = new X509Certificate(certPem);
   const id = BigInt(`0x${serialNumber}`).toString();
@@ -138,24 +139,24 @@ function buildCertificateState(
 /** The inputs of a declared object, paired with the live object. */
 export interface LiveMatch {
   readonly inputs: JsonObject;
-  readonly live: JsonObject;
+  readonly live: KubeObject;
 }
 
 /** Recovers generated values: each is in the live Secret at the key where the evaluated Secret has its placeholder. */
 export function recoverGeneratedValues(matches: readonly LiveMatch[]): GeneratedValues {
   const found = new Map<string, string>();
   for (const { inputs, live } of matches) {
-    collect(asObject(revealSecrets(decodeSecretData(inputs))), decodeSecretData(live), found);
+    collect(revealSecrets(decodeSecretData(inputs)), decodeSecretData(live), found);
   }
   return found;
 }
 
-function decodeSecretData(object: JsonObject): JsonObject {
-  if (object["kind"] !== "Secret") return object;
-  const decoded = mapObject(asObject(revealSecrets(getObject(object, "data"))), (value) =>
+function decodeSecretData(object: KubeObject): JsonObject {
+  if (!isKind(object, "Secret")) return object;
+  const decoded = mapObject(asObject(revealSecrets(object.data ?? {})), (value) =>
     typeof value === "string" ? Buffer.from(value, "base64").toString() : value,
   );
-  return { data: { ...decoded, ...asObject(revealSecrets(getObject(object, "stringData"))) } };
+  return { data: { ...decoded, ...asObject(revealSecrets(object.stringData ?? {})) } };
 }
 
 function collect(declared: Json, live: Json | undefined, found: Map<string, string>): void {

@@ -1,8 +1,7 @@
 import { componentType } from "../../../../components/util";
-import { getKind } from "../../kubernetes/objects";
+import { getKind, getName, getNamespace } from "../../kubernetes/objects";
 import { getErrorMessage } from "../../util/errors";
 import {
-  getObject,
   getString,
   type Json,
   type JsonObject,
@@ -156,8 +155,8 @@ export class MockMonitor extends ProgramRecord {
   /** Returns the state of an object that the program itself declares. A ConfigMap without data gets an empty `data`. */
   private findDeclaredState(type: string, name: string, namespace: string): JsonObject | undefined {
     const declared = [...this.registrations.values()].find((resource) => {
-      const metadata = getObject(resource.state, "metadata");
-      const isNamed = metadata["name"] === name && metadata["namespace"] === namespace;
+      const isNamed =
+        getName(resource.state) === name && getNamespace(resource.state) === namespace;
       return resource.type === type && !resource.existing && isNamed;
     });
     return (
@@ -188,7 +187,7 @@ export class MockMonitor extends ProgramRecord {
   private render(request: Registration, identity: string | undefined): Manifest | undefined {
     const { type, name, inputs } = request;
     if (!type.startsWith("kubernetes:")) return undefined;
-    if (!getString(inputs, "apiVersion") || !getString(inputs, "kind") || "items" in inputs) {
+    if (!getString(inputs, "apiVersion") || !getKind(inputs) || "items" in inputs) {
       this.warnings.push(
         `${type} ${name} expands to objects that only its provider knows, so they aren't written.`,
       );

@@ -1,13 +1,12 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
+import type { ImageArgs } from "@pulumi/docker";
 import {
-  asObject,
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-  getStrings,
-} from "../../util/json";
+  getKnownObject,
+  listKnownItems,
+  type SerializedFields,
+} from "../../pulumi/componentValues";
+import { type JsonObject, mapObject } from "../../util/json";
 import type { Registration } from "./registration";
 import { maskSecrets, placeholderPrefix, revealSecrets } from "./secrets";
 
@@ -47,14 +46,12 @@ export function listImageBuilds(
     const resolved = path.resolve(programDir, context);
     return existsSync(resolved) ? path.relative(projectDir, resolved) || "." : context;
   };
-  for (const registration of registrations) {
-    const readBuild = buildReaders[registration.type];
+  for (const { type, inputs } of registrations) {
+    const readBuild = buildReaders[type];
     if (readBuild === undefined) continue;
     // Registry credentials are never read, since not every program marks them as secret.
-    const build = readBuild(asObject(maskSecrets(registration.inputs, maskedArgument)));
-    const secrets = Object.entries(
-      readBuild(asObject(revealSecrets(registration.inputs))).args,
-    ).filter(
+    const build = readBuild(mapObject(inputs, (value) => maskSecrets(value, maskedArgument)));
+    const secrets = Object.entries(readBuild(mapObject(inputs, revealSecrets)).args).filter(
       ([key, value]) => build.args[key] === maskedArgument && !value.includes(placeholderPrefix),
     );
     builds.push(
@@ -65,34 +62,46 @@ export function listImageBuilds(
   return builds.map((build) => ({ ...build, context: toRelative(build.context) }));
 }
 
-function parseDockerBuild(inputs: JsonObject): ImageBuild {
+function parseDockerBuild(inputs: SerializedFields<ImageArgs>): ImageBuild {
   return {
-    name: getString(inputs, "imageName") ?? "",
-    context: getString(inputs, "build", "context") ?? ".",
-    dockerfile: getString(inputs, "build", "dockerfile"),
-    platform: getString(inputs, "build", "platform"),
-    network: getString(inputs, "build", "network"),
-    args: parseBuildArgs(getObject(inputs, "build", "args")),
-    registry: getString(inputs, "registry", "server"),
-    push: inputs["skipPush"] !== true,
+    name: inputs.imageName || "",
+    context: inputs.build?.context || ".",
+    dockerfile: inputs.build?.dockerfile || undefined,
+    platform: inputs.build?.platform || undefined,
+    network: inputs.build?.network || undefined,
+    args: parseBuildArgs(getKnownObject(inputs.build?.args)),
+    registry: inputs.registry?.server || undefined,
+    push: inputs.skipPush !== true,
   };
 }
 
-function parseBuildKitBuild(inputs: JsonObject): ImageBuild {
-  const [registry] = getObjects(inputs, "registries");
+/** The inputs of an image of @pulumi/docker-build, which isn't a dependency. */
+interface BuildKitArgs {
+  tags: string[];
+  context: { location: string };
+  dockerfile: { location: string };
+  platforms: string[];
+  network: string;
+  buildArgs: Record<string, string>;
+  registries: { address: string }[];
+  push: boolean;
+}
+
+function parseBuildKitBuild(inputs: SerializedFields<BuildKitArgs>): ImageBuild {
+  const toList = (list?: string[] | string): string[] => (Array.isArray(list) ? list : []);
   return {
-    name: getStrings(inputs, "tags")[0] ?? "",
-    context: getString(inputs, "context", "location") ?? ".",
-    dockerfile: getString(inputs, "dockerfile", "location"),
-    platform: getStrings(inputs, "platforms").join(", ") || undefined,
-    network: getString(inputs, "network"),
-    args: parseBuildArgs(getObject(inputs, "buildArgs")),
-    registry: getString(registry, "address"),
-    push: inputs["push"] === true,
+    name: toList(inputs.tags)[0] ?? "",
+    context: inputs.context?.location || ".",
+    dockerfile: inputs.dockerfile?.location || undefined,
+    platform: toList(inputs.platforms).join(", ") || undefined,
+    network: inputs.network || undefined,
+    args: parseBuildArgs(getKnownObject(inputs.buildArgs)),
+    registry: listKnownItems(inputs.registries)[0]?.address || undefined,
+    push: inputs.push === true,
   };
 }
 
-function parseBuildArgs(values: JsonObject): Record<string, string> {
+function parseBuildArgs(values: JsonObject = {}): Record<string, string> {
   const entries = Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1));
   return Object.fromEntries(
     entries.map(([key, value]) => [key, typeof value === "string" ? value : JSON.stringify(value)]),

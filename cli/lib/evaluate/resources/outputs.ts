@@ -1,6 +1,8 @@
 import { isIPv6 } from "node:net";
 import { componentType, packageName } from "../../../../components/util";
-import { getKind, getName, getNamespace } from "../../kubernetes/objects";
+import { isKind, type KubeObject, type Service } from "../../kubernetes/kinds";
+import { getKind, getLabel, getName, getNamespace } from "../../kubernetes/objects";
+import { getKnownObject } from "../../pulumi/componentValues";
 import {
   asObject,
   getArray,
@@ -117,10 +119,10 @@ function buildClusterIp({ name, parent, inputs }: ResourceRequest): JsonObject {
 }
 
 /** Adds the addresses that the cluster has assigned to a live Service to the Service's mocked state. */
-export function addLiveAddresses(state: JsonObject, live: JsonObject | undefined): JsonObject {
-  if (live === undefined || getKind(state) !== "Service") return state;
-  const spec = { ...getObject(state, "spec"), ...pick(getObject(live, "spec"), ["clusterIP"]) };
-  const hasAddress = getArray(live, "status", "loadBalancer", "ingress").length > 0;
+export function addLiveAddresses(state: JsonObject, live: Service | undefined): JsonObject {
+  if (live === undefined || !isKind(state, "Service")) return state;
+  const spec = { ...getKnownObject(state.spec), ...pick(live.spec ?? {}, ["clusterIP"]) };
+  const hasAddress = Boolean(live.status?.loadBalancer?.ingress?.length);
   return { ...state, spec, ...(hasAddress && pick(live, ["status"])) };
 }
 
@@ -156,9 +158,9 @@ export function resolveLoadBalancerAddress(
   return address && text.replace(loadBalancerHost, isIPv6(address) ? `[${address}]` : address);
 }
 
-function buildAddressPlaceholders(object: JsonObject, name: string): Placeholder[] {
+function buildAddressPlaceholders(object: KubeObject, name: string): Placeholder[] {
   const kind = getKind(object);
-  const isLoadBalancer = kind === "Service" && getObject(object, "spec")["type"] === "LoadBalancer";
+  const isLoadBalancer = isKind(object, "Service") && object.spec?.type === "LoadBalancer";
   if (!isLoadBalancer && kind !== "Ingress") return [];
   const owner = findFrontEndName(object) ?? name;
   const text = owner + loadBalancerDomain;
@@ -167,10 +169,8 @@ function buildAddressPlaceholders(object: JsonObject, name: string): Placeholder
 
 // Returns the name of an object's front-end. A front-end's TCP and UDP Services share one address placeholder.
 function findFrontEndName(object: JsonObject): string | undefined {
-  const labels = getObject(object, "metadata", "labels");
-  return labels["app.kubernetes.io/managed-by"] === packageName
-    ? getString(labels, "app.kubernetes.io/instance")
-    : undefined;
+  const isOurs = getLabel(object, "app.kubernetes.io/managed-by") === packageName;
+  return isOurs ? getLabel(object, "app.kubernetes.io/instance") : undefined;
 }
 
 function buildProviderResponse(request: ResourceRequest, identity?: string): MockResponse {

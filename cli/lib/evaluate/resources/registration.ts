@@ -1,9 +1,8 @@
 import {
-  asObject,
-  getValue,
   isObject,
   type Json,
   type JsonObject,
+  mapObject,
   replaceDeep,
   someDeep,
 } from "../../util/json";
@@ -129,7 +128,7 @@ export const signatures = {
  * functions receive their inputs as output values.
  */
 export function unwrapOutputValues(inputs: JsonObject): JsonObject {
-  return asObject(unwrap(inputs));
+  return mapObject(inputs, unwrap);
 }
 
 function unwrap(value: Json): Json {
@@ -143,5 +142,5 @@ function unwrap(value: Json): Json {
 }
 
 export function isOutputValue(value: Json): boolean {
-  return getValue(value, signatureKey) === signatures.outputValue;
+  return isObject(value) && value[signatureKey] === signatures.outputValue;
 }

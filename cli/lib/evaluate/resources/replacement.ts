@@ -1,5 +1,6 @@
 import { createHmac } from "node:crypto";
-import { asObject, type JsonObject, sortKeysDeep, getString, getValue } from "../../util/json";
+import { getKind } from "../../kubernetes/objects";
+import { getFieldValue, type JsonObject, mapObject, sortKeysDeep } from "../../util/json";
 import type { Registration } from "./registration";
 import { revealSecrets } from "./secrets";
 
@@ -38,7 +39,7 @@ const replacingFields: Readonly<Record<string, readonly string[]>> = {
  * Secrets.
  */
 export function listImmutableFields(inputs: JsonObject, changesInPlace = false): string[] {
-  const ofKind = replacingFields[getString(inputs, "kind") ?? ""] ?? [];
+  const ofKind = replacingFields[getKind(inputs)] ?? [];
   const immutable = changesInPlace
     ? ofKind.filter((field) => !contentFields.includes(field))
     : ofKind;
@@ -59,10 +60,10 @@ export function computeIdentityHash(
   key: string,
 ): string {
   const { ignoreChanges = [] } = lifecycle ?? {};
-  const plain = asObject(revealSecrets(inputs));
+  const plain = mapObject(inputs, revealSecrets);
   const fields = listImmutableFields(plain, changesInPlace);
   const parts = type.startsWith("kubernetes:")
-    ? fields.map((field) => [field, getValue(plain, ...field.split(".")) ?? null] as const)
+    ? fields.map((field) => [field, getFieldValue(plain, field.split(".")) ?? null] as const)
     : isGeneratedResource(type)
       ? Object.entries(plain)
       : [];

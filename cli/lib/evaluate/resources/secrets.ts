@@ -6,7 +6,6 @@ import {
   tryParseJson,
   type JsonObject,
   replaceDeep,
-  getValue,
 } from "../../util/json";
 import { signatureKey, signatures } from "./registration";
 
@@ -39,7 +38,7 @@ export function isSecret(value: Json): boolean {
 }
 
 function unwrapSecret(value: Json): Json | undefined {
-  return isSecret(value) ? (getValue(value, "value") ?? null) : undefined;
+  return isObject(value) && isSecret(value) ? (value["value"] ?? null) : undefined;
 }
 
 export function revealSecrets(value: Json): Json {

@@ -6,8 +6,8 @@ import { tryOrUndefined, UsageError } from "../../util/errors";
 import { findExecutable } from "../../util/executables";
 import { formatSizeLimit } from "../../util/format";
 import { omitGitVariables } from "../../util/git";
-import { getString, type JsonObject } from "../../util/json";
 import { limits } from "../../util/limits";
+import { readPackageIdentity } from "../../util/packageJson";
 import type { Project } from "../../yaml/project";
 import type { EvaluationContext } from "../monitor/mockMonitor";
 import { buildRunnerEnvironment, buildSdkEnvironment, findSdkRunner } from "../monitor/sdk";
@@ -150,8 +150,8 @@ function requireFrom(program: string): NodeJS.Require {
 
 function checkTypeScriptVersion(program: string): void {
   // Without TypeScript, the Pulumi SDK uses its vendored compiler.
-  const load = () => requireFrom(program)("typescript/package.json") as JsonObject;
-  const version = getString(tryOrUndefined(load), "version") ?? "";
+  const load = () => readPackageIdentity(requireFrom(program).resolve("typescript/package.json"));
+  const version = tryOrUndefined(load)?.version ?? "";
   if (Number.parseInt(version) < 7 || version === "") return;
   throw new UsageError(
     "UnsupportedTypeScriptVersion",
@@ -161,7 +161,7 @@ function checkTypeScriptVersion(program: string): void {
 }
 
 function buildPythonCommand({ project, cwd, program, traces }: ProgramLaunch): RuntimeCommand {
-  const environment = getString(project.options, "virtualenv");
+  const environment = project.options.virtualenv;
   const virtualenvs = environment === undefined ? [".venv", "venv"] : [environment];
   const interpreters = virtualenvs.map((location) =>
     path.resolve(project.directory, location, "bin", "python"),
@@ -190,7 +190,7 @@ function buildToolCommand(
   tool: string,
   args: readonly string[],
 ): RuntimeCommand {
-  const binary = getString(project.options, "binary");
+  const { binary } = project.options;
   if (binary === undefined) return { file: tool, args };
   const location = path.resolve(project.directory, binary);
   return binary.endsWith(".jar")

@@ -55,14 +55,6 @@ export function splitPropertyPath(path: string): string[] {
   return [...parts].map(([, quoted, plain = ""]) => quoted ?? plain);
 }
 
-/** Returns the value at a path that is only known at run time. A numeric segment selects a list item. */
-export function getFieldValue(value: Json | undefined, path: readonly string[]): Json | undefined {
-  return path.reduce((parent, key) => {
-    if (Array.isArray(parent)) return parent[Number(key)];
-    return isObject(parent) ? parent[key] : undefined;
-  }, value);
-}
-
 function appendKey(path: string, key: string): string {
   if (/^[A-Za-z0-9_-]+$/.test(key)) return path === "" ? key : `${path}.${key}`;
   return `${path}[${key}]`;

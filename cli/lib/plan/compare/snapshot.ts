@@ -21,6 +21,7 @@ import {
 } from "../../evaluate/resources/secrets";
 import { findProviderCluster, kubernetesProviderType } from "../../kubernetes/cluster";
 import { getName } from "../../kubernetes/objects";
+import { getPlainString } from "../../pulumi/componentValues";
 import {
   asObject,
   getString,
@@ -117,7 +118,7 @@ export function createSnapshot(
     ({ existing, type }) => !existing && type !== "pulumi:pulumi:Stack",
   );
   const converted = managed.map((resource): SnapshotResource => {
-    const isNamed = getName(resource.inputs) !== undefined;
+    const isNamed = getPlainString(getName(resource.inputs)) !== undefined;
     return { ...convert(resource), generatedName: isNamed ? undefined : names.get(resource.urn) };
   });
   return {

@@ -1,6 +1,7 @@
 import { kubernetesProviderType } from "../../kubernetes/cluster";
+import { getName, getNamespace } from "../../kubernetes/objects";
+import { getPlainString } from "../../pulumi/componentValues";
 import { formatList } from "../../util/format";
-import { getString } from "../../util/json";
 import { diffFields, type FieldChange } from "./fields";
 import { diffInputs, GeneratedNames, normalizeInputs } from "./generatedValues";
 import { isRenamed, type ResourcePair, ResourceMatcher } from "./identity";
@@ -181,13 +182,14 @@ type Replacement = Pick<PlanStep, "before" | "after" | "changes" | "replacedBy">
  */
 export function isDeletedFirst({ before, after, changes, replacedBy }: Replacement): boolean {
   if (before === undefined || after === undefined) return false;
-  const getMetadata = ({ inputs }: SnapshotResource, key: string) =>
-    getString(inputs, "metadata", key);
+  const [oldName, newName] = [before, after].map(({ inputs }) => getPlainString(getName(inputs)));
+  const [from, to] = [before, after].map(({ inputs }) => getPlainString(getNamespace(inputs)));
   const collides =
     after.type.startsWith("kubernetes:") &&
     !after.type.endsWith("Patch") &&
-    getMetadata(after, "name") !== undefined &&
-    ["name", "namespace"].every((key) => getMetadata(before, key) === getMetadata(after, key));
+    newName !== undefined &&
+    oldName === newName &&
+    from === to;
   const isByProvider = findReplacingPaths(after, changes).some((path) => replacedBy.includes(path));
   return after.lifecycle?.deleteBeforeReplace ?? (collides && isByProvider);
 }

@@ -7,8 +7,8 @@ import {
   type RecordedInputs,
 } from "../../pulumi/componentValues";
 import { formatShortList } from "../../util/format";
-import { isObject, type Json } from "../../util/json";
-import { type FieldChange, getFieldValue } from "../compare/fields";
+import { getFieldValue, isObject, type Json } from "../../util/json";
+import type { FieldChange } from "../compare/fields";
 import { isFingerprint } from "../compare/snapshot";
 import type { PlanStep } from "../compare/step";
 import { findStep, type FrontEndChange, getFieldChanges } from "../frontEnd";

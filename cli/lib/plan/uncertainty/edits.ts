@@ -3,8 +3,9 @@ import { posix } from "node:path";
 import { sdkMismatch } from "../../evaluate/monitor/sdk";
 import { isGeneratedResource } from "../../evaluate/resources/replacement";
 import { kubernetesProviderType } from "../../kubernetes/cluster";
+import { getPlainString } from "../../pulumi/componentValues";
 import { formatShortList } from "../../util/format";
-import { collectStrings, getString, isObject, type Json, someDeep } from "../../util/json";
+import { collectStrings, isObject, type Json, someDeep } from "../../util/json";
 import { formatResourceKey } from "../compare/resourceKey";
 import type { SnapshotResource, StackSnapshot } from "../compare/snapshot";
 import type { Comparison } from "../compare/steps";
@@ -76,7 +77,7 @@ function hasAsset(inputs: Json, file: EditedFile): boolean {
     (part) =>
       isObject(part) &&
       Object.keys(part).every((key) => key === "path" || key.startsWith("_")) &&
-      refersTo(getString(part, "path"), file),
+      refersTo(getPlainString(part["path"]), file),
   );
 }
 

@@ -1,8 +1,8 @@
-import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
 import { preferInstalledCommands, isExecutable } from "../../util/executables";
-import { tryParseJson, getString } from "../../util/json";
+import { readPackageIdentity } from "../../util/packageJson";
 
 /** How to start the Pulumi CLI. */
 export interface Executable {
@@ -41,7 +41,7 @@ function readLauncherVersion(path: string): string | undefined {
   const manifest = packages
     .map((packageDir) => join(packageDir, "package.json"))
     .filter((file) => existsSync(file))
-    .map((file) => tryParseJson(readFileSync(file, "utf8")))
-    .find((json) => getString(json, "name") === "pulumi");
-  return getString(manifest, "version");
+    .map(readPackageIdentity)
+    .find((identity) => identity?.name === "pulumi");
+  return manifest?.version;
 }

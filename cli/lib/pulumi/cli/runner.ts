@@ -6,7 +6,7 @@ import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { compareVersions } from "../../../../components/util";
 import { warn } from "../../terminal/output";
 import { getErrorMessage, tryOrUndefined } from "../../util/errors";
-import type { Json } from "../../util/json";
+import { parseShape, type Shape } from "../../util/shape";
 import { EventLogReader } from "./eventLog";
 import { findPulumi } from "./executable";
 import { findValue, parseCommandLine } from "./flags";
@@ -205,10 +205,11 @@ export function toPulumiError({ stderr, stdout, code }: ProcessResult): Error {
   return new Error(`Pulumi failed: ${reason.replace(/^error: /m, "").replace(/\.$/, "")}.`);
 }
 
-/** Parses the JSON document that a command printed. */
-export function parseJsonOutput({ stdout }: ProcessResult): Json {
+/** Parses and validates the JSON document that a command, such as "stack export", printed. */
+export function parseJsonOutput<T>(shape: Shape<T>, { stdout }: ProcessResult, command: string): T {
   // Skip to the JSON, because the npm package `pulumi` prints download progress before the command's output.
-  return JSON.parse(stdout.slice(Math.max(0, stdout.search(/^[[{]/m)))) as Json;
+  const text = stdout.slice(Math.max(0, stdout.search(/^[[{]/m)));
+  return parseShape(shape, text, `the output of Pulumi's \`${command}\` command`);
 }
 
 /**

@@ -1,5 +1,6 @@
+import * as v from "valibot";
 import type { ProviderSettings } from "../../../../components/kubeClient";
-import { asObject, type JsonObject, getObject, getObjects, getString } from "../../util/json";
+import { maybeString, recordOf } from "../../util/shape";
 import { readProject } from "../../yaml/project";
 import { omitAgentVariables } from "../cli/prefetch";
 import {
@@ -10,13 +11,25 @@ import {
   type PulumiCli,
   type ProcessResult,
 } from "../cli/runner";
+import { type ExportedState, exportedStateShape } from "./deployment";
 import { readEscVariables, secretPlaceholder } from "./esc";
 import { createLocalBackend, getLocalStateDir, listBackendCandidates } from "./localBackend";
+
+// Pulumi omits the value of a secret that it wasn't asked to decrypt.
+const settingShape = v.object({ value: maybeString, secret: v.optional(v.boolean()) });
+
+/** Settings by namespaced key. The value of a list or a map is JSON text. */
+export type ConfigValues = Record<string, v.InferOutput<typeof settingShape>>;
+
+/** Parses the output of `pulumi config --json`. */
+export function parseConfigValues(result: ProcessResult): ConfigValues {
+  return parseJsonOutput(recordOf(settingShape), result, "config");
+}
 
 /** A stack's configuration, as an update sees it. */
 export interface StackConfiguration {
   /** Configuration values, as merged by Pulumi. */
-  readonly values: JsonObject;
+  readonly values: ConfigValues;
   /** The process environment plus the variables from the stack's ESC environments. */
   readonly env: NodeJS.ProcessEnv;
 }
@@ -49,16 +62,14 @@ export class Backend {
   }
 
   /** Returns the output of `pulumi stack export`. */
-  async exportState(...options: readonly string[]): Promise<JsonObject> {
-    return getObject(parseJsonOutput(await this.queryOrThrow(["stack", "export", ...options])));
+  async exportState(...options: readonly string[]): Promise<ExportedState> {
+    const result = await this.queryOrThrow(["stack", "export", ...options]);
+    return parseJsonOutput(exportedStateShape, result, "stack export");
   }
 
   /** Replaces the stack's state atomically, and clears its pending operations. */
-  async importState(
-    state: JsonObject,
-    resources = getObjects(state, "deployment", "resources"),
-  ): Promise<void> {
-    const deployment = { ...getObject(state, "deployment"), resources, pending_operations: [] };
+  async importState(state: ExportedState, resources = state.deployment.resources): Promise<void> {
+    const deployment = { ...state.deployment, resources, pending_operations: [] };
     // The state contains secrets, so pass it on stdin instead of in a file.
     await this.queryOrThrow(["stack", "import"], JSON.stringify({ ...state, deployment }));
   }
@@ -123,7 +134,7 @@ async function readConfiguration(
     throw toPulumiError(result);
   }
   const variables = await readEscVariables(pulumi, stack, execOptions);
-  return { values: asObject(parseJsonOutput(result)), env: { ...execOptions.env, ...variables } };
+  return { values: parseConfigValues(result), env: { ...execOptions.env, ...variables } };
 }
 
 /** Returns the settings of the default Kubernetes provider from the stack configuration. */
@@ -131,14 +142,17 @@ export async function readProviderSettings(backend: Backend): Promise<ProviderSe
   const { values = {}, env = {} } = backend.configuration ?? {};
   const settings = ["kubeconfig", "context", "cluster"].map(async (name) => {
     const key = `kubernetes:${name}`;
-    const setting = asObject(values[key]);
-    if (setting["secret"] !== true) return { [name]: getString(setting, "value") };
+    const setting = values[key];
+    if (setting?.secret !== true) return { [name]: setting?.value };
     const result = await backend.query(["config", "get", key, "--json"]);
     return result.code === 0
-      ? { [name]: getString(parseJsonOutput(result), "value") }
+      ? { [name]: parseJsonOutput(settingShape, result, "config get").value }
       : { isEncrypted: true };
   });
-  const found = Object.assign({}, ...(await Promise.all(settings))) as ProviderSettings;
+  const found = (await Promise.all(settings)).reduce<ProviderSettings>(
+    (all, setting) => ({ ...all, ...setting }),
+    {},
+  );
   const isSecret = found.kubeconfig === undefined && env["KUBECONFIG"]?.endsWith(secretPlaceholder);
   return isSecret ? { isEncrypted: true } : found;
 }

@@ -1,8 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, sep } from "node:path";
+import * as v from "valibot";
 import { commandName } from "../../args/parser";
-import { tryParseJson, getString, getValue } from "../../util/json";
+import { tryParseJson } from "../../util/json";
+import { matchShape, stringOrEmpty } from "../../util/shape";
 import { isProcessAlive } from "../cli/subprocess";
 
 /** The process that holds a lock on a stack's state, as recorded by Pulumi. */
@@ -12,6 +14,13 @@ export interface StackLock {
   readonly user: string;
   readonly time: string;
 }
+
+const lockShape = v.object({
+  hostname: stringOrEmpty,
+  username: stringOrEmpty,
+  timestamp: stringOrEmpty,
+  pid: v.optional(v.number()),
+});
 
 /** Reads a stack's locks from the file backend at `url`, which several projects may share. */
 export function readLocks(url: string | undefined, stack: string, project?: string): StackLock[] {
@@ -27,12 +36,11 @@ export function readLocks(url: string | undefined, stack: string, project?: stri
       return name.endsWith(".json") && lockStack === stack && matchesProject;
     })
     .map((file) => {
-      const lock = tryParseJson(readFileSync(join(locks, file), "utf8"));
-      const [host = "", user = "", time = ""] = ["hostname", "username", "timestamp"].map((key) =>
-        getString(lock, key),
-      );
+      // A malformed lock file still locks the stack.
+      const lock = matchShape(lockShape, tryParseJson(readFileSync(join(locks, file), "utf8")));
+      const { hostname: host = "", username: user = "", timestamp = "", pid = NaN } = lock ?? {};
       // Drop the fractional seconds.
-      return { host, user, time: time.replace(/\.\d+/, ""), pid: Number(getValue(lock, "pid")) };
+      return { host, user, time: timestamp.replace(/\.\d+/, ""), pid };
     });
 }
 

@@ -1,15 +1,17 @@
+import * as v from "valibot";
 import { type ProviderSettings, collectProviderSettings } from "../../../../components/kubeClient";
 import { isFrontEnd } from "../../kubernetes/frontEnd";
-import {
-  type Json,
-  type JsonObject,
-  getObjects,
-  getString,
-  getValue,
-  getObject,
-  replaceDeep,
-} from "../../util/json";
+import { filterByKind, type StatefulSet } from "../../kubernetes/kinds";
+import { type Json, replaceDeep } from "../../util/json";
+import { anyJson, matchShape, parseShape } from "../../util/shape";
+import { getPlainString } from "../componentValues";
 import type { Backend } from "./backend";
+import {
+  getDeclaredObject,
+  isDefaultProvider,
+  type PendingOperation,
+  type StateResource,
+} from "./deployment";
 
 /** A Kubernetes provider that has objects in a stack's state. */
 export interface StateProvider {
@@ -22,7 +24,7 @@ export interface StateProvider {
 
 /** The parts of a stack's state that concern the cluster. */
 export interface StackState {
-  readonly resources: readonly JsonObject[];
+  readonly resources: readonly StateResource[];
   readonly providers: readonly StateProvider[];
   /** True if the state has pending operations from an interrupted command. */
   readonly isInterrupted: boolean;
@@ -33,17 +35,17 @@ export interface StackState {
 /** Reads a stack's state, and decrypts the provider settings if necessary. */
 export async function readState(backend: Backend): Promise<StackState> {
   const state = await backend.exportState();
-  const resources = getObjects(state, "deployment", "resources");
+  const resources = state.deployment.resources;
   const encrypted = listUsedProviders(resources);
   const isEncrypted = JSON.stringify(encrypted).includes('"ciphertext"');
   const decrypted = isEncrypted ? await backend.exportState("--show-secrets") : state;
-  const providersInUse = listUsedProviders(getObjects(decrypted, "deployment", "resources"));
+  const providersInUse = listUsedProviders(decrypted.deployment.resources);
   const providers = providersInUse.map((provider) => ({
     reference: getProviderReference(provider),
-    isDefault: /::default[^:]*$/.test(getString(provider, "urn") ?? ""),
-    settings: collectProviderSettings((name) => unwrapSecrets(getValue(provider, "inputs", name))),
+    isDefault: isDefaultProvider(provider),
+    settings: collectProviderSettings((name) => unwrapSecrets(provider.inputs?.[name])),
   }));
-  const pending = getObjects(state, "deployment", "pending_operations");
+  const pending = state.deployment.pending_operations;
   const isUncertain = !pending.every(isInterruptedJob);
   return { resources, providers, isInterrupted: pending.length > 0, isUncertain };
 }
@@ -52,9 +54,8 @@ export async function readState(backend: Backend): Promise<StackState> {
  * Returns true for the pending creation of a Job. It is safe to drop, because Jobs run once and get a new name each
  * time.
  */
-function isInterruptedJob(operation: JsonObject): boolean {
-  const type = getString(operation, "resource", "type");
-  return operation["type"] === "creating" && type === "kubernetes:batch/v1:Job";
+function isInterruptedJob({ type, resource }: PendingOperation): boolean {
+  return type === "creating" && resource.type === "kubernetes:batch/v1:Job";
 }
 
 /**
@@ -63,7 +64,7 @@ function isInterruptedJob(operation: JsonObject): boolean {
  */
 export async function clearInterruptedJobs(backend: Backend): Promise<number> {
   const state = await backend.exportState();
-  const pending = getObjects(state, "deployment", "pending_operations");
+  const pending = state.deployment.pending_operations;
   // Leave the state unchanged if other operations are pending too, because `stack import` would drop them all.
   if (pending.length === 0 || !pending.every(isInterruptedJob)) return 0;
   await backend.importState(state);
@@ -71,34 +72,37 @@ export async function clearInterruptedJobs(backend: Backend): Promise<number> {
 }
 
 /** Returns the front-ends' StatefulSets as the state records them. */
-export function listStateFrontEnds(resources: readonly JsonObject[]): JsonObject[] {
-  return resources.map((resource) => getObject(resource, "inputs")).filter(isFrontEnd);
+export function listStateFrontEnds(
+  resources: readonly Pick<StateResource, "inputs">[],
+): StatefulSet[] {
+  return filterByKind(resources.map(getDeclaredObject), "StatefulSet").filter(isFrontEnd);
 }
 
-function listUsedProviders(resources: readonly JsonObject[]): JsonObject[] {
-  const used = new Set(resources.map((resource) => resource["provider"]));
+function listUsedProviders(resources: readonly StateResource[]): StateResource[] {
+  const used = new Set(resources.map((resource) => resource.provider));
   return resources.filter(
     (resource) =>
-      resource["type"] === "pulumi:providers:kubernetes" &&
-      used.has(getProviderReference(resource)),
+      resource.type === "pulumi:providers:kubernetes" && used.has(getProviderReference(resource)),
   );
 }
 
-export function getProviderReference(provider: JsonObject): string {
-  return `${getString(provider, "urn") ?? ""}::${getString(provider, "id") ?? ""}`;
+export function getProviderReference(provider: StateResource): string {
+  return `${provider.urn}::${provider.id ?? ""}`;
 }
+
+const decryptedSecretShape = v.object({ plaintext: v.string() });
 
 /** Returns a value from the state with its decrypted secrets unwrapped. Their plaintext is JSON-encoded. */
 function unwrapSecrets(value: Json | undefined): Json {
   return replaceDeep(value ?? null, (part) => {
-    const secret = getString(part, "plaintext");
-    return secret === undefined ? undefined : unwrapSecrets(JSON.parse(secret) as Json);
+    const secret = matchShape(decryptedSecretShape, part)?.plaintext;
+    return secret ? unwrapSecrets(parseShape(anyJson, secret, "a secret in the state")) : undefined;
   });
 }
 
 /** Returns a non-empty string from the state, unwrapping a decrypted secret. */
 export function unwrapString(value: Json | undefined): string | undefined {
-  return getString(unwrapSecrets(value));
+  return getPlainString(unwrapSecrets(value));
 }
 
 /** Returns the name under which a stack's old state is kept when the state is recreated. */

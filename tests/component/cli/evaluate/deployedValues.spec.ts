@@ -34,10 +34,13 @@ describe("the desired state of a program with unknown values", () => {
       namespace: "cloud",
       hostname: { [signatureKey]: signatures.secret, ciphertext: "AAAB" },
     };
-    const resources = [{ urn: `urn:pulumi:dev::sample::${componentType}::one`, inputs }];
+    const resources = [
+      { urn: `urn:pulumi:dev::sample::${componentType}::one`, type: componentType, inputs },
+    ];
     const configuration = { values: { "sample:zone": { value: "Europe/Berlin" } }, env: {} };
     const backend = new Backend(new FakePulumiCli(), "dev", { cwd: ".", env: {} }, configuration);
-    backend.exportState = () => Promise.resolve({ deployment: { resources } });
+    backend.exportState = () =>
+      Promise.resolve({ deployment: { resources, pending_operations: [] } });
 
     const values = await readDeployedValues(
       toDesiredState(await evaluateFunction(program, files)),

@@ -6,7 +6,8 @@ import {
   listDestroyTargets,
   scheduleMonitoringStop,
 } from "../../../../../cli/commands/up/destroy";
-import { getString, type JsonObject } from "../../../../../cli/lib/util/json";
+import type { StateResource } from "../../../../../cli/lib/pulumi/state/deployment";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../components/util";
 import { buildKubeObject } from "../../../../support/cli/desiredState";
 import { buildStepUrn } from "../../../../support/cli/engineEvents";
@@ -16,10 +17,13 @@ const buildMetadata = (instance: string): JsonObject => ({
 });
 
 /** Returns the state resources of a front-end. */
-function buildStateResources(name: string): JsonObject[] {
+function buildStateResources(name: string): StateResource[] {
   const inputs = buildKubeObject("StatefulSet", name, { metadata: buildMetadata(name) });
   const component = { type: componentType, urn: buildStepUrn({ type: componentType, name }) };
-  return [component, { type: "kubernetes:apps/v1:StatefulSet", inputs }];
+  return [
+    component,
+    { urn: `${component.urn}-pods`, type: "kubernetes:apps/v1:StatefulSet", inputs },
+  ];
 }
 
 describe("findUnintendedLoss", () => {
@@ -27,7 +31,7 @@ describe("findUnintendedLoss", () => {
     const inputs = buildKubeObject("Namespace", "one");
     const deleted = [
       ...buildStateResources("one"),
-      { type: "kubernetes:core/v1:Namespace", inputs },
+      { urn: "namespace", type: "kubernetes:core/v1:Namespace", inputs },
     ];
     const stateResources = [...deleted, ...buildStateResources("two")];
     const pods = ["one", "two"].map((name) =>
@@ -45,16 +49,23 @@ describe("findUnintendedLoss", () => {
 
 describe("getVolumeOutcome", () => {
   const type = "kubernetes:core/v1:Namespace";
-  const managed = { type, inputs: { metadata: { name: "one" } } };
+  const managed = { urn: "one", type, inputs: { metadata: { name: "one" } } };
 
   it("omits a namespace that the program only reads", () => {
-    const external = { type, external: true, inputs: {}, outputs: { metadata: { name: "shop" } } };
+    const external = {
+      urn: "shop",
+      type,
+      external: true,
+      inputs: {},
+      outputs: { metadata: { name: "shop" } },
+    };
     expect(getVolumeOutcome([managed, external]).namespaces).to.deep.equal(["one"]);
   });
 });
 
 const stack = "urn:pulumi:dev::sample::";
-const buildResource = (name: string, extra: JsonObject = {}): JsonObject => ({
+const buildResource = (name: string, extra: Partial<StateResource> = {}): StateResource => ({
+  type: "a:b:C",
   urn: stack + name,
   ...extra,
 });
@@ -85,10 +96,8 @@ describe("listDestroyTargets", () => {
     [["--target", "urn:none"], []],
   ] as const) {
     it(`returns ${names.join(", ") || "nothing"} for "${options.join(" ")}"`, () => {
-      const found = listDestroyTargets({ options }, resources).map((resource) =>
-        getString(resource, "urn"),
-      );
-      expect(found.map((urn) => urn?.split("::").at(-1))).to.deep.equal(names);
+      const found = listDestroyTargets({ options }, resources).map((resource) => resource.urn);
+      expect(found.map((urn) => urn.split("::").at(-1))).to.deep.equal(names);
     });
   }
 });
@@ -96,9 +105,9 @@ describe("listDestroyTargets", () => {
 const labels = { "app.kubernetes.io/name": "opennebula", "app.kubernetes.io/instance": "one" };
 const statefulSet = { kind: "StatefulSet", metadata: { name: "one", namespace: "cloud", labels } };
 const hypervisorStates = [{ name: "kvm1" }, { name: "kvm2" }];
-const state: readonly JsonObject[] = [
-  { type: componentType, outputs: { hypervisorStates } },
-  { inputs: statefulSet },
+const state: readonly StateResource[] = [
+  { urn: "one", type: componentType, outputs: { hypervisorStates } },
+  { urn: "pods", type: "kubernetes:apps/v1:StatefulSet", inputs: statefulSet },
 ];
 
 /** Returns the instructions that `destroy` prints. An undefined `response` simulates an unreachable front-end. */

@@ -7,7 +7,9 @@ import { detectConcurrentUpdate } from "../../../../../cli/commands/up/guards";
 import { getKind } from "../../../../../cli/lib/kubernetes/objects";
 import type { DesiredState } from "../../../../../cli/lib/pulumi/desiredState";
 import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
+import { exportedStateShape } from "../../../../../cli/lib/pulumi/state/deployment";
 import { type JsonObject, getObjects, getString } from "../../../../../cli/lib/util/json";
+import { parseShape } from "../../../../../cli/lib/util/shape";
 import { componentType } from "../../../../../components/util";
 import {
   buildFrontEndStatefulSet,
@@ -166,7 +168,7 @@ describe("changes made outside of the CLI", () => {
 
     it("accepts a real state whose volumes and namespace are retained or only read", async () => {
       const text = readFileSync(join(projectRoot, "tests", "recorded-state.json"), "utf8");
-      const stateResources = getObjects(JSON.parse(text) as JsonObject, "deployment", "resources");
+      const stateResources = parseShape(exportedStateShape, text, "the state").deployment.resources;
       const pods = [buildKubeObject("Pod", "others")];
       const api = { list: () => Promise.resolve(pods) };
       const getDesiredState = () => Promise.resolve(undefined);
@@ -224,7 +226,7 @@ describe("changes made outside of the CLI", () => {
   });
 
   it("previews again if another user has deployed the stack since the preview", async () => {
-    const original = { urn: "a", id: "1", modified: "2026-12-01T10:00:00Z" };
+    const original = { urn: "a", type: "b", id: "1", modified: "2026-12-01T10:00:00Z" };
     const dev = { resources: [original] };
     pulumi.backends["https://cloud"] = { dev };
     const execOptions = { cwd: operation.directory, env: operation.env };

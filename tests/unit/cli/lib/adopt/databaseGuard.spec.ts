@@ -30,7 +30,7 @@ describe("the missing database guard with a terminating PVC", () => {
       const spec = { volumeName: `pv-of-${name}` };
       cluster.objects.push(buildObject("PersistentVolumeClaim", name, spec, more));
     }
-    const inputs = recorded.map((object) => ({ inputs: object }));
+    const inputs = recorded.map((object) => ({ urn: "", type: "", inputs: object }));
     return checkDatabaseExists(await cluster.api(), inputs, program);
   }
 

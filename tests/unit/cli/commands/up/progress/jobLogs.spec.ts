@@ -148,7 +148,7 @@ describe("abortIfStuck", () => {
   const isAborted = async (message: string, component = "trial"): Promise<boolean> => {
     cluster.bodies.length = 0;
     const labels = { "app.kubernetes.io/component": component };
-    const status = { containerStatuses: [{ state: { waiting: { message } } }] };
+    const status = { containerStatuses: [{ name: "trial", state: { waiting: { message } } }] };
     cluster.createsOnApply = true;
     await abortIfStuck(await cluster.api(), job, { metadata: { labels }, status });
     return cluster.bodies.some((body) => body.includes('"activeDeadlineSeconds":1'));

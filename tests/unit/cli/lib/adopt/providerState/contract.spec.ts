@@ -70,10 +70,10 @@ describe("the provider state adapter's contract with the providers", () => {
       importState: (_: JsonObject, resources: JsonObject[] = []) =>
         Promise.resolve(void imported.push(...resources)),
     };
-    const provider = { type: "pulumi:providers:kubernetes", inputs: { version } };
+    const provider = { urn: "default", type: "pulumi:providers:kubernetes", inputs: { version } };
     await importResources(
       backend,
-      { version: stateVersion },
+      { version: stateVersion, deployment: { resources: [], pending_operations: [] } },
       [provider],
       (message) => void warnings.push(message),
     );

@@ -10,6 +10,7 @@ import {
   pulumi,
   toPulumiError,
 } from "../../../../../../cli/lib/pulumi/cli/runner";
+import { anyJson } from "../../../../../../cli/lib/util/shape";
 import { useTempDir } from "../../../../../support/util/tempDir";
 
 describe("Pulumi CLI runner", () => {
@@ -83,7 +84,9 @@ describe("Pulumi CLI runner", () => {
 
   it("parses JSON that follows the output of the download", () => {
     const stdout = '=== Installing Pulumi ===\n+ done\n{\n  "a": 1\n}\n';
-    expect(parseJsonOutput({ code: 0, stdout, stderr: "" })).to.deep.equal({ a: 1 });
+    expect(parseJsonOutput(anyJson, { code: 0, stdout, stderr: "" }, "config")).to.deep.equal({
+      a: 1,
+    });
   });
 
   for (const [title, stderr, expected] of [

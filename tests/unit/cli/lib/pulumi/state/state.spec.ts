@@ -15,7 +15,7 @@ const others = [
 async function clearJobs(pending: Json, code = 0) {
   const state = {
     version: 3,
-    deployment: { resources: [{ id: "a" }], pending_operations: pending },
+    deployment: { resources: [{ urn: "a", type: "b" }], pending_operations: pending },
   };
   let written: JsonObject | undefined;
   const query = ([, action = ""]: readonly string[], _: unknown, input = "") => {
