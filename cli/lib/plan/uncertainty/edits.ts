@@ -83,13 +83,19 @@ function hasAsset(inputs: Json, file: EditedFile): boolean {
 
 /** Reports the edits that count as changes although no step shows them. */
 export function describeEdits(comparison: Comparison, edits: Edits): PlanItem[] {
-  const sides = [comparison.before, comparison.after];
-  const isUnreliable = sides.some((side) => side.hasSdkMismatch && hasOtherParts(side));
-  const files = isUnreliable ? listProgramEdits(edits) : [];
-  const text = `With this SDK, the edits of ${formatFiles(files)} may change any unknown value, including the cluster. Check them with --engine.`;
-  return [...(files.length > 0 ? [text] : []), ...listFileUses(comparison, edits, hasAsset)].map(
-    (each) => createCaveat(each),
-  );
+  return listFileUses(comparison, edits, hasAsset).map((text) => createCaveat(text));
+}
+
+/** Reports an SDK that doesn't behave as expected, and the edits whose effect it may hide. */
+function listSdkCaveats({ before, after }: Comparison, edits: Edits): string[] {
+  const affected = [before, after].filter((side) => side.hasSdkMismatch);
+  if (affected.length === 0) return [];
+  const files = affected.some(hasOtherParts) ? listProgramEdits(edits) : [];
+  if (files.length === 0) return [sdkMismatch];
+  return [
+    sdkMismatch,
+    `With this SDK, the edits of ${formatFiles(files)} may change any unknown value, including the cluster. Check them with --engine.`,
+  ];
 }
 
 /** Returns true if a program has more than front-ends with known inputs. */
@@ -113,7 +119,7 @@ export function listCaveats(comparison: Comparison, edits: Edits, isEmpty: boole
     : [];
   const outputs = isEmpty ? listChangedKeys(before.outputs, after.outputs) : [];
   return [
-    [before, after].some((side) => side.hasSdkMismatch) && sdkMismatch,
+    ...listSdkCaveats(comparison, edits),
     after.errorWithoutSettings !== undefined &&
       `Unless ESC provides its optional settings, the program fails: ${after.errorWithoutSettings}`,
     ...listFileUses(comparison, edits, hasPath),

@@ -209,8 +209,10 @@ describe("an offline plan says what is uncertain", () => {
       const plan = await planEdit(program).finally(() =>
         Object.defineProperty(owner, name, original),
       );
-      expect(getVerdict([plan])).to.equal("changes");
+      // Only a change that the evaluation still sees may fail a job.
+      expect(getVerdict([plan])).to.equal(plan.steps.length > 0 ? "changes" : "nothing");
       expect(plan.uncompared?.caveats).to.include(sdkMismatch);
+      expect(plan.uncompared?.caveats?.join()).to.contain("including the cluster");
     });
   }
 });
