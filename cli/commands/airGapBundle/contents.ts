@@ -7,10 +7,11 @@ import { packageName } from "../../../components/util";
 import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
 import type { Container, CronJob, Job, KubeObject } from "../../lib/kubernetes/kinds";
 import { toPulumiError, type ExecOptions, type PulumiCli } from "../../lib/pulumi/cli/runner";
-import { type InputPath, listKnownItems } from "../../lib/pulumi/componentValues";
+import type { InputPath } from "../../lib/pulumi/componentValues";
 import type { DesiredState } from "../../lib/pulumi/desiredState";
 import { UsageError } from "../../lib/util/errors";
 import { findPlugin } from "../../lib/util/executables";
+import { listKnownItems } from "../../lib/util/serialized";
 import { flag, maybe, maybeString, parseShape, recordOf } from "../../lib/util/shape";
 
 export interface BundledImage {

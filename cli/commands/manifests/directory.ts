@@ -3,8 +3,8 @@ import * as path from "node:path";
 import type { ManifestFile } from "../../lib/evaluate/manifestFiles";
 import { isKind, type PersistentVolumeClaim, type StatefulSet } from "../../lib/kubernetes/kinds";
 import { getName, hasLabels } from "../../lib/kubernetes/objects";
-import { listKnownItems } from "../../lib/pulumi/componentValues";
 import { UsageError } from "../../lib/util/errors";
+import { listKnownItems } from "../../lib/util/serialized";
 import { toYaml } from "../../lib/yaml/jsYaml";
 import { readYaml } from "../../lib/yaml/project";
 

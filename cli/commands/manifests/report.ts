@@ -9,14 +9,13 @@ import { isFrontEnd } from "../../lib/kubernetes/frontEnd";
 import { filterByKind, type KubeObject } from "../../lib/kubernetes/kinds";
 import { getKind, getName, getNamespace, getReplicas } from "../../lib/kubernetes/objects";
 import {
-  getPlainString,
   getRecordedInputs,
   getRecordedOutputs,
   type InputName,
-  listKnownItems,
 } from "../../lib/pulumi/componentValues";
 import { formatList, formatShortList } from "../../lib/util/format";
 import { formatJson, isObject, type Json, type JsonObject } from "../../lib/util/json";
+import { getPlainString, listKnownItems } from "../../lib/util/serialized";
 
 /** Formats the output of `manifests --verbose`. `out` is the directory of the manifests. */
 export function formatEvaluation(evaluation: Evaluation, out: string): string {

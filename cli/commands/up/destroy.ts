@@ -4,14 +4,11 @@ import type { KubeApi } from "../../lib/kubernetes/client";
 import { findCommandPod } from "../../lib/kubernetes/frontEnd";
 import type { KubeObject } from "../../lib/kubernetes/kinds";
 import { getName, getNamespace } from "../../lib/kubernetes/objects";
-import {
-  getPlainString,
-  getRecordedOutputs,
-  listKnownItems,
-} from "../../lib/pulumi/componentValues";
+import { getRecordedOutputs } from "../../lib/pulumi/componentValues";
 import { getDeclaredObject, type StateResource } from "../../lib/pulumi/state/deployment";
 import { listStateFrontEnds } from "../../lib/pulumi/state/state";
 import { formatList, formatShortList } from "../../lib/util/format";
+import { getPlainString, listKnownItems } from "../../lib/util/serialized";
 import type { UpContext } from "./context";
 import type { UpOptions } from "./options";
 

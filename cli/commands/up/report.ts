@@ -7,15 +7,11 @@ import { convertEngineSteps } from "../../lib/plan/engineSteps";
 import { formatObject } from "../../lib/plan/frontEnd";
 import { getExpectedSteps, type PlanItem } from "../../lib/plan/item";
 import type { PlanSection } from "../../lib/plan/plan";
-import {
-  getPlainString,
-  getRecordedOutputs,
-  listKnownItems,
-  type RecordedOutputs,
-} from "../../lib/pulumi/componentValues";
+import { getRecordedOutputs, type RecordedOutputs } from "../../lib/pulumi/componentValues";
 import type { DowntimeSeconds } from "../../lib/pulumi/state/history";
 import { toSingleLine } from "../../lib/terminal/output";
 import { formatDuration, formatList, formatShortList } from "../../lib/util/format";
+import { getPlainString, listKnownItems } from "../../lib/util/serialized";
 import type { UpdatePlan } from "./plan";
 import type { EngineEventCollector } from "./progress/events";
 

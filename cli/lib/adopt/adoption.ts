@@ -12,7 +12,7 @@ import {
 import type { StatefulSet } from "../kubernetes/kinds";
 import { getName, getNamespace } from "../kubernetes/objects";
 import type { CommandContext } from "../pulumi/commandContext";
-import { getPlainString, getRecordedOutputs } from "../pulumi/componentValues";
+import { getRecordedOutputs } from "../pulumi/componentValues";
 import { type DesiredState, listFrontEndStatefulSets } from "../pulumi/desiredState";
 import type { Backend } from "../pulumi/state/backend";
 import { getDeclaredObject, type StateResource } from "../pulumi/state/deployment";
@@ -20,6 +20,7 @@ import { listStateFrontEnds } from "../pulumi/state/state";
 import { requireConfirmation } from "../terminal/prompt";
 import { UsageError } from "../util/errors";
 import { formatCount, formatList, formatShortList, formatTimeAgo } from "../util/format";
+import { getPlainString } from "../util/serialized";
 import { withTimeoutFallback } from "../util/timeouts";
 import { checkDatabaseExists } from "./databaseGuard";
 import { checkNamespaceOwnership, findOwnershipConflict, findPulumiEntry } from "./ownership";

@@ -6,10 +6,11 @@ import { toObjectRef, type KubeApi } from "../kubernetes/client";
 import { describeTerminatingPvc, getInstanceName } from "../kubernetes/frontEnd";
 import type { KubeObject } from "../kubernetes/kinds";
 import { getKind, getName, getNamespace, getObjectKey, getReplicas } from "../kubernetes/objects";
-import { getKnownObject, getRecordedInputs } from "../pulumi/componentValues";
+import { getRecordedInputs } from "../pulumi/componentValues";
 import { findComponent, getDeclaredObject, type StateResource } from "../pulumi/state/deployment";
 import { listStateFrontEnds } from "../pulumi/state/state";
 import { UsageError } from "../util/errors";
+import { getKnownObject } from "../util/serialized";
 
 type Cluster = Pick<KubeApi, "find" | "list">;
 

@@ -1,7 +1,6 @@
 import { createHash, scryptSync } from "node:crypto";
 import type { KubeObject, ObjectMeta, StatefulSet } from "../kubernetes/kinds";
 import { getKind, getName } from "../kubernetes/objects";
-import { getKnownObject, getPlainString, listKnownItems } from "../pulumi/componentValues";
 import {
   asObject,
   getFieldValue,
@@ -10,6 +9,7 @@ import {
   mapObject,
   sortKeysDeep,
 } from "../util/json";
+import { getKnownObject, getPlainString, listKnownItems } from "../util/serialized";
 import type { ResourceRequest } from "./resources/registration";
 import { listImmutableFields } from "./resources/replacement";
 import {

@@ -2,8 +2,8 @@ import type { OpType, StepEventMetadata, StepEventStateMetadata } from "@pulumi/
 import { componentType } from "../../../components/util";
 import { signatureKey, signatures } from "../evaluate/resources/registration";
 import { isKind, type KubeObject } from "../kubernetes/kinds";
-import { getPlainString } from "../pulumi/componentValues";
 import { isObject, mapObject, type Json, type JsonObject } from "../util/json";
+import { getPlainString } from "../util/serialized";
 import { splitPropertyPath } from "./compare/fields";
 import { diffInputs, GeneratedNames } from "./compare/generatedValues";
 import { isRenamed } from "./compare/identity";

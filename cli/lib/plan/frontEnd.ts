@@ -1,7 +1,8 @@
 import { componentType } from "../../../components/util";
 import { getName } from "../kubernetes/objects";
-import { getPlainString, getRecordedInputs, type RecordedInputs } from "../pulumi/componentValues";
+import { getRecordedInputs, type RecordedInputs } from "../pulumi/componentValues";
 import type { JsonObject } from "../util/json";
+import { getPlainString } from "../util/serialized";
 import type { FieldChange } from "./compare/fields";
 import { isWithinField } from "./compare/replacement";
 import type { StackSnapshot } from "./compare/snapshot";

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
-import { type FrontEndInputs, listKnownItems } from "./componentValues";
+import { listKnownItems } from "../util/serialized";
+import type { FrontEndInputs } from "./componentValues";
 
 /** Makes each `directory` in a front-end's inputs absolute, so that a temporary project elsewhere can read it. */
 export function resolveDirectories(args: FrontEndInputs, cwd: string): FrontEndInputs {

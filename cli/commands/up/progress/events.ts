@@ -7,8 +7,9 @@ import type {
 import { guardTypePrefix } from "../../../../components/updateGuards";
 import { componentType } from "../../../../components/util";
 import type { KubeObject } from "../../../lib/kubernetes/kinds";
-import { getPlainString, type RecordedOutputs } from "../../../lib/pulumi/componentValues";
+import type { RecordedOutputs } from "../../../lib/pulumi/componentValues";
 import type { Json, JsonObject } from "../../../lib/util/json";
+import { getPlainString } from "../../../lib/util/serialized";
 
 /** Collects the engine events of a preview or an update. */
 export class EngineEventCollector {

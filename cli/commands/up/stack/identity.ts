@@ -7,7 +7,6 @@ import { isFrontEnd } from "../../../lib/kubernetes/frontEnd";
 import type { KubeObject } from "../../../lib/kubernetes/kinds";
 import { getKind, getName, getNamespace } from "../../../lib/kubernetes/objects";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
-import { getPlainString } from "../../../lib/pulumi/componentValues";
 import type { ClusterConnection } from "../../../lib/pulumi/connection";
 import type { Backend } from "../../../lib/pulumi/state/backend";
 import {
@@ -17,6 +16,7 @@ import {
 } from "../../../lib/pulumi/state/deployment";
 import { readCluster } from "../../../lib/pulumi/state/history";
 import { UsageError } from "../../../lib/util/errors";
+import { getPlainString } from "../../../lib/util/serialized";
 import type { UpOptions } from "../options";
 
 /**

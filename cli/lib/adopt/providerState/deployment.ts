@@ -2,7 +2,6 @@ import { randomUUID } from "node:crypto";
 import type { ProviderSettings } from "../../../../components/kubeClient";
 import { packageName } from "../../../../components/util";
 import { kubernetesProviderType } from "../../kubernetes/cluster";
-import { getPlainString } from "../../pulumi/componentValues";
 import type { Backend } from "../../pulumi/state/backend";
 import {
   type ExportedState,
@@ -11,6 +10,7 @@ import {
 } from "../../pulumi/state/deployment";
 import { getProviderReference } from "../../pulumi/state/state";
 import { UsageError } from "../../util/errors";
+import { getPlainString } from "../../util/serialized";
 import { toStateSecret } from "./secrets";
 
 /** Major versions of the providers whose state layout this adapter reproduces. */

@@ -1,9 +1,9 @@
 import { isSecret, markSecret, revealSecrets } from "../../evaluate/resources/secrets";
 import { isKind, type KubeObject } from "../../kubernetes/kinds";
 import { getName, getNamespace } from "../../kubernetes/objects";
-import { getKnownObject, getPlainString } from "../../pulumi/componentValues";
 import { getDeclaredObject, type StateResource } from "../../pulumi/state/deployment";
 import { asObject, isObject, type Json, type JsonObject, mapObject } from "../../util/json";
+import { getKnownObject, getPlainString } from "../../util/serialized";
 import { findPulumiManager } from "../ownership";
 import { toStateSecret } from "./secrets";
 

@@ -7,7 +7,6 @@ import {
   revealSecrets,
 } from "../../evaluate/resources/secrets";
 import { isKind, type KubeObject } from "../../kubernetes/kinds";
-import { getPlainString } from "../../pulumi/componentValues";
 import {
   asObject,
   isObject,
@@ -16,6 +15,7 @@ import {
   mapObject,
   replaceDeep,
 } from "../../util/json";
+import { getPlainString } from "../../util/serialized";
 
 /** Generated values found in live Secrets, keyed by the placeholder that represents each during evaluation. */
 export type GeneratedValues = ReadonlyMap<string, string>;

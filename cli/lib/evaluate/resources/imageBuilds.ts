@@ -1,12 +1,8 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import type { ImageArgs } from "@pulumi/docker";
-import {
-  getKnownObject,
-  listKnownItems,
-  type SerializedFields,
-} from "../../pulumi/componentValues";
 import { type JsonObject, mapObject } from "../../util/json";
+import { getKnownObject, listKnownItems, type SerializedFields } from "../../util/serialized";
 import type { Registration } from "./registration";
 import { maskSecrets, placeholderPrefix, revealSecrets } from "./secrets";
 

@@ -2,7 +2,6 @@ import { isIPv6 } from "node:net";
 import { componentType, packageName } from "../../../../components/util";
 import { isKind, type KubeObject, type Service } from "../../kubernetes/kinds";
 import { getKind, getLabel, getName, getNamespace } from "../../kubernetes/objects";
-import { getKnownObject } from "../../pulumi/componentValues";
 import {
   asObject,
   getArray,
@@ -13,6 +12,7 @@ import {
   type Json,
   type JsonObject,
 } from "../../util/json";
+import { getKnownObject } from "../../util/serialized";
 import { type Manifest } from "../manifest";
 import { createUnknownPlaceholder } from "./origins";
 import { getResourceClass, type ResourceRequest } from "./registration";

@@ -21,7 +21,6 @@ import {
 } from "../../evaluate/resources/secrets";
 import { findProviderCluster, kubernetesProviderType } from "../../kubernetes/cluster";
 import { getName } from "../../kubernetes/objects";
-import { getPlainString } from "../../pulumi/componentValues";
 import {
   asObject,
   getString,
@@ -32,6 +31,7 @@ import {
   replaceDeep,
   sortKeysDeep,
 } from "../../util/json";
+import { getPlainString } from "../../util/serialized";
 import { getResourceKey } from "./resourceKey";
 
 export interface SnapshotResource {

@@ -1,7 +1,7 @@
 import { kubernetesProviderType } from "../../kubernetes/cluster";
 import { getName, getNamespace } from "../../kubernetes/objects";
-import { getPlainString } from "../../pulumi/componentValues";
 import { formatList } from "../../util/format";
+import { getPlainString } from "../../util/serialized";
 import { diffFields, type FieldChange } from "./fields";
 import { diffInputs, GeneratedNames, normalizeInputs } from "./generatedValues";
 import { isRenamed, type ResourcePair, ResourceMatcher } from "./identity";

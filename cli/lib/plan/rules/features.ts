@@ -1,8 +1,9 @@
 import { type DaemonArgs, daemons, type Services } from "../../../../components/daemons";
 import { isDefault } from "../../../../components/validation";
-import type { InputPath, SerializedFields } from "../../pulumi/componentValues";
+import type { InputPath } from "../../pulumi/componentValues";
 import { formatList } from "../../util/format";
 import type { JsonObject } from "../../util/json";
+import type { SerializedFields } from "../../util/serialized";
 import type { PlanStep } from "../compare/step";
 import { findStep, type FrontEndChange } from "../frontEnd";
 import { createItem, type PlanItem, type PlanRule } from "../item";

@@ -2,8 +2,8 @@
 import * as v from "valibot";
 import { componentType } from "../../../../components/util";
 import type { KubeObject } from "../../kubernetes/kinds";
+import { getPlainString } from "../../util/serialized";
 import { anyObject, listOf, type Shape, stringOrEmpty } from "../../util/shape";
-import { getPlainString } from "../componentValues";
 
 const resourceFields = v.object({
   urn: stringOrEmpty,

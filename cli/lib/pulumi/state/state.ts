@@ -3,8 +3,8 @@ import { type ProviderSettings, collectProviderSettings } from "../../../../comp
 import { isFrontEnd } from "../../kubernetes/frontEnd";
 import { filterByKind, type StatefulSet } from "../../kubernetes/kinds";
 import { type Json, replaceDeep } from "../../util/json";
+import { getPlainString } from "../../util/serialized";
 import { anyJson, matchShape, parseShape } from "../../util/shape";
-import { getPlainString } from "../componentValues";
 import type { Backend } from "./backend";
 import {
   getDeclaredObject,
