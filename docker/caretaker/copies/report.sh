@@ -11,7 +11,9 @@ copy_backups() {
   [[ -r $SETTINGS ]] || stop "$SETTINGS can't be read: mount the Secret with the settings there."
   read_last_result >"$TMPDIR/last.json"
   local copies=(ruby "$LIBRARY/caretaker.rb" copy "$SETTINGS" "$TMPDIR/last.json" "$@")
-  if [[ ${OPENNEBULA_TASK:-} == check ]]; then exec "${copies[@]}"; fi
+  if [[ ${OPENNEBULA_TASK:-} == check ]]; then
+    exec "${copies[@]}"
+  fi
   run_task "${copies[@]}" || fail_job $? CopyFailed error failed
   write_result "$(<"$TMPDIR/result")"
 }

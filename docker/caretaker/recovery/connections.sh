@@ -28,7 +28,9 @@ kill_connections() {
   local process
   for process in $(pgrep -x 'ssh|scp' || true); do
     read_ssh_destination "$process"
-    [[ $REPLY != "$1" ]] || kill -KILL "$process" 2>/dev/null || true
+    if [[ $REPLY == "$1" ]]; then
+      kill -KILL "$process" 2>/dev/null || true
+    fi
   done
 }
 

@@ -18,7 +18,9 @@ simulate_hypervisors() {
   local name program=/usr/bin/ruby driver=$SIMULATION/machine_driver.rb vm_drivers monitor_drivers
   { vm_drivers=$(list_driver_names VM_MAD "$1$ONED_CONF") && monitor_drivers=$(list_driver_names IM_MAD "$1$MONITORD_CONF"); } ||
     stop "failed to list the drivers to simulate in oned.conf and monitord.conf, for the reason above."
-  [[ $OPENNEBULA_SIMULATION != twin ]] || program=/bin/bash driver=$LIBRARY/twin/machine_driver
+  if [[ $OPENNEBULA_SIMULATION == twin ]]; then
+    program=/bin/bash driver=$LIBRARY/twin/machine_driver
+  fi
   # `twin` subtracts the time between this function's two log lines from its estimate.
   say "simulating the drivers"
   {
@@ -40,6 +42,8 @@ simulate_storage() {
   local file
   install -m 0750 "$SIMULATION/storage" "$1/simulation"
   for file in "$1"/{tm,datastore,market,ipam}/*/*; do
-    [[ ! -x $file || -d $file ]] || ln -sfn ../../simulation "$file"
+    if [[ -x $file && ! -d $file ]]; then
+      ln -sfn ../../simulation "$file"
+    fi
   done
 }

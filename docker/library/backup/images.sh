@@ -5,7 +5,9 @@ load backup/repository backup/restored-files
 
 images=$PLACE/datastores size=storage.size
 # If the data volume still has images, the prepare role moves them all later.
-[[ ! -d /datastores || -n $(find "$images" -type f -print -quit 2>/dev/null) ]] || images=/datastores size=storage.datastores.size
+if [[ -d /datastores && -z $(find "$images" -type f -print -quit 2>/dev/null) ]]; then
+  images=/datastores size=storage.datastores.size
+fi
 
 # find_image_snapshot: prints the image snapshot that matches the restored backup, if any
 find_image_snapshot() {
@@ -16,5 +18,7 @@ find_image_snapshot() {
 }
 
 restore_datastores() {
-  [[ -z $1 ]] || run_repository_task restore-images "$images" "$1"
+  if [[ -n $1 ]]; then
+    run_repository_task restore-images "$images" "$1"
+  fi
 }

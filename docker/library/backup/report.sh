@@ -21,7 +21,9 @@ describe_failure() {
   local text reason
   text=$(grep -v '^[[:space:]]*$' "$TMPDIR/errors" | tail -n 2) || true
   reason=${text%%$'\n'*} text=${text##*$'\n'}
-  [[ $text == "$ROLE: "* ]] || text=$(cause "$TMPDIR/errors")
+  if [[ $text != "$ROLE: "* ]]; then
+    text=$(cause "$TMPDIR/errors")
+  fi
   echo "${text/, for the reason above/ ($reason)}"
 }
 

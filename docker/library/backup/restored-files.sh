@@ -27,7 +27,10 @@ users() {
     found=$(tables_where "$(is_own) AND table_name <> 'opennebula_kubernetes_check'") ||
       stop "failed to check whether the database has users, for the reason above."
   elif [[ -s $PLACE/one.db ]]; then
-    found=$(sqlite3 -bail "$PLACE/one.db" "SELECT name FROM sqlite_master WHERE type = 'table'") || { echo unknown && return; }
+    if ! found=$(sqlite3 -bail "$PLACE/one.db" "SELECT name FROM sqlite_master WHERE type = 'table'"); then
+      echo unknown
+      return
+    fi
     found=${found:-empty}
   fi
   if [[ -z ${found:-} ]]; then
@@ -49,29 +52,49 @@ has_oned_run() {
 # overrides this, unless restoring.sh has set REPEATED_RESTORE.
 should_keep_server_database() {
   local owner
-  uses_mysql && ! has_oned_run && [[ ${OPENNEBULA_RESTORE_FORCE:-} != yes || -n ${REPEATED_RESTORE:-} ]] || return
-  owner=$(query_database <<<"SELECT cloud FROM opennebula_kubernetes_cloud" 2>/dev/null) && [[ -n $owner && $owner == "$(HOME=$SET/home get_cloud_id)" && $(users) =~ ^[1-9] ]]
+  uses_mysql || return
+  if has_oned_run; then
+    return 1
+  fi
+  if [[ ${OPENNEBULA_RESTORE_FORCE:-} == yes && -z ${REPEATED_RESTORE:-} ]]; then
+    return 1
+  fi
+  owner=$(query_database <<<"SELECT cloud FROM opennebula_kubernetes_cloud" 2>/dev/null) || return
+  [[ -n $owner ]] || return 1
+  [[ $owner == "$(HOME=$SET/home get_cloud_id)" ]] || return 1
+  [[ $(users) =~ ^[1-9] ]]
 }
 
 # save_previous_data: saves the database and keys that the backup replaces, once per restore
 save_previous_data() {
   local directory found
-  [[ ! -s $ROLLBACK_MARKER ]] || return 0
+  if has_saved_previous_data; then
+    return 0
+  fi
   found=$(users)
-  [[ $found != none ]] || return 0
+  if [[ $found == none ]]; then
+    return 0
+  fi
   directory=$PLACE/backups/before-restore-$(date -u +%Y%m%dT%H%M%SZ)
   say "saving the existing database in /var/lib/one/backups/${directory##*/}"
-  (umask 077 && mkdir -p "$directory" && copy_previous_data "$directory") || { rm -rf "$directory" && stop "failed to save the existing database, for the reason above. The database is unchanged."; }
+  if ! (umask 077 && mkdir -p "$directory" && copy_previous_data "$directory"); then
+    rm -rf "$directory" && stop "failed to save the existing database, for the reason above. The database is unchanged."
+  fi
   must_write "$ROLLBACK_MARKER" <<<"$directory"
 }
 
+# copy_previous_data DIRECTORY
 copy_previous_data() {
+  local directory=$1
   if uses_mysql; then
-    { client mysqldump --single-transaction --no-tablespaces --hex-blob "$DB_NAME" >"$1/database.sql" && is_dump_complete "$1/database.sql"; } || return
+    client mysqldump --single-transaction --no-tablespaces --hex-blob "$DB_NAME" >"$directory/database.sql" || return
+    is_dump_complete "$directory/database.sql" || return
   else
-    cp -a "$PLACE"/one.db* "$1/" || return
+    cp -a "$PLACE"/one.db* "$directory/" || return
   fi
-  cp -a "$PLACE/.one" "$PLACE/.ssh" "$1/" && rsync -a --exclude '/restoring*' --exclude /lock "$KEPT" "$1/" && sync "$1"/*
+  cp -a "$PLACE/.one" "$PLACE/.ssh" "$directory/" || return
+  rsync -a --exclude '/restoring*' --exclude /lock "$KEPT" "$directory/" || return
+  sync "$directory"/*
 }
 
 # restore_previous_data DIRECTORY: restores the saved database and files, but keeps the configured SSH keys
@@ -80,28 +103,40 @@ restore_previous_data() {
   if uses_mysql; then
     load_dump "$1/database.sql" || return
   else
+    mkdir -p "$SET" || return
+    rm -f "$SET/former.db" || return
     # `.backup` includes the journal's contents.
-    mkdir -p "$SET" && rm -f "$SET/former.db" && sqlite3 -bail "$1/one.db" ".backup '$SET/former.db'" && sync "$SET/former.db" || return
+    sqlite3 -bail "$1/one.db" ".backup '$SET/former.db'" || return
+    sync "$SET/former.db" || return
     rm -f "$PLACE"/one.db-{journal,wal,shm}
     mv -f "$SET/former.db" "$PLACE/one.db"
   fi
   for each in .one .ssh .opennebula-kubernetes; do
-    [[ ! -d $1/$each ]] || rsync -a --ignore-times --exclude '/id_rsa*' --exclude /authorized_keys "$1/$each/" "$PLACE/$each/" || return
+    [[ -d $1/$each ]] || continue
+    rsync -a --ignore-times --exclude '/id_rsa*' --exclude /authorized_keys "$1/$each/" "$PLACE/$each/" || return
   done
   sync "$PLACE"
 }
 
-# roll_back_restore: undoes an interrupted restore that is no longer requested. If oned has started since, which updates the file
-# `database`, the live data is newer and is kept.
+# has_oned_run_since_restore: each start of oned updates the file `database`
+has_oned_run_since_restore() {
+  [[ $KEPT/database -nt $RESTORING_MARKER ]]
+}
+
+# is_restore_unfinished: false if the backup was only downloaded, or if only the cleanup remains
+is_restore_unfinished() {
+  [[ -e $RESTORING_MARKER ]] && ! cmp -s "$RESTORED_MARKER" "$RESTORING_MARKER"
+}
+
+has_saved_previous_data() {
+  [[ -s $ROLLBACK_MARKER ]]
+}
+
+# roll_back_restore: undoes an interrupted restore that is no longer requested. If oned has run since, the live data is newer and is kept.
 roll_back_restore() {
-  local previous=
-  if [[ ! -e $RESTORING_MARKER ]]; then
-    # The backup was only downloaded.
-    clear_restore_state
-    return
-  fi
-  [[ ! -s $ROLLBACK_MARKER || $KEPT/database -nt $RESTORING_MARKER ]] || cmp -s "$RESTORED_MARKER" "$RESTORING_MARKER" || previous=$PLACE/backups/$(basename "$(<"$ROLLBACK_MARKER")")
-  if [[ -n $previous ]]; then
+  local previous
+  if is_restore_unfinished && has_saved_previous_data && ! has_oned_run_since_restore; then
+    previous=$PLACE/backups/$(basename "$(<"$ROLLBACK_MARKER")")
     say "rolling back an interrupted restore that is no longer requested"
     restore_previous_data "$previous" || stop "failed to roll back an interrupted restore, for the reason above. The previous data is in /var/lib/one/backups/${previous##*/}."
   fi
@@ -124,30 +159,45 @@ get_backup_time() {
 # print_restore_sql PREFIX TABLES: prints SQL that adapts an outdated database. Detaching replaces whole rows, so it comes first.
 print_restore_sql() {
   local time
-  ! jq -e .migration "$SET/manifest.json" &>/dev/null || print_takeover "$1" || return
-  [[ ! -e $CURRENT ]] || return 0
-  time=$(get_backup_time) && detach_first_site "$@" && print_outdated_sql "$time" "$@" && print_skip_addresses_sql "$@" query_backup
+  if jq -e .migration "$SET/manifest.json" &>/dev/null; then
+    print_takeover "$1" || return
+  fi
+  if [[ -e $CURRENT ]]; then
+    return 0
+  fi
+  time=$(get_backup_time) || return
+  detach_first_site "$@" || return
+  print_outdated_sql "$time" "$@" || return
+  print_skip_addresses_sql "$@" query_backup
 }
 
 # print_takeover PREFIX: prints SQL that removes the migration source's fence, Raft peers and uncommitted log records
 print_takeover() {
   local text=body dialect=sqlite zones id
-  ! uses_mysql || text="CONVERT(body USING utf8mb4)" dialect=mysql
+  if uses_mysql; then
+    text="CONVERT(body USING utf8mb4)" dialect=mysql
+  fi
   echo "DELETE FROM $1local_db_versioning WHERE version = 'moved-to-kubernetes'; DELETE FROM $1logdb WHERE applied = '0';"
   # A clone gets only the database, and resets its zone endpoints itself.
   [[ -e $SET/home/${KEPT##*/}/migrated ]] || return 0
-  id=$(jq -er .zone "$SET/home/${KEPT##*/}/migrated") && zones=$(query_backup "SELECT HEX($text) FROM $1zone_pool") &&
-    ruby "$LIBRARY/migration/zone.rb" "$1" "$dialect" "$id" <<<"$zones"
+  id=$(jq -er .zone "$SET/home/${KEPT##*/}/migrated") || return
+  zones=$(query_backup "SELECT HEX($text) FROM $1zone_pool") || return
+  ruby "$LIBRARY/migration/zone.rb" "$1" "$dialect" "$id" <<<"$zones"
 }
 
 # detach_first_site PREFIX TABLES: prints the statements for a restore at a second site. Prints nothing if the stack declares one of the backup's hosts.
 detach_first_site() {
   local text=body dialect=sqlite declared query bodies statements
-  [[ -s $DECLARED_HOSTS ]] && grep -qx host_pool <<<"$2" || return 0
-  ! uses_mysql || text="CONVERT(body USING utf8mb4)" dialect=mysql
+  [[ -s $DECLARED_HOSTS ]] || return 0
+  grep -qx host_pool <<<"$2" || return 0
+  if uses_mysql; then
+    text="CONVERT(body USING utf8mb4)" dialect=mysql
+  fi
   read -ra declared <"$DECLARED_HOSTS"
   query="SELECT HEX($text) FROM $1host_pool UNION ALL SELECT HEX($text) FROM $1datastore_pool"
-  ! grep -qx cluster_pool <<<"$2" || query+=" UNION ALL SELECT HEX($text) FROM $1cluster_pool WHERE oid = 0"
+  if grep -qx cluster_pool <<<"$2"; then
+    query+=" UNION ALL SELECT HEX($text) FROM $1cluster_pool WHERE oid = 0"
+  fi
   bodies=$(query_backup "$query") || return
   statements=$(ruby "$LIBRARY/backup/detach_first_site.rb" "$SET/home" "$1" "$dialect" "${declared[@]}" <<<"$bodies") || return
   [[ -n $statements ]] || return 0
@@ -160,7 +210,11 @@ detach_first_site() {
 }
 
 query_backup() {
-  if uses_mysql; then query_database <<<"$1"; else sqlite3 -bail -separator ' ' "$SET/database.sqlite" "$1"; fi
+  if uses_mysql; then
+    query_database <<<"$1"
+  else
+    sqlite3 -bail -separator ' ' "$SET/database.sqlite" "$1"
+  fi
 }
 
 # prepare_sqlite_file: checks and adapts the downloaded database, then renames it to one.db
@@ -194,10 +248,15 @@ clear_database_state() {
   local aside each
   rm -f "$KEPT/upgrading" "$KEPT/moved"
   for each in zone serveradmin given site; do
-    [[ -e $SET/home/${KEPT##*/}/$each ]] || rm -f "$KEPT/$each"
+    if [[ ! -e $SET/home/${KEPT##*/}/$each ]]; then
+      rm -f "$KEPT/$each"
+    fi
   done
-  [[ -e $SET/home/.ssh/hypervisors.first-site ]] || rm -f "$PLACE/.ssh/hypervisors.first-site"
-  uses_mysql && [[ -e $PLACE/one.db ]] || return 0
+  if [[ ! -e $SET/home/.ssh/hypervisors.first-site ]]; then
+    rm -f "$PLACE/.ssh/hypervisors.first-site"
+  fi
+  uses_mysql || return 0
+  [[ -e $PLACE/one.db ]] || return 0
   # `migrateFrom` would migrate the stale SQLite file to the server.
   aside=$PLACE/backups/before-restore-$(date -u +%Y%m%dT%H%M%SZ).sqlite
   mkdir -p "$aside"

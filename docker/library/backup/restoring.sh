@@ -7,7 +7,9 @@ load storage/volume backup/repository
 # fetch_set DIRECTORY [PATH...]: downloads the requested backup, or only the given paths, and sets SNAPSHOT
 fetch_set() {
   local check_options=()
-  (($# == 1)) || check_options=(--ignore-missing)
+  if (($# != 1)); then
+    check_options=(--ignore-missing)
+  fi
   rm -rf "$1"
   mkdir -p "$1"
   SNAPSHOT=$(run_repository_task "${FETCH_TASK:-fetch}" "$@")

@@ -6,9 +6,13 @@ load database/live identity/credentials
 # reject_incomplete_database: the server's database is incomplete during a migration or upgrade
 reject_incomplete_database() {
   local found=upgraded
-  [[ -e $HOME/.opennebula-kubernetes/upgrading ]] || found=$(ask_live "SELECT 'moved' FROM information_schema.tables
-    WHERE table_schema = DATABASE() AND table_name = 'opennebula_kubernetes'") || stop "failed to check whether the database is complete, for the reason above."
-  [[ -z $found ]] || stop_for_now "the database is being $found. The next backup will include the complete database."
+  if [[ ! -e $HOME/.opennebula-kubernetes/upgrading ]]; then
+    found=$(ask_live "SELECT 'moved' FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'opennebula_kubernetes'") ||
+      stop "failed to check whether the database is complete, for the reason above."
+  fi
+  if [[ -n $found ]]; then
+    stop_for_now "the database is being $found. The next backup will include the complete database."
+  fi
 }
 
 # dump_server: an update may restart the server before or during the dump. If the server stays down, the next query reports why.
@@ -22,7 +26,10 @@ dump_server() {
 # The copy is consistent even while oned writes.
 copy_database() {
   if on_server; then
-    dump_server || dump_server || stop "failed to dump the database, for the reason above."
+    if ! dump_server; then
+      # The server may have restarted during the first attempt.
+      dump_server || stop "failed to dump the database, for the reason above."
+    fi
     reject_incomplete_database
     # A truncated dump must not displace good backups.
     tail -n 1 "$SET/database.sql" | grep -a '^-- Dump completed' >/dev/null || stop "the database dump is truncated. Try again."
@@ -46,7 +53,9 @@ copy_files() {
   # Each OpenNebula service keeps its files in a directory of its name.
   servers=$(cd "$LIBRARY/roles" && echo one*)
   for directory in .one .ssh .opennebula-kubernetes vms $servers; do
-    [[ ! -d $HOME/$directory ]] || copy_into "home/$directory" "$HOME/$directory"
+    if [[ -d $HOME/$directory ]]; then
+      copy_into "home/$directory" "$HOME/$directory"
+    fi
   done
   copy_into etc /etc/one
   copy_into remotes-etc "$HOME/remotes/etc"

@@ -6,7 +6,11 @@ load database/charset database/connection database/tables runtime/replicas
 # get_grant_target: prints the database name, or a pattern that covers the replica and upgrade databases
 get_grant_target() {
   local declared=${OPENNEBULA_DB_NAME:-opennebula}
-  if [[ $DB_NAME == "$declared" ]]; then echo "$DB_NAME"; else echo "\`${declared//_/\\_}\\_%\`"; fi
+  if [[ $DB_NAME == "$declared" ]]; then
+    echo "$DB_NAME"
+  else
+    echo "\`${declared//_/\\_}\\_%\`"
+  fi
 }
 
 # explain_server_error LOG: prints the error with a hint
@@ -27,9 +31,13 @@ run_check_sql() {
   local advice
   query_server --connect-timeout=10 "$@" 2>"$TMPDIR/server.log" && return
   advice=$(explain_server_error "$TMPDIR/server.log")
-  [[ $advice != *"ERROR 2026"* ]] || ! has_database_ca || reject_certificate "$OPENNEBULA_DB_HOST" "$DB_PORT"
+  if [[ $advice == *"ERROR 2026"* ]] && has_database_ca; then
+    reject_certificate "$OPENNEBULA_DB_HOST" "$DB_PORT"
+  fi
   # Transient errors: the server is unreachable, starting, out of connections, or read-only during a failover.
-  [[ ! $advice =~ ERROR\ (1040|1053|1203|1290|1836|2002|2003|2005|2006|2013|2026) ]] || stop_for_now "database: $(get_database_address): $advice"
+  if [[ $advice =~ ERROR\ (1040|1053|1203|1290|1836|2002|2003|2005|2006|2013|2026) ]]; then
+    stop_for_now "database: $(get_database_address): $advice"
+  fi
   stop "database: $(get_database_address): $advice"
 }
 
@@ -40,9 +48,15 @@ is_oned_using_tls() {
 
 # try_login: logs in as oned does, because a server that requires TLS reports only "access denied"
 try_login() {
-  is_oned_using_tls || client mysql --skip-ssl --connect-timeout=10 <<<"SELECT 1" >"$TMPDIR/server.log" 2>&1 ||
-    ! client mysql --connect-timeout=10 <<<"SELECT 1" >/dev/null 2>&1 ||
+  if is_oned_using_tls; then
+    return 0
+  fi
+  if client mysql --skip-ssl --connect-timeout=10 <<<"SELECT 1" >"$TMPDIR/server.log" 2>&1; then
+    return 0
+  fi
+  if client mysql --connect-timeout=10 <<<"SELECT 1" >/dev/null 2>&1; then
     stop "database: $(get_database_address) requires TLS for this user ($(cause "$TMPDIR/server.log")). Set database.caCertificate to the CA of the server's certificate."
+  fi
 }
 
 # try_database: runs oned's first statement, then tests its privileges on a scratch table
@@ -88,13 +102,17 @@ refuse_second() {
 # get_row_value NAME_PATTERN ROWS
 get_row_value() {
   local pattern=$'\n'"($1)"$'\t([^\t\n]*)'
-  [[ ! $'\n'$2 =~ $pattern ]] || echo "${BASH_REMATCH[2]}"
+  if [[ $'\n'$2 =~ $pattern ]]; then
+    echo "${BASH_REMATCH[2]}"
+  fi
 }
 
 # repair_character_set DATABASE TABLE: takes their character sets. An interrupted or discarded load leaves the database with the wrong one.
 repair_character_set() {
   local foreign change="ALTER DATABASE \`$DB_NAME\` CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci"
-  [[ $1 != "${2:-utf8mb4}" ]] || return 0
+  if [[ $1 == "${2:-utf8mb4}" ]]; then
+    return 0
+  fi
   if [[ -n $2 ]]; then
     match_character_set run_check_sql "$DB_NAME"
     return
@@ -108,8 +126,10 @@ repair_character_set() {
 # check_options CONNECTIONS ISOLATION
 check_options() {
   local needed=$((20 + 40 * REPLICAS))
-  (($1 >= needed)) ||
+  if (($1 < needed)); then
     say "max_connections is $1 on the database server, but oned needs 40 per replica. Increase it to at least $needed"
-  [[ $2 == READ-COMMITTED ]] ||
+  fi
+  if [[ $2 != READ-COMMITTED ]]; then
     say "the database server uses transaction isolation level $2, but OpenNebula recommends READ-COMMITTED"
+  fi
 }

@@ -11,7 +11,9 @@ readonly DATABASE_MARKER=$HOME/.opennebula-kubernetes/database
 # get_database_name POD: appends the pod's ordinal, unless it is 0
 get_database_name() {
   local name=${OPENNEBULA_DB_NAME:-opennebula}
-  if [[ $1 =~ -([1-9][0-9]*)$ ]]; then name+=_${BASH_REMATCH[1]}; fi
+  if [[ $1 =~ -([1-9][0-9]*)$ ]]; then
+    name+=_${BASH_REMATCH[1]}
+  fi
   echo "$name"
 }
 
@@ -23,7 +25,11 @@ uses_mysql() {
 
 # get_database_address: the output is also stored in state files
 get_database_address() {
-  if uses_mysql; then echo "$OPENNEBULA_DB_HOST:$DB_PORT/$DB_NAME"; else echo SQLite; fi
+  if uses_mysql; then
+    echo "$OPENNEBULA_DB_HOST:$DB_PORT/$DB_NAME"
+  else
+    echo SQLite
+  fi
 }
 
 check_connection() {
@@ -75,7 +81,9 @@ query_server() {
 # has_table TABLE: exits if the query fails
 has_table() {
   local catalog="sqlite_master WHERE name" found
-  ! uses_mysql || catalog="information_schema.tables WHERE table_schema = '$DB_NAME' AND table_name"
+  if uses_mysql; then
+    catalog="information_schema.tables WHERE table_schema = '$DB_NAME' AND table_name"
+  fi
   found=$(run_sql "SELECT COUNT(*) FROM $catalog = '$1'") || exit
   ((found == 1))
 }

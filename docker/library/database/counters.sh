@@ -8,7 +8,8 @@ load database/live runtime/replicas
 list_lagging_counters() {
   local tables table query=
   # The readiness probe reports an unavailable database.
-  tables=$(ask_live "SELECT tablename FROM pool_control" 2>/dev/null) && [[ -n $tables ]] || return 0
+  tables=$(ask_live "SELECT tablename FROM pool_control" 2>/dev/null) || return 0
+  [[ -n $tables ]] || return 0
   for table in $tables; do
     query+=" UNION ALL SELECT tablename, highest FROM pool_control, (SELECT MAX(oid) AS highest FROM $table) AS ids
       WHERE tablename = '$table' AND last_oid < highest"

@@ -13,13 +13,18 @@ list_collations() {
 
 is_unknown_collation() {
   local response
-  ! response=$(query_database <<<"SELECT '' COLLATE $1" 2>&1) && [[ $response == *"ERROR 1273 "* ]]
+  if response=$(query_database <<<"SELECT '' COLLATE $1" 2>&1); then
+    return 1
+  fi
+  [[ $response == *"ERROR 1273 "* ]]
 }
 
 # get_fallback_collation COLLATION: prints an equivalent that both MySQL and MariaDB support
 get_fallback_collation() {
   local set=${1%%_*}
-  [[ $set == utf8* || $set == latin* ]] || set=utf8mb4
+  if [[ $set != utf8* && $set != latin* ]]; then
+    set=utf8mb4
+  fi
   case $1 in
   *_bin | *_cs | *_as_ci) echo "${set}_bin" ;;
   # general_ci treats "ß" as "s", and all emoji as equal, so names that were unique would collide.
@@ -54,7 +59,11 @@ readonly STAGING_PREFIX=opennebula_new_ REPLACED_PREFIX=opennebula_old_
 # query_database: runs SQL from stdin in this pod's database
 query_database() {
   local options=(mysql -N -B -r --max-allowed-packet=1G)
-  if [[ -s $TMPDIR/client.cnf ]]; then client "${options[@]}" "$DB_NAME"; else live_client "${options[@]}"; fi
+  if [[ -s $TMPDIR/client.cnf ]]; then
+    client "${options[@]}" "$DB_NAME"
+  else
+    live_client "${options[@]}"
+  fi
 }
 
 # tables_where CONDITION: lists the matching tables
@@ -70,28 +79,39 @@ print_prefix_condition() {
 drop_tables() {
   local found
   found=$(tables_where "$1") || return
-  [[ -z $found ]] || query_database <<<"SET FOREIGN_KEY_CHECKS = 0; DROP TABLE \`${found//$'\n'/\`, \`}\`"
+  if [[ -n $found ]]; then
+    query_database <<<"SET FOREIGN_KEY_CHECKS = 0; DROP TABLE \`${found//$'\n'/\`, \`}\`"
+  fi
 }
 
 # is_opennebulas TABLES: fails if the tables only share names with OpenNebula's
 is_opennebulas() {
   local found
   found=$(grep -vE '^(opennebula_.*)?$' <<<"$1") || return 0
-  grep -xE '(old_)?(user_pool|pool_control|db_versioning)' <<<"$found" >/dev/null ||
-    { say "the database has tables of another application with the same names as OpenNebula's: $(paste -sd ' ' <<<"$found")" && return 1; }
+  if ! grep -xE '(old_)?(user_pool|pool_control|db_versioning)' <<<"$found" >/dev/null; then
+    say "the database has tables of another application with the same names as OpenNebula's: $(paste -sd ' ' <<<"$found")"
+    return 1
+  fi
 }
 
 # load_dump DUMP [CALLBACK]: replaces OpenNebula's tables atomically. CALLBACK receives the staging prefix and the table names, and prints
 # SQL to run before the swap.
 load_dump() {
-  local others previous loaded moves
-  is_dump_complete "$1" || { say "the dump $1 is missing or truncated" && return 1; }
-  previous=$(tables_where "$(is_own)") && is_opennebulas "$previous" && drop_tables "$(print_prefix_condition "$STAGING_PREFIX")" || return
+  local dump=$1 callback=${2:-} others previous loaded statements
+  if ! is_dump_complete "$dump"; then
+    say "the dump $dump is missing or truncated"
+    return 1
+  fi
+  previous=$(tables_where "$(is_own)") || return
+  is_opennebulas "$previous" || return
+  drop_tables "$(print_prefix_condition "$STAGING_PREFIX")" || return
   others=$(tables_where "NOT ($(is_own))") || return
   mapfile -t others <<<"$others"
-  adapt_dump "$1" | ruby --disable=gems "$LIBRARY/database/staging.rb" "$STAGING_PREFIX" "${others[@]}" | query_database || return
-  if [[ -n ${2:-} ]]; then
-    loaded=$(list_staged_tables) && moves=$("$2" "$STAGING_PREFIX" "$loaded") && query_database <<<"$moves" || return
+  adapt_dump "$dump" | ruby --disable=gems "$LIBRARY/database/staging.rb" "$STAGING_PREFIX" "${others[@]}" | query_database || return
+  if [[ -n $callback ]]; then
+    loaded=$(list_staged_tables) || return
+    statements=$("$callback" "$STAGING_PREFIX" "$loaded") || return
+    query_database <<<"$statements" || return
   fi
   swap_staged_tables || return
   # Callers take a failure to mean that the live tables are unchanged.
@@ -106,10 +126,18 @@ list_staged_tables() {
 swap_staged_tables() {
   local previous new moves
   new=$(list_staged_tables) || return
-  [[ -n $new ]] || { say "the dump has no tables" && return 1; }
+  if [[ -z $new ]]; then
+    say "the dump has no tables"
+    return 1
+  fi
   drop_tables "$(print_prefix_condition "$REPLACED_PREFIX")" || return
   previous=$(tables_where "NOT $(print_prefix_condition "$STAGING_PREFIX") AND $(is_own)") || return
-  moves=$([[ -z $previous ]] || print_rename_clauses "" "$REPLACED_PREFIX" <<<"$previous" && print_rename_clauses "$STAGING_PREFIX" "" <<<"$new")
+  moves=$(
+    if [[ -n $previous ]]; then
+      print_rename_clauses "" "$REPLACED_PREFIX" <<<"$previous" || exit
+    fi
+    print_rename_clauses "$STAGING_PREFIX" "" <<<"$new"
+  )
   query_database <<<"RENAME TABLE $(paste -sd , <<<"$moves")" || return
   drop_tables "$(print_prefix_condition "$REPLACED_PREFIX")" || say "failed to drop the replaced tables $REPLACED_PREFIX..., for the reason above"
 }

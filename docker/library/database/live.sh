@@ -24,7 +24,9 @@ ask_live() {
   else
     response=$(sqlite3 -bail -separator ' ' -cmd ".timeout 60000" "$HOME/one.db" "$1") || return
   fi
-  [[ -z $response ]] || echo "$response"
+  if [[ -n $response ]]; then
+    echo "$response"
+  fi
 }
 
 # get_restore_marker: the marker is set until a restored database has been checked against all hosts (runtime/reality.rb)
@@ -39,10 +41,18 @@ dump_live() {
 
 # run_transaction: runs SQL from stdin, and rolls back on error
 run_transaction() {
-  if on_server; then live_client mysql --binary-mode; else sqlite3 -bail -cmd ".timeout 60000" "$HOME/one.db"; fi
+  if on_server; then
+    live_client mysql --binary-mode
+  else
+    sqlite3 -bail -cmd ".timeout 60000" "$HOME/one.db"
+  fi
 }
 
 # run_statements: runs SQL from stdin, and continues after errors
 run_statements() {
-  if on_server; then live_client mysql --force --binary-mode; else sqlite3 "$HOME/one.db"; fi
+  if on_server; then
+    live_client mysql --force --binary-mode
+  else
+    sqlite3 "$HOME/one.db"
+  fi
 }

@@ -23,7 +23,9 @@ run_unprivileged_apt() {
 # fetch_migrators: logs errors to $TMPDIR/apt.log
 fetch_migrators() {
   local directory=$TMPDIR/migrators code=0
-  ! has_migrators || return 0
+  if has_migrators; then
+    return 0
+  fi
   say "this image has no database migrators: downloading them from the OpenNebula repository"
   {
     run_unprivileged_apt "$directory" update && run_unprivileged_apt "$directory" download "$MIGRATORS_PACKAGE" &&

@@ -13,14 +13,20 @@ check_volume_belongs() {
   restore_service_auths
 }
 
-check_database_owner() {
-  uses_mysql && [[ -s $HOME/.one/one_key ]] || return 0
+# is_database_ours: a database that has no owner yet is recognized by serveradmin's password
+is_database_ours() {
   if has_table "$OWNER_TABLE"; then
-    [[ $(run_sql "SELECT cloud FROM $OWNER_TABLE") != "$(get_cloud_id)" ]] || return 0
+    [[ $(run_sql "SELECT cloud FROM $OWNER_TABLE") == "$(get_cloud_id)" ]]
   else
-    ! matches_serveradmin || return 0
+    matches_serveradmin
   fi
-  stop "database $(get_database_address) belongs to another front-end: it isn't encrypted with this volume's one_key. Set database.name to another database, or attach the volume that belongs to this database."
+}
+
+check_database_owner() {
+  uses_mysql || return 0
+  [[ -s $HOME/.one/one_key ]] || return 0
+  is_database_ours ||
+    stop "database $(get_database_address) belongs to another front-end: it isn't encrypted with this volume's one_key. Set database.name to another database, or attach the volume that belongs to this database."
 }
 
 # record_ownership: records the database on the volume, and the cloud ID in the database
@@ -29,7 +35,10 @@ record_ownership() {
   write_secret "$DATABASE_MARKER" <<<"$(get_database_address)"
   uses_mysql || return 0
   id=$(get_cloud_id)
-  has_table "$OWNER_TABLE" || query_server <<<"CREATE TABLE IF NOT EXISTS \`$DB_NAME\`.$OWNER_TABLE (cloud CHAR(16) PRIMARY KEY);
+  if has_table "$OWNER_TABLE"; then
+    return 0
+  fi
+  query_server <<<"CREATE TABLE IF NOT EXISTS \`$DB_NAME\`.$OWNER_TABLE (cloud CHAR(16) PRIMARY KEY);
     INSERT IGNORE INTO \`$DB_NAME\`.$OWNER_TABLE VALUES ('$id')" ||
     say "failed to mark this front-end as the owner of the database, for the reason above"
 }
@@ -37,14 +46,19 @@ record_ownership() {
 # reject_abandoned_database: an empty database means a new cloud only if the volume has never used a database
 reject_abandoned_database() {
   local before='' users=0
-  [[ ! -s $DATABASE_MARKER ]] || before=$(<"$DATABASE_MARKER")
-  ! uses_mysql || users=$(count_sqlite_users)
+  if [[ -s $DATABASE_MARKER ]]; then
+    before=$(<"$DATABASE_MARKER")
+  fi
+  if uses_mysql; then
+    users=$(count_sqlite_users)
+  fi
   if ((users > 0)); then
     stop "database $(get_database_address) is empty, but $SQLITE_FILE on the data volume has users, hosts and VMs. Set database.migrateFrom to \"sqlite\" to migrate them, remove the database setting to keep using SQLite, or move the file away to start a new cloud."
   fi
   [[ -n $before ]] || return 0
-  [[ $before != "$(get_database_address)" ]] ||
+  if [[ $before == "$(get_database_address)" ]]; then
     stop "database $(get_database_address) is empty, but this front-end previously had users in it. Recover the database, restore a backup, or delete $DATABASE_MARKER to start a new cloud."
+  fi
   uses_mysql ||
     stop "this front-end uses database $before, and the volume has no SQLite database. Configure the database setting again. $(print_sqlite_rollback_hint)"
   stop "this front-end uses database $before, and $(get_database_address) is empty. Configure the previous database again, copy its contents, or delete $DATABASE_MARKER to start a new cloud."

@@ -18,9 +18,13 @@ print_skip_ids_sql() {
   grep -qx pool_control <<<"$2" || return 0
   echo "UPDATE $1pool_control SET last_oid = last_oid + CASE tablename WHEN 'host_pool' THEN $SKIPPED_HOST_IDS ELSE $SKIPPED_IDS END;"
   for pool in "${EMPTY_POOLS[@]}"; do
-    [[ $pool == vm_pool ]] || grep -qx "$pool" <<<"$2" || continue
+    if [[ $pool != vm_pool ]]; then
+      grep -qx "$pool" <<<"$2" || continue
+    fi
     skipped=$SKIPPED_IDS
-    [[ $pool != host_pool ]] || skipped=$SKIPPED_HOST_IDS
+    if [[ $pool == host_pool ]]; then
+      skipped=$SKIPPED_HOST_IDS
+    fi
     echo "INSERT INTO $1pool_control (tablename, last_oid) SELECT '$pool', $((skipped - 1)) FROM (SELECT 1 AS one) AS once
       WHERE NOT EXISTS (SELECT 1 FROM $1pool_control WHERE tablename = '$pool');"
   done
@@ -33,8 +37,10 @@ print_restore_marker_sql() {
   grep -qx cluster_pool <<<"$3" || return 0
   echo "UPDATE $2cluster_pool SET body = REPLACE(body, SUBSTR(body, INSTR(body, '<$mark>'),
     INSTR(body, '</$mark>') + $((${#mark} + 3)) - INSTR(body, '<$mark>')), '') WHERE oid = 0 AND INSTR(body, '<$mark>') > 0;"
-  [[ -z $1 ]] || echo "UPDATE $2cluster_pool SET body = REPLACE(REPLACE(body, '<TEMPLATE/>', '<TEMPLATE></TEMPLATE>'),
+  if [[ -n $1 ]]; then
+    echo "UPDATE $2cluster_pool SET body = REPLACE(REPLACE(body, '<TEMPLATE/>', '<TEMPLATE></TEMPLATE>'),
     '</TEMPLATE>', '<$mark><![CDATA[$1]]></$mark></TEMPLATE>') WHERE oid = 0;"
+  fi
 }
 
 # print_body_replacement FROM TO: include the following tag in both, because a user attribute may contain the same tag
@@ -48,7 +54,9 @@ print_suspend_sql() {
   local held=RESTORED_MACHINES_HELD unscheduled
   grep -qx schedaction_pool <<<"$2" || return 0
   # MySQL would truncate the list.
-  ! uses_mysql || echo "SET SESSION group_concat_max_len = 10000000;"
+  if uses_mysql; then
+    echo "SET SESSION group_concat_max_len = 10000000;"
+  fi
   echo "UPDATE $1cluster_pool SET body = REPLACE(body, '</TEMPLATE>', REPLACE('<$held><![CDATA[NUMBERS]]></$held></TEMPLATE>', 'NUMBERS',
     (SELECT GROUP_CONCAT(oid) FROM $1vm_pool WHERE state = 1))) WHERE oid = 0 AND EXISTS (SELECT oid FROM $1vm_pool WHERE state = 1);
   UPDATE $1vm_pool SET state = 2, $(print_body_replacement '<STATE>1</STATE><LCM_STATE>' '<STATE>2</STATE><LCM_STATE>') WHERE state = 1;
@@ -68,14 +76,20 @@ print_suspend_sql() {
 print_skip_addresses_sql() {
   local text=body kind=sqlite networks
   grep -qx network_pool <<<"$2" || return 0
-  ! uses_mysql || text="CONVERT(body USING utf8mb4)" kind=mysql
+  if uses_mysql; then
+    text="CONVERT(body USING utf8mb4)" kind=mysql
+  fi
   networks=$("${@:3}" "SELECT oid, HEX($text) FROM $1network_pool") || return
-  [[ -z $networks ]] || ruby "$LIBRARY/database/addresses.rb" "$1network_pool" "$kind" <<<"$networks"
+  if [[ -n $networks ]]; then
+    ruby "$LIBRARY/database/addresses.rb" "$1network_pool" "$kind" <<<"$networks"
+  fi
 }
 
 # print_logout_sql PREFIX TABLES: ends the Sunstone logins of fireedge/store.js, because the database lacks later logouts
 print_logout_sql() {
-  ! grep -qx document_pool <<<"$2" || echo "DELETE FROM $1document_pool WHERE type = 9869;"
+  if grep -qx document_pool <<<"$2"; then
+    echo "DELETE FROM $1document_pool WHERE type = 9869;"
+  fi
 }
 
 # print_outdated_sql TIME PREFIX TABLES
@@ -85,7 +99,9 @@ print_outdated_sql() {
 
 # update_sqlite_file FILE FUNCTION...: runs the SQL that the function prints, in one transaction
 update_sqlite_file() {
-  local tables statements
-  tables=$(sqlite3 -bail "$1" "SELECT name FROM sqlite_master WHERE type = 'table'") && statements=$("${@:2}" "" "$tables") &&
-    sqlite3 -bail "$1" <<<"BEGIN IMMEDIATE; $statements COMMIT;" && sync "$1"
+  local file=$1 tables statements
+  tables=$(sqlite3 -bail "$file" "SELECT name FROM sqlite_master WHERE type = 'table'") || return
+  statements=$("${@:2}" "" "$tables") || return
+  sqlite3 -bail "$file" <<<"BEGIN IMMEDIATE; $statements COMMIT;" || return
+  sync "$file"
 }

@@ -14,7 +14,9 @@ list_sqlite_tables() {
 # create_missing_table TABLE: for tables that `oned -i` doesn't create
 create_missing_table() {
   local definition
-  ! list_tables "$DB_NAME" | grep -x "$1" >/dev/null || return 0
+  if list_tables "$DB_NAME" | grep -x "$1" >/dev/null; then
+    return 0
+  fi
   if ! { definition=$(sqlite3 -bail "$SQLITE_FILE" "SELECT sql FROM sqlite_master WHERE type = 'table' AND name = '$1'") &&
     client mysql "$DB_NAME" <<<"$definition"; } 2>"$TMPDIR/move.log"; then
     abort_migration "failed to create table $1: $(cause "$TMPDIR/move.log")"
@@ -59,7 +61,9 @@ copy_rows() {
   found=$(list_columns "$1")
   while read -r name kind; do
     value=$(print_sqlite_expression "$name" "$kind")
-    [[ $kind == number ]] || value="'CONVERT(' || $value || ' USING utf8mb4)'"
+    if [[ $kind != number ]]; then
+      value="'CONVERT(' || $value || ' USING utf8mb4)'"
+    fi
     values+=("$value")
   done <<<"$found"
   {
@@ -78,7 +82,9 @@ compare_rows() {
   found=$(list_columns "$1")
   while read -r name kind; do
     # Servers normalize JSON.
-    [[ $kind != json ]] || continue
+    if [[ $kind == json ]]; then
+      continue
+    fi
     source_columns+=("$(print_sqlite_expression "$name" "$kind")")
     target_columns+=("$(print_server_expression "$name" "$kind")")
   done <<<"$found"
@@ -95,6 +101,8 @@ compare_rows() {
 # summarize_rows: prints the row count and a checksum. Sorts first, because collations differ.
 summarize_rows() {
   local count checksum
-  LC_ALL=C sort -T "$SCRATCH" >"$SCRATCH/rows" && count=$(wc -l <"$SCRATCH/rows") && checksum=$(sha256sum <"$SCRATCH/rows") &&
-    echo "$count $checksum"
+  LC_ALL=C sort -T "$SCRATCH" >"$SCRATCH/rows" || return
+  count=$(wc -l <"$SCRATCH/rows") || return
+  checksum=$(sha256sum <"$SCRATCH/rows") || return
+  echo "$count $checksum"
 }

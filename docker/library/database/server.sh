@@ -20,13 +20,25 @@ list_opennebula_tables() {
     AND table_name NOT IN ('opennebula_kubernetes', '$UPGRADE_TABLE')"
 }
 
-# drop_staging_databases: drops a leftover database only if it is empty or has the marker table
+# is_existing_database NAME
+is_existing_database() {
+  [[ -n $(query_server <<<"SHOW DATABASES LIKE '${1//_/\\_}'") ]]
+}
+
+# is_staging_database NAME: true if the database is empty, or has the marker table of create_database
+is_staging_database() {
+  local tables marker_tables
+  read -r tables marker_tables < <(query_server <<<"SELECT COUNT(*), COALESCE(SUM(table_name = 'opennebula_kubernetes'), 0) FROM information_schema.tables
+    WHERE table_schema = '$1'") || return
+  [[ $tables == 0 || $marker_tables == 1 ]]
+}
+
 drop_staging_databases() {
-  local name droppable=$'^(0\t|[0-9]+\t1$)'
+  local name
   for name in "$STAGING_DB" "$REPLACED_DB"; do
-    [[ -n $(query_server <<<"SHOW DATABASES LIKE '${name//_/\\_}'") ]] || continue
-    [[ ! $(query_server <<<"SELECT COUNT(*), COALESCE(SUM(table_name = 'opennebula_kubernetes'), 0) FROM information_schema.tables
-      WHERE table_schema = '$name'") =~ $droppable ]] || query_server <<<"DROP DATABASE \`$name\`"
+    if is_existing_database "$name" && is_staging_database "$name"; then
+      query_server <<<"DROP DATABASE \`$name\`"
+    fi
   done
 }
 
@@ -68,9 +80,12 @@ upgrade_server() {
 # swap_upgraded_tables: uses a single statement, which is crash-safe on newer servers
 swap_upgraded_tables() {
   local old new others moves
-  old=$(list_opennebula_tables) && others=$(list_tables "$DB_NAME") && new=$(list_tables "$STAGING_DB") || return
+  old=$(list_opennebula_tables) || return
+  others=$(list_tables "$DB_NAME") || return
+  new=$(list_tables "$STAGING_DB") || return
   others=$(grep -vxF "$old" <<<"$others") || true
-  new=$(grep -vxF "$others" <<<"$new") && [[ -n $old ]] || return
+  new=$(grep -vxF "$others" <<<"$new") || return
+  [[ -n $old ]] || return
   moves=$(print_move_clauses "$DB_NAME" "$REPLACED_DB" <<<"$old" && print_move_clauses "$STAGING_DB" "$DB_NAME" <<<"$new")
   query_server <<<"RENAME TABLE $(paste -sd , <<<"$moves")"
 }

@@ -10,17 +10,22 @@ readonly SQLITE_FILE=$HOME/one.db
 readonly MIGRATED_MARKER=$HOME/.opennebula-kubernetes/moved
 
 count_sqlite_users() {
-  local count="SELECT COUNT(*) FROM"
-  [[ -s $SQLITE_FILE ]] || { echo 0 && return; }
-  { [[ $(sqlite3 -bail "$SQLITE_FILE" "$count sqlite_master WHERE name = 'user_pool'") != 0 ]] || { echo 0 && return; }; } &&
-    sqlite3 -bail "$SQLITE_FILE" "$count user_pool" && return
-  stop "failed to count the users in $SQLITE_FILE, for the reason above. Restore an intact file, or move the file away to continue without it."
+  if [[ ! -s $SQLITE_FILE ]]; then
+    echo 0
+  elif [[ $(sqlite3 -bail "$SQLITE_FILE" "SELECT COUNT(*) FROM sqlite_master WHERE name = 'user_pool'") == 0 ]]; then
+    echo 0
+  else
+    sqlite3 -bail "$SQLITE_FILE" "SELECT COUNT(*) FROM user_pool" ||
+      stop "failed to count the users in $SQLITE_FILE, for the reason above. Restore an intact file, or move the file away to continue without it."
+  fi
 }
 
 migrate_from_sqlite() {
   local users
-  # Continuing on SQLite makes the server's copy stale.
-  uses_mysql || { rm -f "$MIGRATED_MARKER" && return; }
+  if ! uses_mysql; then
+    # Continuing on SQLite makes the server's copy stale.
+    rm -f "$MIGRATED_MARKER" && return
+  fi
   if [[ ${OPENNEBULA_DB_MIGRATE_FROM:-} != sqlite ]] && ! is_migrated; then
     reject_partial_migration
     return
@@ -51,28 +56,39 @@ is_incomplete() {
   has_table opennebula_kubernetes
 }
 
+was_sqlite_used_last() {
+  [[ -s $DATABASE_MARKER && $(<"$DATABASE_MARKER") == SQLite ]]
+}
+
 # reject_partial_migration: with rows missing, oned would reuse the IDs of running VMs. The server also lacks rows if SQLite was used again
 # after a migration.
 reject_partial_migration() {
-  local users=0
-  if [[ -s $DATABASE_MARKER && $(<"$DATABASE_MARKER") == SQLite ]] && has_table user_pool; then
+  local users
+  if was_sqlite_used_last && has_table user_pool; then
     users=$(count_sqlite_users)
-    ((users == 0)) || reject_populated_server
-    users=0
+    if ((users > 0)); then
+      reject_populated_server
+    fi
   fi
-  ! is_incomplete || users=$(count_sqlite_users)
-  ((users == 0)) ||
+  is_incomplete || return 0
+  users=$(count_sqlite_users)
+  if ((users > 0)); then
     stop "database $(get_database_address) contains only part of $SQLITE_FILE because the migration was interrupted. Set database.migrateFrom to \"sqlite\" to migrate everything, or remove the database setting to keep using SQLite."
+  fi
 }
 
 # reject_populated_server: only a database without users may be overwritten
 reject_populated_server() {
   local found
-  ! is_incomplete || return 0
+  if is_incomplete; then
+    return 0
+  fi
   found=$(list_tables "$DB_NAME")
   [[ -n $found ]] || return 0
   if grep -qx user_pool <<<"$found"; then
-    [[ $(query_server <<<"SELECT COUNT(*) FROM \`$DB_NAME\`.user_pool") != 0 ]] || return 0
+    if [[ $(query_server <<<"SELECT COUNT(*) FROM \`$DB_NAME\`.user_pool") == 0 ]]; then
+      return 0
+    fi
     stop "database.migrateFrom: both database $(get_database_address) and $SQLITE_FILE already have users. To migrate the file, empty the database (DROP DATABASE $DB_NAME; CREATE DATABASE $DB_NAME CHARACTER SET utf8mb4;). To keep the database, move the file away."
   fi
   stop "database.migrateFrom: database $(get_database_address) has tables that don't belong to OpenNebula ($(head -n 3 <<<"$found" | paste -sd ' ')). Set database.name to another database, or empty this database."
@@ -92,7 +108,9 @@ migrate_tables() {
   local corruption names table
   say "migrating the database from $SQLITE_FILE to $(get_database_address)"
   corruption=$(find_corruption "$SQLITE_FILE")
-  [[ -z $corruption ]] || abort_migration "SQLite reports that $SQLITE_FILE is corrupt: $corruption"
+  if [[ -n $corruption ]]; then
+    abort_migration "SQLite reports that $SQLITE_FILE is corrupt: $corruption"
+  fi
   (umask 077 && mkdir -p "$SCRATCH")
   names=$(list_sqlite_tables 2>"$TMPDIR/move.log") || abort_migration "failed to list the tables of $SQLITE_FILE: $(cause "$TMPDIR/move.log")"
   create_tables

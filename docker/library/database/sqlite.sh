@@ -31,7 +31,9 @@ reject_corrupt_sqlite() {
 check_sqlite_integrity() {
   local corruption
   corruption=$(find_corruption "$1")
-  [[ -z $corruption ]] || abort_upgrade "SQLite reports that $1 is corrupt: $corruption"
+  if [[ -n $corruption ]]; then
+    abort_upgrade "SQLite reports that $1 is corrupt: $corruption"
+  fi
 }
 
 # find_corruption FILE: checkpoints the journal into the file, and prints nothing if the database is intact
@@ -39,5 +41,7 @@ find_corruption() {
   local response
   response=$(sqlite3 -bail -cmd ".timeout 60000" "$1" "PRAGMA wal_checkpoint(TRUNCATE); PRAGMA integrity_check" 2>&1) || true
   # The first line is the checkpoint's result.
-  [[ ${response#*$'\n'} == ok ]] || { echo "${response:-no output}" | tail -n 1; }
+  if [[ ${response#*$'\n'} != ok ]]; then
+    echo "${response:-no output}" | tail -n 1
+  fi
 }

@@ -14,7 +14,11 @@ has_database_ca() {
 # print_tls_options CA: lines for the [client] section. Without a CA, the clients use TLS if the server has it, and verify no
 # certificate; in Debian 13 they would insist on both.
 print_tls_options() {
-  if has_database_ca; then printf 'ssl-ca=%s\nssl-verify-server-cert\n' "$1"; else echo loose-skip-ssl-verify-server-cert; fi
+  if has_database_ca; then
+    printf 'ssl-ca=%s\nssl-verify-server-cert\n' "$1"
+  else
+    echo loose-skip-ssl-verify-server-cert
+  fi
 }
 
 share_database_ca() {
@@ -29,8 +33,12 @@ share_database_ca() {
 # library reports a wrong name only as a failed validation.
 reject_certificate() {
   local host=$1 address=$1:$2 expected=(-verify_hostname "$1") output code names
-  [[ $host != *:* ]] || address="[$host]:$2"
-  [[ $host != *:* && ! $host =~ ^[0-9.]+$ ]] || expected=(-verify_ip "$host")
+  if [[ $host == *:* ]]; then
+    address="[$host]:$2"
+  fi
+  if [[ $host == *:* || $host =~ ^[0-9.]+$ ]]; then
+    expected=(-verify_ip "$host")
+  fi
   output=$(timeout 10 openssl s_client -starttls mysql -connect "$address" -CAfile "$DATABASE_CA" -no-CApath -no-CAstore \
     "${expected[@]}" </dev/null 2>/dev/null) || true
   openssl x509 -noout <<<"$output" 2>/dev/null ||

@@ -21,7 +21,9 @@ clear_upgrade() {
 # upgrade: requires that `schema` has printed "old". Keeps one dump per pair of versions.
 upgrade() {
   local kind=db
-  ! uses_mysql || kind=sql
+  if uses_mysql; then
+    kind=sql
+  fi
   read -r FROM TO < <(get_upgrade_versions)
   [[ $FROM =~ ^[0-9.]+$ && $TO =~ ^[0-9.]+$ ]] ||
     stop "\`onedb version\` didn't report the current and required database versions: $(cause "$TMPDIR/onedb.log")"
@@ -30,7 +32,11 @@ upgrade() {
     stop "the database is from OpenNebula $FROM, and downloading the migrators for $TO from the OpenNebula repository failed ($(get_apt_cause "$TMPDIR/apt.log")). The database is as it was. Allow egress from the pod to the repository, set packageLogin if it requires a login, or build a custom image (image.build), which includes the migrators."
   DUMP=$DUMPS/before-upgrade-$FROM-to-$TO.$kind
   (umask 077 && mkdir -p "$SCRATCH" "$DUMPS")
-  if uses_mysql; then upgrade_server; else upgrade_sqlite; fi
+  if uses_mysql; then
+    upgrade_server
+  else
+    upgrade_sqlite
+  fi
   rm -rf "$SCRATCH"
   say "the database is upgraded from $FROM to $TO; the previous version is saved in $DUMP"
 }
@@ -38,7 +44,9 @@ upgrade() {
 # abort_upgrade REASON: rolls back and exits
 abort_upgrade() {
   local reason=$1 hint=
-  [[ ! $reason =~ 'No space left'|'is full' ]] || hint=" The data volume is full. Increase storage.size."
+  if [[ $reason =~ 'No space left'|'is full' ]]; then
+    hint=" The data volume is full. Increase storage.size."
+  fi
   clear_upgrade || true
   stop "the upgrade of the database from $FROM to $TO failed: ${reason%.}. The database is as it was.$hint Set version back to $FROM, or fix the cause and let the pod restart."
 }
@@ -62,10 +70,15 @@ run_migrators() {
 # print.
 get_onedb_cause() {
   local found
-  (($2 <= 128 || $2 == 255)) || { echo "killed by signal $(($2 - 128)), possibly out of memory" && return; }
+  if (($2 > 128 && $2 != 255)); then
+    echo "killed by signal $(($2 - 128)), possibly out of memory"
+    return
+  fi
   found=$(awk '/^[^ ]+:[0-9]+:in / { print last; exit } /^ERROR:/ { inside = 1 } inside && !NF { exit }
     inside { printf "%s ", $0 } /^[^[:space:]]/ { last = $0 }' "$1" | sed 's/^ERROR: //; s/ *$//')
-  [[ -n $found ]] || found=$(cause "$1")
+  if [[ -z $found ]]; then
+    found=$(cause "$1")
+  fi
   echo "${found:0:300}"
 }
 
@@ -75,7 +88,9 @@ save_dump() {
     say "$DUMP is already a copy of the current database"
     return
   fi
-  [[ ! -e $DUMP ]] || mv -f "$DUMP" "${DUMP%.*}-$(date -u -r "$DUMP" +%Y%m%dT%H%M%SZ).${DUMP##*.}"
+  if [[ -e $DUMP ]]; then
+    mv -f "$DUMP" "${DUMP%.*}-$(date -u -r "$DUMP" +%Y%m%dT%H%M%SZ).${DUMP##*.}"
+  fi
   copy_durably "$1" "$DUMP.new"
   mv -f "$DUMP.new" "$DUMP"
   say "copied the current database to $DUMP"

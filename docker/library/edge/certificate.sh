@@ -9,12 +9,18 @@ readonly PERIOD=${OPENNEBULA_CERTIFICATE_SECONDS:-10}
 find_certificate_problem() {
   local file public
   for file in "$CERTIFICATE" "$KEY"; do
-    [[ -r $file ]] || { echo "$file isn't readable. Mount the Secret at that path, readable by user or group 9869." && return; }
+    if [[ ! -r $file ]]; then
+      echo "$file isn't readable. Mount the Secret at that path, readable by user or group 9869."
+      return
+    fi
   done
-  public=$(openssl x509 -in "$CERTIFICATE" -noout -pubkey 2>/dev/null) ||
-    { echo "$CERTIFICATE contains no PEM certificate. Put a certificate in tls.crt of the Secret." && return; }
-  [[ $public == "$(openssl pkey -in "$KEY" -pubout 2>/dev/null </dev/null)" ]] ||
+  if ! public=$(openssl x509 -in "$CERTIFICATE" -noout -pubkey 2>/dev/null); then
+    echo "$CERTIFICATE contains no PEM certificate. Put a certificate in tls.crt of the Secret."
+    return
+  fi
+  if [[ $public != "$(openssl pkey -in "$KEY" -pubout 2>/dev/null </dev/null)" ]]; then
     echo "$KEY doesn't match $CERTIFICATE, or has a passphrase. Put a matching certificate and key in the Secret."
+  fi
 }
 
 # hash_certificate: a file may be missing while the Secret is updated
@@ -43,7 +49,9 @@ watch_certificate() {
   local previous=$1 checksum problem
   while sleep "$PERIOD"; do
     checksum=$(hash_certificate)
-    [[ $checksum != "$previous" ]] || continue
+    if [[ $checksum == "$previous" ]]; then
+      continue
+    fi
     previous=$checksum
     problem=$(find_certificate_problem)
     if [[ -n $problem ]]; then

@@ -20,10 +20,14 @@ list_ipv4_addresses() {
 # own API does, and gRPC always.
 list_gate_addresses() {
   echo "$GATE_ADDRESS"
-  ! grep -qsw "$ROLE" "$HIDDEN_ROLES" || return 0
+  if grep -qsw "$ROLE" "$HIDDEN_ROLES"; then
+    return 0
+  fi
   # With hostNetwork, the name of a Debian or Ubuntu node resolves to 127.0.1.1.
   { echo 127.0.1.1 && list_ipv4_addresses; } | grep -vxF -e 127.0.0.1 -e "$GATE_ADDRESS" | sort -u
-  if [[ $1 == grpc || ${KUBERNETES_SERVICE_HOST:-} == *:* ]] && has_ipv6; then echo ::; fi
+  if [[ $1 == grpc || ${KUBERNETES_SERVICE_HOST:-} == *:* ]] && has_ipv6; then
+    echo ::
+  fi
 }
 
 # print_loopback PORT: "localhost" may resolve to ::1, and the pod's own clients must not wait in a lane
@@ -49,7 +53,9 @@ RELAY
 # print_lane PORT PROTOCOL LANE REQUESTS [QUEUE]
 print_lane() {
   echo "backend $1-$3"
-  [[ -z ${5:-} ]] || echo "  http-request deny deny_status 503 if { queue ge $5 }"
+  if [[ -n ${5:-} ]]; then
+    echo "  http-request deny deny_status 503 if { queue ge $5 }"
+  fi
   case $2 in
   xml-rpc) echo "  server pod $TMPDIR/$3.sock maxconn $4" && print_relay "$1" "$3" "$4" ;;
   grpc) echo "  server pod 127.0.0.1:$1 maxconn $4 proto h2" ;;
@@ -102,7 +108,9 @@ print_instance_header() {
 # print_gate PORT PROTOCOL KNOWN_REQUESTS
 print_gate() {
   local address addresses port=$1 protocol=$2 wire=
-  [[ $protocol != grpc ]] || wire="proto h2"
+  if [[ $protocol == grpc ]]; then
+    wire="proto h2"
+  fi
   addresses=$(list_gate_addresses "$protocol")
   printf 'frontend %s\n  maxconn %s\n' "$port" "$GATE_CONNECTIONS"
   for address in $addresses; do echo "  bind $address:$port v6only $wire"; done
@@ -153,7 +161,9 @@ print_gate() {
   print_lane "$port" "$protocol" known "$3"
   print_lane "$port" "$protocol" unknown "$UNKNOWN_REQUESTS" "$UNKNOWN_QUEUE"
   print_lane "$port" "$protocol" large "$LARGE_REQUESTS" "$LARGE_QUEUE"
-  [[ $addresses != *:: ]] || print_loopback "$port"
+  if [[ $addresses == *:: ]]; then
+    print_loopback "$port"
+  fi
 }
 
 # print_gate_configuration PORT/PROTOCOL/KNOWN_REQUESTS...: a call may take an hour. Few clients retry, so the queue outlasts their timeouts.
@@ -186,7 +196,9 @@ supervise_gate() {
   until { : <>"/dev/tcp/127.0.0.1/${1%%/*}"; } 2>/dev/null; do pause 0.1; done
   while true; do
     addresses=$(list_ipv4_addresses)
-    [[ -z $proxy ]] || kill -0 "$proxy" 2>/dev/null || proxy=
+    if [[ -n $proxy ]] && ! kill -0 "$proxy" 2>/dev/null; then
+      proxy=
+    fi
     if [[ -z $proxy || $addresses != "$previous" ]]; then
       print_gate_configuration "$@" >"$file"
       # The old process drains its connections once the new one listens.
@@ -208,7 +220,9 @@ supervise_oned_gate() {
   local calls ports
   calls=$(count_client_calls /etc/one/oned.conf)
   ports=("$ONED_PORT/xml-rpc/$calls")
-  ! grep -q '^ *GRPC_PORT' /etc/one/oned.conf || ports+=("2634/grpc/$((calls > DEFAULT_CALLS ? calls : DEFAULT_CALLS))")
+  if grep -q '^ *GRPC_PORT' /etc/one/oned.conf; then
+    ports+=("2634/grpc/$((calls > DEFAULT_CALLS ? calls : DEFAULT_CALLS))")
+  fi
   supervise_gate "${ports[@]}"
 }
 

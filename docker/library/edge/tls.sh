@@ -4,7 +4,11 @@
 load edge/haproxy runtime/network
 
 get_wildcard_bind() {
-  if has_ipv6; then echo ":::$1 v4v6"; else echo "0.0.0.0:$1"; fi
+  if has_ipv6; then
+    echo ":::$1 v4v6"
+  else
+    echo "0.0.0.0:$1"
+  fi
 }
 
 # print_tls_configuration CERTIFICATE SOCKET PORT=PORT[/PROTOCOL]...: maps listening ports to backend ports. PROTOCOL "h2" is advertised
@@ -24,7 +28,9 @@ print_tls_configuration() {
   printf '  %s\n' 'mode tcp' "maxconn $GATE_CONNECTIONS" 'timeout server 30s' 'timeout client-fin 30s' 'timeout server-fin 30s'
   for pair in "$@"; do
     from=${pair%%=*} to=${pair#*=} protocol=http/1.1
-    [[ $to != */h2 ]] || protocol=h2
+    if [[ $to == */h2 ]]; then
+      protocol=h2
+    fi
     addresses=$(get_wildcard_bind "$from")
     printf 'listen %s\n  bind %s ssl crt %s alpn %s\n  server pod %s:%s\n' \
       "$from" "$addresses" "$certificate" "$protocol" "$GATE_ADDRESS" "${to%%/*}"

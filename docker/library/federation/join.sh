@@ -18,7 +18,9 @@ list_zone_endpoints() {
 describe_count() {
   local number
   number=$(ask_live "SELECT COUNT(*) FROM $2") || stop "failed to query the database contents, for the reason above."
-  ((number == 0)) || echo "$1 ($number)"
+  if ((number != 0)); then
+    echo "$1 ($number)"
+  fi
 }
 
 # reject_data_loss: joining deletes local users, and gives their resources to federated users with the same IDs
@@ -31,18 +33,26 @@ reject_data_loss() {
     describe_count templates "template_pool WHERE $others"
     describe_count services "document_pool WHERE name NOT LIKE 'sunstone-login-%' AND $others"
   )
-  [[ -z $found ]] ||
+  if [[ -n $found ]]; then
     stop "federation: users of this front-end own $(paste -sd , <<<"$found" | sed 's/,/, /g'), which would pass to the master's users with the same IDs. Transfer all of them to oneadmin first, for example with \`onevm chown ID oneadmin oneadmin\`."
-  [[ ${OPENNEBULA_JOIN_FORCE:-} != yes ]] || return 0
+  fi
+  if [[ ${OPENNEBULA_JOIN_FORCE:-} == yes ]]; then
+    return 0
+  fi
   found=$(describe_count users "user_pool WHERE oid > 1" && describe_count groups "group_pool WHERE oid > 1")
-  [[ -z $found ]] ||
+  if [[ -n $found ]]; then
     stop "federation: this front-end has local $(paste -sd , <<<"$found" | sed 's/,/, /g'), which those of the master would replace. Create them on the master, then set federation.force to true."
+  fi
 }
 
 save_database() {
   local archive
   archive=$HOME/backups/before-federation-$(date -u +%Y%m%dT%H%M%SZ)
-  if on_server; then archive+=.sql; else archive+=.db; fi
+  if on_server; then
+    archive+=.sql
+  else
+    archive+=.db
+  fi
   mkdir -p "$HOME/backups"
   (umask 077 && if on_server; then dump_live >"$archive"; else cp "$HOME/one.db" "$archive"; fi) ||
     stop "failed to save the existing database, for the reason above."
@@ -101,7 +111,11 @@ import_tables() {
 }
 
 get_database_backend() {
-  if on_server; then echo mysql; else echo sqlite; fi
+  if on_server; then
+    echo mysql
+  else
+    echo sqlite
+  fi
 }
 
 get_schema_version() {

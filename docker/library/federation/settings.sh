@@ -8,7 +8,9 @@ print_federation_settings() {
   local id mode=MASTER
   id=$(get_zone_id "$1")
   if is_slave; then
-    [[ $id != 0 ]] || return 0
+    if [[ $id == 0 ]]; then
+      return 0
+    fi
     mode=SLAVE
     print_setting "$ONED_CONF" FEDERATION/MASTER_ONED quoted "$OPENNEBULA_MASTER_ONED"
   elif [[ -z ${OPENNEBULA_FEDERATION:-} ]]; then
@@ -18,13 +20,17 @@ print_federation_settings() {
   fi
   print_setting "$ONED_CONF" FEDERATION/MODE quoted "$mode"
   print_setting "$ONED_CONF" FEDERATION/ZONE_ID text "$id"
-  ! grep -qs '^default_zone:' "$PRISTINE/etc/fireedge-server.conf" ||
+  if grep -qs '^default_zone:' "$PRISTINE/etc/fireedge-server.conf"; then
     print_setting /etc/one/fireedge-server.conf default_zone/id text "$id"
+  fi
 }
 
 # apply_zone_settings: configures a zone that joined after the prepare role ran, and unblocks its daemons
 apply_zone_settings() {
-  is_slave && ! grep -q '^ *MODE *= *"SLAVE"' "$ONED_CONF" || return 0
+  is_slave || return 0
+  if grep -q '^ *MODE *= *"SLAVE"' "$ONED_CONF"; then
+    return 0
+  fi
   print_federation_settings "$HOME" | format_settings >"$TMPDIR/lines"
   run_onecfg_patch "$TMPDIR/lines" / || stop "failed to apply the federation configuration: $(cause "$TMPDIR/onecfg.log")"
   rm -f "$HOME/.opennebula-kubernetes/serveradmin.next"
@@ -34,7 +40,9 @@ apply_zone_settings() {
 stage_zone_account() {
   local next=$1/.opennebula-kubernetes/serveradmin.next name=serveradmin-${OPENNEBULA_ZONE:-}
   if is_slave && [[ $(get_zone_id "$1") == 0 ]]; then
-    [[ -s $next && $(<"$next") == "$name:"* ]] || write_random_login "$next" "$name"
+    if [[ ! -s $next || $(<"$next") != "$name:"* ]]; then
+      write_random_login "$next" "$name"
+    fi
   elif [[ -s $next && $(<"$next") == serveradmin-* ]]; then
     # The join has finished or was canceled.
     rm -f "$next"

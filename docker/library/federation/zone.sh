@@ -7,7 +7,9 @@ readonly ZONE_FILE=.opennebula-kubernetes/zone
 # get_zone_id [HOME]
 get_zone_id() {
   local id=0 file=${1:-$HOME}/$ZONE_FILE
-  [[ ! -s $file ]] || read -r id _ <"$file"
+  if [[ -s $file ]]; then
+    read -r id _ <"$file"
+  fi
   echo "$id"
 }
 

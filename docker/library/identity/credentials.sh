@@ -9,8 +9,9 @@ read_secret() {
   local value
   value=$(<"$1")
   [[ -n $value ]] || stop "$1 is empty. Set a value in the Secret."
-  [[ $value != placeholder-for-* ]] ||
+  if [[ $value == placeholder-for-* ]]; then
     stop "$1 is a placeholder from rendered manifests. Set a real value in the Secret."
+  fi
   printf '%s' "$value"
 }
 
@@ -18,8 +19,9 @@ read_oneadmin_password() {
   local password size
   password=$(read_secret "$CREDENTIALS/oneadmin-password")
   size=$(printf %s "$password" | wc -c)
-  [[ ! $password =~ [[:space:]] && $size -le 256 ]] ||
+  if [[ $password =~ [[:space:]] || $size -gt 256 ]]; then
     stop "$CREDENTIALS/oneadmin-password: OpenNebula allows at most 256 bytes and no spaces. Choose another password."
+  fi
   printf '%s' "$password"
 }
 
@@ -31,8 +33,9 @@ database_secret() {
     [[ $value =~ ^[A-Za-z0-9_.-]+$ ]] ||
       stop "$file: OpenNebula's scripts don't support this name; use letters, digits, \"_\", \".\" and \"-\"."
   else
-    [[ $value =~ ^[!-~]+$ && ! $value =~ [\"\'\\#] ]] ||
+    if [[ ! $value =~ ^[!-~]+$ || $value =~ [\"\'\\#] ]]; then
       stop "$file: OpenNebula's scripts don't support this password; use printable ASCII without quotes, backslashes, # and spaces."
+    fi
   fi
   printf '%s' "$value"
 }

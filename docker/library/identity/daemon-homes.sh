@@ -18,7 +18,9 @@ create_daemon_homes() {
 create_public_run_directory() {
   mkdir -p /run/one/public
   rm -f /run/one/public/members
-  [[ ! -e /run/one/members ]] || cp /run/one/members /run/one/public/
+  if [[ -e /run/one/members ]]; then
+    cp /run/one/members /run/one/public/
+  fi
   echo "${OPENNEBULA_HIDDEN_ROLES:-}" >/run/one/public/hidden-roles
   echo "${OPENNEBULA_FIREEDGE_KEY_GENERATION:-1}" >/run/one/public/fireedge-key-generation
   # Each file then has the same path in all containers.
@@ -38,10 +40,15 @@ create_broker_key() {
 share_daemon_files() {
   local entry source copy
   # A daemon waits for its login, and must not get one that is about to be replaced.
-  [[ ! -e $HOME/.opennebula-kubernetes/serveradmin.next ]] || return 0
+  if [[ -e $HOME/.opennebula-kubernetes/serveradmin.next ]]; then
+    return 0
+  fi
   for entry in ${OPENNEBULA_DAEMON_FILES:-}; do
     source=$HOME/${entry#*/} copy=$HOME/.daemons/$entry
-    [[ ! -s $source || (-e $copy && $(<"$source") == "$(<"$copy")") ]] || write_secret "$copy" <"$source" || return
+    [[ -s $source ]] || continue
+    if [[ ! -e $copy || $(<"$source") != "$(<"$copy")" ]]; then
+      write_secret "$copy" <"$source" || return
+    fi
   done
 }
 

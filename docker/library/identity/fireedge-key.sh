@@ -7,10 +7,14 @@ load identity/credentials
 write_fireedge_key() {
   local key file=$1/.one/fireedge_key record=$1/.opennebula-kubernetes/fireedge-key
   local current wanted=${OPENNEBULA_FIREEDGE_KEY_GENERATION:-1} hash=
-  [[ ! -s $file ]] || hash=$(sha256sum <"$file")
+  if [[ -s $file ]]; then
+    hash=$(sha256sum <"$file")
+  fi
   # The record has the key's hash, because a restore can bring back an earlier key without its record.
   current="1 $hash"
-  [[ ! -s $record ]] || current=$(<"$record")
+  if [[ -s $record ]]; then
+    current=$(<"$record")
+  fi
   if [[ -n ${OPENNEBULA_FEDERATION:-} ]]; then
     key=$(derive_federation_key "$wanted")
   elif [[ -s $file && $current == "$wanted $hash" ]]; then
@@ -28,7 +32,9 @@ write_fireedge_key() {
 # The derivation is slow, because a user could try passwords against a token.
 derive_federation_key() {
   local salt=fireedge_key
-  [[ $1 == 1 ]] || salt+=" $1"
+  if [[ $1 != 1 ]]; then
+    salt+=" $1"
+  fi
   # shellcheck disable=SC2016
   read_oneadmin_password | ruby -ropenssl -e '
     print OpenSSL::KDF.scrypt($stdin.read, salt: ARGV[0], N: 2**15, r: 8, p: 1, length: 16).unpack1("H*")' "$salt"

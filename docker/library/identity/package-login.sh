@@ -16,7 +16,9 @@ get_image_repository() {
 # repository, first writes the login and a matching sources.list to the directory.
 prepare_image_source() {
   local package_login address uri source
-  [[ ! -e $PACKAGE_SECRET/login ]] || address=$(get_image_repository) || return
+  if [[ -e $PACKAGE_SECRET/login ]]; then
+    address=$(get_image_repository) || return
+  fi
   if [[ ! -e $PACKAGE_SECRET/login ]] || ! is_in_repository "$address" "$(<"$PACKAGE_SECRET/repository")"; then
     echo "$IMAGE_SOURCE"
     return

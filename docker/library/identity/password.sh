@@ -29,7 +29,9 @@ matches_serveradmin() {
 # replace_password ID DRIVER NEW_FILE OLD_FILE: OLD_FILE may be "any". Prints "changed", or the reason from password.rb.
 replace_password() {
   local text=body bytes="CAST(X'RECORD' AS TEXT)" record
-  if uses_mysql; then text="CONVERT(body USING utf8mb4)" bytes="CONVERT(X'RECORD' USING utf8mb4)"; fi
+  if uses_mysql; then
+    text="CONVERT(body USING utf8mb4)" bytes="CONVERT(X'RECORD' USING utf8mb4)"
+  fi
   record=$(run_sql "SELECT HEX($text) FROM user_pool WHERE oid = $1")
   record=$(ruby "$LIBRARY/identity/password.rb" "$3" "$4" "$2" <<<"$record") ||
     stop "failed to read user $1 from the database, for the reason above. Restore a database backup."
@@ -46,18 +48,25 @@ set_oneadmin_password() {
   local response password next=$HOME/.opennebula-kubernetes/oneadmin.next
   password=$(read_oneadmin_password)
   write_secret "$TMPDIR/declared_auth" <<<"oneadmin:$password"
-  [[ $1 == empty ]] || read_oneadmin_password | has_password 0 || {
-    ! is_replicated || exit_for_rebuild "the configured oneadmin password has changed"
+  if [[ $1 != empty ]] && ! read_oneadmin_password | has_password 0; then
+    if is_replicated; then
+      exit_for_rebuild "the configured oneadmin password has changed"
+    fi
     say "the configured oneadmin password has changed: updating the database"
     # An interrupted start may have updated the database but not the file.
-    [[ ! -s $next ]] || ! read_password "$next" | has_password 0 || write_secret "$AUTH" <"$next"
+    if [[ -s $next ]] && read_password "$next" | has_password 0; then
+      write_secret "$AUTH" <"$next"
+    fi
     write_secret "$next" <"$TMPDIR/declared_auth"
     response=$(replace_password 0 core "$TMPDIR/declared_auth" "$AUTH")
     # The password was changed in OpenNebula, or an older database was restored.
-    [[ $response != neither ]] || ! matches_serveradmin || response=$(replace_password 0 core "$TMPDIR/declared_auth" any)
-    [[ $response != neither ]] ||
+    if [[ $response == neither ]] && matches_serveradmin; then
+      response=$(replace_password 0 core "$TMPDIR/declared_auth" any)
+    fi
+    if [[ $response == neither ]]; then
       stop "neither the configured oneadmin password nor the password in $AUTH matches the database. Configure the current password, or write oneadmin:<password> to that file."
-  }
+    fi
+  fi
   cmp -s "$TMPDIR/declared_auth" "$AUTH" || write_secret "$AUTH" <"$TMPDIR/declared_auth"
   rm -f "$next"
 }

@@ -7,7 +7,9 @@ load database/live runtime/waiting
 install_auth_drivers() {
   local driver
   for driver in ldap saml; do
-    [[ ! -e $1/auth/$driver/authenticate ]] || install -m 0750 "$LIBRARY/login/$driver.rb" "$1/auth/$driver/authenticate"
+    if [[ -e $1/auth/$driver/authenticate ]]; then
+      install -m 0750 "$LIBRARY/login/$driver.rb" "$1/auth/$driver/authenticate"
+    fi
   done
   # The SAML driver refreshes this group list after 5 minutes. Backdate it, or the empty file would count as fresh.
   touch -d @0 "$2/saml_groups_1.yaml"
@@ -23,7 +25,10 @@ limit_logins() {
 # create its tables.
 ignore_username_case() {
   local definition
-  ! on_server && grep -Eq '^[[:space:]]*DEFAULT_AUTH[[:space:]]*=[[:space:]]*"ldap"' /etc/one/oned.conf || return 0
+  if on_server; then
+    return 0
+  fi
+  grep -Eq '^[[:space:]]*DEFAULT_AUTH[[:space:]]*=[[:space:]]*"ldap"' /etc/one/oned.conf || return 0
   wait_for_oned
   definition=$(ask_live "SELECT sql FROM sqlite_master WHERE name = 'user_pool' AND sql NOT LIKE '%NOCASE%'
     AND NOT EXISTS (SELECT 1 FROM user_pool GROUP BY lower(name) HAVING COUNT(*) > 1)")

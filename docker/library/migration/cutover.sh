@@ -7,10 +7,25 @@ is_cutover_backup() {
   [[ $(jq -r .migration "$SET/manifest.json") == stopped ]]
 }
 
+# has_source_stopped: true if the latest backup is that of a cutover. In a subshell, a failed download doesn't end the wait.
+has_source_stopped() (
+  fetch_set "$SET" /manifest.json /home/.one/one_auth && is_cutover_backup
+)
+
+is_cutover_unfinished() {
+  [[ -e $RESTORING_MARKER && $(<"$RESTORING_MARKER") == *" of migration-"* ]]
+}
+
 # disown_failed_cutover REQUEST: no oned has used what an earlier cutover left half restored, so that data must not block this cutover
 disown_failed_cutover() {
-  [[ -e $RESTORING_MARKER && $(<"$RESTORING_MARKER") == *" of migration-"* && ! $KEPT/database -nt $RESTORING_MARKER && ! -s $ROLLBACK_MARKER ]] || return 0
-  is_marked "$RESTORING_MARKER" "$1" || mark_handed_back
+  local request=$1
+  is_cutover_unfinished || return 0
+  if has_oned_run_since_restore || has_saved_previous_data; then
+    return 0
+  fi
+  if ! is_marked "$RESTORING_MARKER" "$request"; then
+    mark_handed_back
+  fi
 }
 
 # fetch_after_cutover: waits for a backup that was taken after the source had stopped. Meanwhile, `migrate` copies the images.
@@ -19,7 +34,7 @@ fetch_after_cutover() {
   rm -f "$PROCEED"
   : >"$WAITING"
   say "waiting until \`migrate cutover\` has stopped the old front-end"
-  until [[ -e $PROCEED ]] || (fetch_set "$SET" /manifest.json /home/.one/one_auth && is_cutover_backup); do wait_for_flag 600; done
+  until [[ -e $PROCEED ]] || has_source_stopped; do wait_for_flag 600; done
   rm -f "$PROCEED" "$WAITING"
   fetch_set "$SET"
   is_cutover_backup || stop_for_now "the old front-end is still running. Run \`migrate cutover\`."
@@ -28,5 +43,7 @@ fetch_after_cutover() {
   # After a rollback, the hosts have the source's drivers again.
   rm -f "$KEPT/synced"
   # On a volume that replaces a lost one, the backup is as outdated as any other.
-  [[ -n ${OPENNEBULA_STARTED_MARKER:-} && ! -s $VOLUME/home/.one/one_key ]] || : >"$CURRENT"
+  if [[ -z ${OPENNEBULA_STARTED_MARKER:-} || -s $VOLUME/home/.one/one_key ]]; then
+    : >"$CURRENT"
+  fi
 }

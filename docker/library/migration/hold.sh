@@ -14,7 +14,9 @@ is_migration() {
 
 print_restore_request() {
   local file=$VOLUME/home/.opennebula-kubernetes/restored
-  [[ ! -e $file ]] || cat "$file"
+  if [[ -e $file ]]; then
+    cat "$file"
+  fi
 }
 
 is_handed_back() {
@@ -37,7 +39,9 @@ wait_for_flag() {
 
 # hold_if_handed_back: `migrate back` sets the variable, and the volume remembers it for a later deployment
 hold_if_handed_back() {
-  [[ -z ${OPENNEBULA_HANDED_BACK:-} ]] || mark_handed_back
+  if [[ -n ${OPENNEBULA_HANDED_BACK:-} ]]; then
+    mark_handed_back
+  fi
   is_handed_back || return 0
   say "this front-end was handed back to another server, and stays stopped so that only one controls the hosts. To move again, run \`migrate inspect\` and \`migrate cutover\`"
   rm -f "$PROCEED"

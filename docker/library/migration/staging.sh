@@ -8,7 +8,9 @@ export RESTIC_REPOSITORY=$STAGING/repository RESTIC_PASSWORD_FILE=$LOGIN/passwor
 
 # serve_repository: one key pair identifies both ends, and the client can only read
 serve_repository() {
-  [[ -e $RESTIC_REPOSITORY/config ]] || restic --quiet init
+  if [[ ! -e $RESTIC_REPOSITORY/config ]]; then
+    restic --quiet init
+  fi
   write_secret "$TMPDIR/key" <"$LOGIN/key"
   ssh-keygen -y -f "$TMPDIR/key" >"$TMPDIR/authorized_keys"
   exec /usr/sbin/sshd -D -e -f /dev/null -p 2222 -h "$TMPDIR/key" -o "AuthorizedKeysFile=$TMPDIR/authorized_keys" -o StrictModes=no \
@@ -32,15 +34,21 @@ store_backup() {
   mkdir "${facts%/*}" "$SET/host-key"
   mv "$SET/expectations.json" "$facts"
   key=$(jq -er '.key | select(test("^id_[a-z0-9]+$"))' "$facts") || stop "oneadmin has no SSH key without a passphrase on the source."
-  [[ $key == id_rsa ]] || cp "$ssh/$key" "$ssh/id_rsa"
+  if [[ $key != id_rsa ]]; then
+    cp "$ssh/$key" "$ssh/id_rsa"
+  fi
   ssh-keygen -y -f "$ssh/id_rsa" >"$ssh/id_rsa.pub"
   own=$(cut -d ' ' -f 2 "$ssh/id_rsa.pub")
   # The pod rewrites the first file at each start.
-  [[ ! -e $ssh/authorized_keys ]] || awk -v own="$own" 'NR == 1 { print "" } !index($0, own)' "$ssh/authorized_keys" >>"$ssh/authorized_keys2"
+  if [[ -e $ssh/authorized_keys ]]; then
+    awk -v own="$own" 'NR == 1 { print "" } !index($0, own)' "$ssh/authorized_keys" >>"$ssh/authorized_keys2"
+  fi
   # The old server keeps its own identity.
   ssh-keygen -q -t ed25519 -N '' -C '' -f "$SET/host-key/ssh_host_key"
   jq -r 'select(.zone > 0) | "\(.zone) \(.schema)"' "$facts" >"${facts%/*}/zone"
-  [[ -s ${facts%/*}/zone ]] || rm "${facts%/*}/zone"
+  if [[ ! -s ${facts%/*}/zone ]]; then
+    rm "${facts%/*}/zone"
+  fi
   id=$(HOME=$SET/home get_cloud_id)
   checksums=$(print_checksums)
   jq --arg cloud "$id" --arg migration "$2" --slurpfile checksums <(echo "$checksums") \

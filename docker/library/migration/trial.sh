@@ -14,7 +14,11 @@ readonly TRIAL_TABLES=$VOLUME/home/.trial-tables
 # These files derive their paths from HOME and PLACE.
 load backup/restored-files backup/restoring
 # The CLI also runs this file in earlier images, which have the old file name.
-if [[ -e $LIBRARY/database/ownership.sh ]]; then load database/ownership; else load database/belonging; fi
+if [[ -e $LIBRARY/database/ownership.sh ]]; then
+  load database/ownership
+else
+  load database/belonging
+fi
 load database/check database/upgrade
 
 # create_installation: with ONE_LOCATION, oned and onedb use only this directory
@@ -38,7 +42,10 @@ create_installation() {
 
 print_database_block() {
   local user password
-  uses_mysql || { echo 'DB = [ BACKEND = "sqlite" ]' && return; }
+  if ! uses_mysql; then
+    echo 'DB = [ BACKEND = "sqlite" ]'
+    return
+  fi
   user=$(database_secret username)
   password=$(database_secret password)
   printf 'DB = [ BACKEND = "mysql", SERVER = "%s", PORT = %s, DB_NAME = "%s", USER = "%s", PASSWD = "%s" ]\n' \
@@ -54,7 +61,9 @@ claim_server() {
     directory=$VOLUME/home/backups/before-restore-$(date -u +%Y%m%dT%H%M%SZ)
     mkdir -p "$directory"
     client mysqldump --single-transaction --no-tablespaces --hex-blob "$DB_NAME" >"$directory/database.sql"
-    [[ ! -d $VOLUME/home/.one ]] || cp -a "$VOLUME/home/.one" "$directory/"
+    if [[ -d $VOLUME/home/.one ]]; then
+      cp -a "$VOLUME/home/.one" "$directory/"
+    fi
     sync -f "$directory"
   fi
   # If the pod is killed, the tables that remain must neither start a front-end nor block the next restore.
@@ -66,7 +75,9 @@ upgrade_copy() {
   local state options=()
   uses_mysql || options=(--sqlite "$HOME/one.db")
   state=$(if is_current; then echo current; else schema "${options[@]}"; fi)
-  [[ $state != current ]] || return 0
+  if [[ $state == current ]]; then
+    return 0
+  fi
   [[ $state == old ]] || stop "the source's database has no usable schema: $(cause "$TMPDIR/onedb.log")"
   upgrade
 }
@@ -91,14 +102,19 @@ start_oned() {
 
 remove_trial() {
   local tables
-  if [[ -n ${oned:-} ]]; then { kill -KILL -- "-$oned" && wait "$oned"; } 2>/dev/null || true; fi
+  if [[ -n ${oned:-} ]]; then
+    { kill -KILL -- "-$oned" && wait "$oned"; } 2>/dev/null || true
+  fi
   rm -rf "$ONE_LOCATION"
-  uses_mysql && [[ -e $TRIAL_TABLES ]] || return 0
+  uses_mysql || return 0
+  [[ -e $TRIAL_TABLES ]] || return 0
   tables=$(tables_where "$(is_own)")
   is_opennebulas "$tables"
   drop_tables "$(is_own)"
   rm "$TRIAL_TABLES"
-  [[ -n $(print_restore_request) ]] || rm -f "$HANDED_BACK"
+  if [[ -z $(print_restore_request) ]]; then
+    rm -f "$HANDED_BACK"
+  fi
 }
 
 # run_trial: reads the proxy variables of the oned container, for the download of the migrators, as one line of JSON
@@ -119,7 +135,9 @@ run_trial() {
   refuse_newer "$SET"
   check_kind
   : >"$CURRENT"
-  ! uses_mysql || claim_server
+  if uses_mysql; then
+    claim_server
+  fi
   restore_set
   try_database
   check_volume_belongs

@@ -5,16 +5,23 @@ load database/connection database/live identity/credentials migration/hold stora
 
 require_waiting() {
   # The flag outlasts a reboot of the node, after which the restore container runs again.
-  [[ -e $WAITING && $(print_restore_request) != "${OPENNEBULA_RESTORE_REQUEST:-none}" ]] ||
+  if [[ ! -e $WAITING || $(print_restore_request) == "${OPENNEBULA_RESTORE_REQUEST:-none}" ]]; then
     stop "the front-end isn't waiting for a migration. Run the command again."
+  fi
 }
 
 find_datastore() {
   [[ $1 =~ ^[0-9]+$ ]] || stop "'$1' isn't the ID of a datastore."
-  if [[ -d $DATASTORE_VOLUMES/$1 ]]; then echo "$DATASTORE_VOLUMES/$1"; else echo "$(find_datastores_directory "$VOLUME/home")/$1"; fi
+  if [[ -d $DATASTORE_VOLUMES/$1 ]]; then
+    echo "$DATASTORE_VOLUMES/$1"
+  else
+    echo "$(find_datastores_directory "$VOLUME/home")/$1"
+  fi
 }
 
 readonly RSYNC_OPTIONS=(-rlptHS --partial-dir=.partial --exclude=/lost+found --info=progress2 --no-inc-recursive)
+# rsync's exit code for files that vanish during the copy, as they do on a running source.
+readonly FILES_VANISHED=24
 # The copy of a command that was killed may still run, and must not overwrite a later one.
 readonly COPY_LOCK=/tmp/migration-copy
 
@@ -24,9 +31,19 @@ copy_datastore() {
   flock --shared "$COPY_LOCK" rsync "${RSYNC_OPTIONS[@]}" -e "ruby --disable=gems $LIBRARY/migration/channel.rb" "${@:3}" "$1/" "$2/"
 }
 
+# has_copy_succeeded EXIT_CODE running|stopped
+has_copy_succeeded() {
+  local code=$1 source_state=$2
+  if ((code == FILES_VANISHED)); then
+    [[ $source_state == running ]]
+  else
+    ((code == 0))
+  fi
+}
+
 # seed_datastores: copies what it can straight from the source, whose addresses, keys and directories are one line of JSON on stdin
 seed_datastores() {
-  local access=$TMPDIR/access ssh addresses address found='' offered id directory path
+  local access=$TMPDIR/access ssh addresses address found='' offered id directory path code
   head -n 1 | write_secret "$access"
   jq -r .key "$access" | write_secret "$TMPDIR/key"
   jq -r '.hostKeys[] | select(test("\\A[\\w@.-]+ [\\w+/=]+\\z")) | "source " + .' "$access" >"$TMPDIR/known_hosts"
@@ -35,39 +52,52 @@ seed_datastores() {
     -o StrictHostKeyChecking=yes -o "UserKnownHostsFile=$TMPDIR/known_hosts" -c ^aes128-gcm@openssh.com)
   addresses=$(jq -r '.addresses[:8][] | select(test("\\A[0-9.]+\\z"))' "$access")
   for address in $addresses; do
-    ! "${ssh[@]}" -n "$address" true || { found=$address && break; }
+    if "${ssh[@]}" -n "$address" true; then
+      found=$address
+      break
+    fi
   done
   [[ -n $found ]] || stop "oneadmin can't log in to port 22 of the source."
   offered=$(jq -r '.paths | keys[] | select(test("\\A[0-9]+\\z"))' "$access")
   for id in $offered; do
-    [[ ! -d $DATASTORE_VOLUMES/$id ]] || continue
+    if [[ -d $DATASTORE_VOLUMES/$id ]]; then
+      continue
+    fi
     directory=$(find_datastore "$id")
     path=$(jq -r --arg id "$id" '.paths[$id]' "$access")
     mkdir -p "$directory"
-    # 24 is for files that the running source has deleted meanwhile.
-    flock "$COPY_LOCK" rsync "${RSYNC_OPTIONS[@]}" --protect-args -e "${ssh[*]}" "$found:/${path#/}/" "$directory/" >&2 </dev/null || (($? == 24)) ||
-      stop "failed to copy datastore $id, for the reason above."
+    code=0
+    flock "$COPY_LOCK" rsync "${RSYNC_OPTIONS[@]}" --protect-args -e "${ssh[*]}" "$found:/${path#/}/" "$directory/" >&2 </dev/null || code=$?
+    has_copy_succeeded "$code" running || stop "failed to copy datastore $id, for the reason above."
   done
 }
 
 # has_precise_times DIRECTORY
 has_precise_times() {
   local time
-  time=$(touch -d @1.000000001 "$1/.migration-time" && stat -c %.9Y "$1/.migration-time" && rm "$1/.migration-time") && [[ $time == *01 ]]
+  touch -d @1.000000001 "$1/.migration-time" || return
+  time=$(stat -c %.9Y "$1/.migration-time") || return
+  rm "$1/.migration-time" || return
+  [[ $time == *01 ]]
 }
 
 # pull_datastore ID running|stopped [prune]
 pull_datastore() {
   local directory code=0 options=()
   directory=$(find_datastore "$1")
-  [[ $directory != "$DATASTORE_VOLUMES"/* ]] || stop "datastore $1 has its own volume, which is the source's directory. Run \`migrate inspect\` again."
+  if [[ $directory == "$DATASTORE_VOLUMES"/* ]]; then
+    stop "datastore $1 has its own volume, which is the source's directory. Run \`migrate inspect\` again."
+  fi
   mkdir -p "$directory"
-  [[ ${3:-} != prune ]] || options+=(--delete)
+  if [[ ${3:-} == prune ]]; then
+    options+=(--delete)
+  fi
   # By default, rsync misses a change within the second of the previous one.
-  ! has_precise_times "$directory" || options+=(--modify-window=-1)
+  if has_precise_times "$directory"; then
+    options+=(--modify-window=-1)
+  fi
   copy_datastore source::datastore "$directory" "${options[@]}" || code=$?
-  # A running source deletes files meanwhile.
-  [[ $code == 0 || ($code == 24 && $2 == running) ]] || stop "failed to copy datastore $1, for the reason above."
+  has_copy_succeeded "$code" "${2:-}" || stop "failed to copy datastore $1, for the reason above."
   # After each pass, so that the downtime includes only the last one.
   sync -f "$directory"
 }
@@ -110,6 +140,9 @@ export_backup() {
     [[ -s $home/one.db ]] && HOME=$home ask_live "VACUUM INTO '$directory/$database'"
   fi || stop "failed to copy the front-end's database. Check the database, and the free space on the data volume."
   : >"$directory/complete"
-  for name in .one .ssh vms oneform oneks; do [[ ! -d $VOLUME/home/$name ]] || names+=(-C "$VOLUME" "home/$name"); done
+  for name in .one .ssh vms oneform oneks; do
+    [[ -d $VOLUME/home/$name ]] || continue
+    names+=(-C "$VOLUME" "home/$name")
+  done
   tar -cf - "${names[@]}" -C "$directory" "$database" complete
 }

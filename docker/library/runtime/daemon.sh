@@ -61,13 +61,21 @@ daemon() {
 check_daemon() {
   local ended=
   is_leader || return 0
-  [[ ! -s $TMPDIR/ended ]] || ended="the process $(<"$TMPDIR/ended")"
+  if [[ -s $TMPDIR/ended ]]; then
+    ended="the process $(<"$TMPDIR/ended")"
+  fi
   if [[ -n $ended && ! -e $TMPDIR/running ]]; then
     echo "$ROLE is down: $ended"
     return 1
   fi
-  is_healthy "$1" || { echo "$ROLE isn't responding on port $1${ended:+; $ended}" && return 1; }
-  [[ -z $gate ]] || is_gate_open "$1" || { echo "the gate of $ROLE isn't listening on port $1. See the container's log" && return 1; }
+  if ! is_healthy "$1"; then
+    echo "$ROLE isn't responding on port $1${ended:+; $ended}"
+    return 1
+  fi
+  if [[ -n $gate ]] && ! is_gate_open "$1"; then
+    echo "the gate of $ROLE isn't listening on port $1. See the container's log"
+    return 1
+  fi
 }
 
 restarts_in_container() {
@@ -90,9 +98,13 @@ supervise_daemon() {
       continue
     fi
     restarts_in_container || exit "$code"
-    ((SECONDS - since < STEADY_SECONDS)) || delay=1
+    if ((SECONDS - since >= STEADY_SECONDS)); then
+      delay=1
+    fi
     count="$((++times)) times, last"
-    ((times > 1)) || count=once,
+    if ((times <= 1)); then
+      count=once,
+    fi
     text="exited $count at $(date -u +%Y-%m-%dT%H:%M:%SZ) with code $code: $(cause "$TMPDIR/errors")"
     echo "$text" >"$TMPDIR/ended"
     say "$text; restarting in $delay s"
@@ -117,7 +129,10 @@ run_child() {
   while has_replicas && is_leader && kill -0 "$child" 2>/dev/null; do pause 0.5; done
   # The pod may be reelected while the daemon stops, which must not look like a crash.
   paused=
-  is_leader || { paused=true && stop_child; }
+  if ! is_leader; then
+    paused=true
+    stop_child
+  fi
   code=0
   wait "$child" || code=$?
   rm -f "$TMPDIR/running"

@@ -19,9 +19,13 @@ write_identity() {
   write_secret "$TMPDIR/known_hosts" <<<"front-end $host_key"
   # An update that failed may have left the front-end with one of the next keys.
   for file in "$CREDENTIALS"/next-ssh-private-key-*; do
-    [[ ! -s $file ]] || { read_secret "$file" && echo; } | write_secret "$TMPDIR/${file##*/}"
+    if [[ -s $file ]]; then
+      { read_secret "$file" && echo; } | write_secret "$TMPDIR/${file##*/}"
+    fi
   done
-  [[ ! -s $CREDENTIALS/next-host-keys ]] || sed 's/^/front-end /' "$CREDENTIALS/next-host-keys" >>"$TMPDIR/known_hosts"
+  if [[ -s $CREDENTIALS/next-host-keys ]]; then
+    sed 's/^/front-end /' "$CREDENTIALS/next-host-keys" >>"$TMPDIR/known_hosts"
+  fi
 }
 
 run_in_front_end() {

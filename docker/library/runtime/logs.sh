@@ -7,7 +7,11 @@ export RUBYOPT="-r$LIBRARY/runtime/secrets.rb"
 log_to_output() {
   local output=${LOG_OUTPUT:-/proc/1/fd/1}
   # Some container runtimes can't reopen stdout, and a daemon exits if it can't open its log.
-  if (: >>"$output") 2>/dev/null; then ln -sfn "$output" "/var/log/one/$1"; else tail_log "$1"; fi
+  if (: >>"$output") 2>/dev/null; then
+    ln -sfn "$output" "/var/log/one/$1"
+  else
+    tail_log "$1"
+  fi
 }
 
 # tail_log NAME: keeps a regular file, which other containers can read

@@ -11,7 +11,9 @@ say() {
 # say_once TEXT: suppresses consecutive duplicates
 last_message=
 say_once() {
-  [[ $last_message == "$1" ]] || say "$1"
+  if [[ $last_message != "$1" ]]; then
+    say "$1"
+  fi
   last_message=$1
 }
 
@@ -25,7 +27,9 @@ exit_with() {
   local code=$1
   shift
   say "$*"
-  [[ ! -w /dev/termination-log ]] || echo "$ROLE: $*" >/dev/termination-log
+  if [[ -w /dev/termination-log ]]; then
+    echo "$ROLE: $*" >/dev/termination-log
+  fi
   exit "$code"
 }
 

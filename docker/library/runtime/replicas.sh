@@ -10,7 +10,10 @@ has_replicas() {
 
 # is_leader: true if this pod is the leader, or the only one. SSH sessions have the members file instead of the pod's environment.
 is_leader() {
-  [[ -e /run/one/leader ]] || ! { has_replicas || [[ -e /run/one/members ]]; }
+  if [[ -e /run/one/leader ]]; then
+    return 0
+  fi
+  ! has_replicas && [[ ! -e /run/one/members ]]
 }
 
 is_first_pod() {

@@ -29,15 +29,20 @@ supervise_oned() {
     pause 0.05
   done
   # The next pod doesn't have this one's spool.
-  [[ ! -s $VM_LOG_SPOOL ]] || pause 1.5
-  ((code == 0)) || [[ ! -s $failure ]] || report_driver_failure "$(head -n 1 "$failure" || true)"
+  if [[ -s $VM_LOG_SPOOL ]]; then
+    pause 1.5
+  fi
+  if ((code != 0)) && [[ -s $failure ]]; then
+    report_driver_failure "$(head -n 1 "$failure" || true)"
+  fi
   exit "$code"
 }
 
 # report_driver_failure LINE
 report_driver_failure() {
   local details=${1#*Unable to start driver }
-  [[ $details != *"$DRIVER_TIMEOUT" ]] ||
+  if [[ $details == *"$DRIVER_TIMEOUT" ]]; then
     stop_for_now "a driver didn't start in time (${details%%:*}). If this persists, reduce the node's load, or raise the CPU request in services.oned.resources"
+  fi
   exit_with 255 "failed to start driver $details. Check the driver's executable and its arguments in the configuration"
 }

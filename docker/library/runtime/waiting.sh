@@ -6,7 +6,9 @@ readonly WAIT_SECONDS=${OPENNEBULA_WAIT_SECONDS:-600}
 
 # pause SECONDS: sleeps without forking, for polling loops
 pause() {
-  [[ -n ${idle_fd:-} ]] || exec {idle_fd}<> <(:)
+  if [[ -z ${idle_fd:-} ]]; then
+    exec {idle_fd}<> <(:)
+  fi
   read -rt "$1" -u "$idle_fd" || true
 }
 

@@ -20,8 +20,12 @@ kill_hung_oned() {
   local since=$SECONDS step=$SECONDS ran='' newest='' found
   until port_open 127.0.0.1 "$ONED_PORT"; do
     found=$(get_newest_driver_pid) || true
-    [[ $found == "$newest" ]] || newest=$found step=$SECONDS
-    if is_hook_driver_running; then ran=yes since=$SECONDS; fi
+    if [[ $found != "$newest" ]]; then
+      newest=$found step=$SECONDS
+    fi
+    if is_hook_driver_running; then
+      ran=yes since=$SECONDS
+    fi
     # A hung replica may keep its hook driver and still vote, without serving API calls.
     if [[ -n $ran ]] && ((SECONDS - since > EXIT_TIMEOUT_SECONDS || SECONDS - step > STEP_TIMEOUT_SECONDS)); then
       say "a driver didn't start in time, and oned is hanging: restarting oned. If this persists, add CPUs to the node or reduce its load"

@@ -7,7 +7,8 @@ load database/live
 # outside the oned container, and after oned's first minute.
 is_datastore_monitored() {
   local seconds response
-  seconds=$(ps -o etimes= -C oned) && ((${seconds%%$'\n'*} < 60)) || return 0
+  seconds=$(ps -o etimes= -C oned) || return 0
+  ((${seconds%%$'\n'*} < 60)) || return 0
   response=$(ask_live "SELECT body FROM datastore_pool WHERE oid = 1") || return 0
   [[ $response != *'<TOTAL_MB>0<'* ]]
 }

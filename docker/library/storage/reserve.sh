@@ -19,6 +19,13 @@ is_full() {
   [[ $(get_write_error "$1") =~ 'No space left'|'quota exceeded' ]]
 }
 
+# create_reserve HOME: not every file system supports fallocate
+create_reserve() {
+  if ! fallocate -l "${RESERVE_MEGABYTES}M" "$1/reserve" 2>/dev/null; then
+    head -c "${RESERVE_MEGABYTES}M" /dev/urandom >"$1/reserve"
+  fi
+}
+
 # release_reserve HOME: fails if there is none
 release_reserve() {
   [[ -e $1/reserve ]] || return 1
@@ -33,8 +40,9 @@ maintain_reserve() {
     release_reserve "$1" || true
   elif [[ ! -e $1/reserve ]]; then
     free=$(df --output=avail -BM "$1" | tail -n 1)
-    ((${free//[ M]/} < 10 * RESERVE_MEGABYTES)) || fallocate -l "${RESERVE_MEGABYTES}M" "$1/reserve" 2>/dev/null ||
-      head -c "${RESERVE_MEGABYTES}M" /dev/urandom >"$1/reserve"
+    if ((${free//[ M]/} >= 10 * RESERVE_MEGABYTES)); then
+      create_reserve "$1"
+    fi
   fi
 }
 

@@ -16,7 +16,8 @@ write_started_marker() {
 
 # reject_replaced_volume: for an empty database. A new cloud would reuse the IDs of VMs that are still running.
 reject_replaced_volume() {
-  [[ -n ${OPENNEBULA_STARTED_MARKER:-} && ! -s $HOME/.one/one_key ]] || return 0
-  has_replicas ||
+  [[ -n ${OPENNEBULA_STARTED_MARKER:-} ]] || return 0
+  if [[ ! -s $HOME/.one/one_key ]] && ! has_replicas; then
     stop "the data volume is empty, but this front-end has run before, so its PVC was deleted or replaced. Reattach the previous PersistentVolume, or restore a backup. To start an empty cloud, run: kubectl delete configmap $OPENNEBULA_STARTED_MARKER"
+  fi
 }

@@ -17,8 +17,8 @@ remove_uploads() {
     counts=$(ask_live "SELECT COUNT(*), COUNT(CASE WHEN body LIKE '%<STATE>0<%' OR body LIKE '%<STATE>4<%' OR body LIKE '%<STATE>9<%'
       OR body LIKE '%<STATE>10<%' THEN 1 END) FROM image_pool WHERE body LIKE '%/${file##*/}%'") || return
     case $counts in
-    '0 0') find "$file" -mmin +60 -delete ;;
-    *' 0') rm -f "$file" ;;
+    '0 0') find "$file" -mmin +60 -delete ;; # No image refers to the upload.
+    *' 0') rm -f "$file" ;;                  # All of its images have been copied.
     esac
   done
 }

@@ -19,9 +19,12 @@ store_vm_lines() (
   exec {lock}>"$VM_LOG_SPOOL.lock"
   flock -w 10 "$lock" || exit
   # A run that was killed has left its batch.
-  [[ -e $VM_LOG_SPOOL.batch || ! -s $VM_LOG_SPOOL ]] || mv "$VM_LOG_SPOOL" "$VM_LOG_SPOOL.batch" || exit
+  if [[ -s $VM_LOG_SPOOL && ! -e $VM_LOG_SPOOL.batch ]]; then
+    mv "$VM_LOG_SPOOL" "$VM_LOG_SPOOL.batch" || exit
+  fi
   [[ -e $VM_LOG_SPOOL.batch ]] || exit 0
-  mkdir -p "$VM_LOGS" && cd "$VM_LOGS" || exit
+  mkdir -p "$VM_LOGS" || exit
+  cd "$VM_LOGS" || exit
   # oned's threads log without a lock. A line with a second timestamp can contain a message about another user's object.
   files=$(LC_ALL=C awk '!/:[0-9][0-9] 2[0-9][0-9][0-9].*:[0-9][0-9] 2[0-9][0-9][0-9]/ && match($0, /\[VM [0-9]+\]/) {
     file = substr($0, RSTART + 4, RLENGTH - 5) ".log"
@@ -34,7 +37,8 @@ store_vm_lines() (
   # shellcheck disable=SC2086
   files=$(find $files -maxdepth 0 -size "+${VM_LOG_BYTES}c") || exit
   for file in $files; do
-    tail -c $((VM_LOG_BYTES / 2)) "$file" | tail -n +2 >"$file.new" && mv "$file.new" "$file" || exit
+    tail -c $((VM_LOG_BYTES / 2)) "$file" | tail -n +2 >"$file.new" || exit
+    mv "$file.new" "$file" || exit
   done
 )
 
@@ -63,5 +67,7 @@ collect_vm_logs() {
 # print_vm_log ID
 print_vm_log() {
   store_vm_lines || say "failed to store the newest lines of the logs of VMs, for the reason above"
-  [[ ! -e $VM_LOGS/$1.log ]] || cat "$VM_LOGS/$1.log"
+  if [[ -e $VM_LOGS/$1.log ]]; then
+    cat "$VM_LOGS/$1.log"
+  fi
 }

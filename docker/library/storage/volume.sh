@@ -82,7 +82,9 @@ write_members() {
 # announce_tls: the other pods read this in the pod's status, and then never use plaintext with this pod (raft/directory.rb). It must be
 # the last step, because it would hide the cause of a later failure.
 announce_tls() {
-  ! has_replicas || [[ ! -w /dev/termination-log ]] || echo "replication: TLS" >/dev/termination-log
+  if has_replicas && [[ -w /dev/termination-log ]]; then
+    echo "replication: TLS" >/dev/termination-log
+  fi
 }
 
 # replace_contents FROM TO: keeps the directory itself, which may be a mount point
@@ -96,15 +98,24 @@ replace_contents() {
 write_ssh_files() {
   local ssh=$VOLUME/home/.ssh public further=$CREDENTIALS/further-ssh-public-keys
   public=$(read_secret "$CREDENTIALS/ssh-public-key")
-  [[ $(cut -d ' ' -f 2 "$ssh/id_rsa.pub" 2>/dev/null) == "$(cut -d ' ' -f 2 <<<"$public")" ]] || archive_ssh_key "$ssh"
+  if [[ $(cut -d ' ' -f 2 "$ssh/id_rsa.pub" 2>/dev/null) != "$(cut -d ' ' -f 2 <<<"$public")" ]]; then
+    archive_ssh_key "$ssh"
+  fi
   { read_secret "$CREDENTIALS/ssh-private-key" && echo; } | write_secret "$ssh/id_rsa"
   # Ignore the key comments, which may differ.
   [[ $(ssh-keygen -y -P '' -f "$ssh/id_rsa" 2>/dev/null | cut -d ' ' -f 1,2) == "$(cut -d ' ' -f 1,2 <<<"$public")" ]] ||
     stop "$CREDENTIALS: ssh-private-key has a passphrase or doesn't match ssh-public-key. Provide a matching key pair without a passphrase."
   write_secret "$ssh/id_rsa.pub" <<<"$public"
   # The front-end copies images to itself over SSH. Hosts may still use a previous key.
-  { echo "$public" && { [[ ! -e $further ]] || read_secret "$further"; }; } | write_secret "$ssh/authorized_keys"
-  [[ -e $ssh/config || ! -e /usr/share/one/ssh/config ]] || install -m 0600 /usr/share/one/ssh/config "$ssh/config"
+  {
+    echo "$public"
+    if [[ -e $further ]]; then
+      read_secret "$further"
+    fi
+  } | write_secret "$ssh/authorized_keys"
+  if [[ ! -e $ssh/config && -e /usr/share/one/ssh/config ]]; then
+    install -m 0600 /usr/share/one/ssh/config "$ssh/config"
+  fi
   print_loopback_ssh_config | write_secret "$ssh/front-end.conf"
   add_ssh_include "$ssh/config" hypervisors.conf
   add_ssh_include "$ssh/config" front-end.conf
@@ -122,13 +133,19 @@ print_loopback_ssh_config() {
 # add_ssh_include CONFIG FILE: prepends, because ssh uses the first match. The enrol role writes hypervisors.conf.
 add_ssh_include() {
   local line="Include $2"
-  [[ -e $1 ]] || : >"$1"
-  grep -qxF "$line" "$1" || { echo "$line" && cat "$1"; } | write_secret "$1"
+  if [[ ! -e $1 ]]; then
+    : >"$1"
+  fi
+  if ! grep -qxF "$line" "$1"; then
+    { echo "$line" && cat "$1"; } | write_secret "$1"
+  fi
 }
 
 # write_initial_auth: never overwrites, because the database role handles password changes
 write_initial_auth() {
   local auth=$VOLUME/home/.one password
   password=$(read_oneadmin_password)
-  [[ -s $auth/one_auth ]] || write_secret "$auth/one_auth" <<<"oneadmin:$password"
+  if [[ ! -s $auth/one_auth ]]; then
+    write_secret "$auth/one_auth" <<<"oneadmin:$password"
+  fi
 }

@@ -10,7 +10,10 @@ readonly COMPARED_TABLES=(vm_pool network_pool user_pool host_pool datastore_poo
 readonly EMPTY_RECORD=eJwLdvVxdQ5RMAQACh0CEg==
 
 install_migrators() {
-  [[ -d $1 ]] && ! has_migrators || return 0
+  [[ -d $1 ]] || return 0
+  if has_migrators; then
+    return 0
+  fi
   mkdir -p "${MIGRATORS%/*}"
   cp -r "$1" "$MIGRATORS"
 }
@@ -46,13 +49,17 @@ scrub_credentials() {
 export_rows() {
   local table text=body session='' only
   # These are the bytes that oned reads: see database/charset.sh.
-  ! uses_mysql || text="CAST(body AS CHAR)" session="SET character_set_connection = @@character_set_database;"
+  if uses_mysql; then
+    text="CAST(body AS CHAR)" session="SET character_set_connection = @@character_set_database;"
+  fi
   mkdir -p "$1"
   for table in "${COMPARED_TABLES[@]}"; do
     has_table "$table" || continue
     only=
     # Terminated VMs stay in the table.
-    [[ $table != vm_pool ]] || only="WHERE state <> 6"
+    if [[ $table == vm_pool ]]; then
+      only="WHERE state <> 6"
+    fi
     run_sql "$session SELECT HEX($text) FROM $table $only" >"$1/$table"
   done
 }
@@ -64,14 +71,26 @@ isolate_database() {
   overwrite_password 0 "$HOME/.one/one_auth"
   overwrite_password 1 "$HOME/.one/sunstone_auth"
   # Older databases lack these tables.
-  ! has_table schedaction_pool || run_sql "UPDATE schedaction_pool SET done = $NEVER"
-  ! has_table backupjob_pool || run_sql "UPDATE backupjob_pool SET outdated_vms = 0"
-  ! has_table opennebula_kubernetes_cloud || run_sql "DROP TABLE opennebula_kubernetes_cloud"
+  if has_table schedaction_pool; then
+    run_sql "UPDATE schedaction_pool SET done = $NEVER"
+  fi
+  if has_table backupjob_pool; then
+    run_sql "UPDATE backupjob_pool SET outdated_vms = 0"
+  fi
+  if has_table opennebula_kubernetes_cloud; then
+    run_sql "DROP TABLE opennebula_kubernetes_cloud"
+  fi
   # Simulated hosts have no unknown VMs, so clear the restore marker.
-  ! has_table cluster_pool || run_sql "$unmarking"
+  if has_table cluster_pool; then
+    run_sql "$unmarking"
+  fi
   # These tables contain earlier versions of other rows. oned decodes a log record at startup, so records must stay valid.
-  ! has_table hook_log || run_sql "DELETE FROM hook_log"
-  ! has_table logdb || run_sql "UPDATE logdb SET sqlcmd = '$EMPTY_RECORD'"
+  if has_table hook_log; then
+    run_sql "DELETE FROM hook_log"
+  fi
+  if has_table logdb; then
+    run_sql "UPDATE logdb SET sqlcmd = '$EMPTY_RECORD'"
+  fi
   reset_zone_endpoints
 }
 
