@@ -3,6 +3,8 @@ require_relative '../vm-backup/job'
 module Failover
   # Changes backup jobs for a planned failover, and undoes that. A VM can be in only one job, and only the backups of ours are replicated.
   class BackupJobs
+    # oned's job ID for a VM that is in no job.
+    NO_JOB = -1
     # The job's attributes that a failover changes, by their names in the FailoverRecord.
     SETTINGS = { mode: 'MODE', volatile: 'BACKUP_VOLATILE' }.freeze
     # What a job writes into the BACKUP_CONFIG of its VMs, with oned's defaults.
@@ -17,10 +19,11 @@ module Failover
 
     # Returns the entry with the VM's job. A user's job is always the latest, because the failover only takes VMs out of those.
     def record(entry, machine)
-      job = machine.job unless machine.job == -1
+      job = machine.job unless machine.job == NO_JOB
       return entry if entry.key?('job') && [nil, @own.id].include?(job)
 
-      entry.except('config').merge('job' => job, **(job ? { 'position' => @lists[job].index(machine.id) } : { 'config' => read_config(machine) }))
+      details = job ? { 'position' => @lists[job].index(machine.id) } : { 'config' => read_config(machine) }
+      entry.except('config').merge('job' => job, **details)
     end
 
     # Returns true if only an increment will follow a shutdown. On Ceph and LVM, increments leave snapshots, so the operator chooses the mode.
@@ -30,7 +33,7 @@ module Failover
 
     # Takes the VMs out of users' jobs, and configures ours. A changed setting starts new chains, so this precedes the first backup.
     def take(vms)
-      vms.group_by(&:job).except(nil, -1, @own.id).each { |id, own| update_list(id) { |ids| ids - own.map(&:id) } }
+      remove_from_user_jobs(vms)
       current = read_settings
       wanted = current.merge('MODE' => increments? ? 'INCREMENT' : 'FULL')
       wanted['BACKUP_VOLATILE'] = 'YES' if vms.any? { |vm| vm.summary['volatile'].any? }
@@ -54,7 +57,7 @@ module Failover
       update_list(@own.id) { |ids| ids - entries.reject { |_, entry| entry['job'] == @own.id }.keys }
       entries.group_by { |_, entry| entry['job'] }.except(nil).each do |job, own|
         places = own.map { |id, entry| [entry['position'] || Float::INFINITY, id] }.sort
-        update_list(job) { |ids| places.each { |place, id| ids.insert([place, ids.size].min, id) unless ids.include?(id) }.then { ids } }
+        update_list(job) { |ids| insert_at_places(ids, places) }
       end
     end
 
@@ -66,6 +69,18 @@ module Failover
     end
 
     private
+
+    def remove_from_user_jobs(vms)
+      vms.group_by(&:job).except(nil, NO_JOB, @own.id).each do |job, members|
+        update_list(job) { |ids| ids - members.map(&:id) }
+      end
+    end
+
+    # `places` are pairs of a position and a VM ID, in ascending order.
+    def insert_at_places(ids, places)
+      places.each { |position, id| ids.insert([position, ids.size].min, id) unless ids.include?(id) }
+      ids
+    end
 
     # Omits the defaults, which keeps the record small.
     def read_config(machine)

@@ -42,9 +42,7 @@ module Failover
       BackupJobs.new(@cloud, site).restore_settings
       record = site.record
       vms = site.vms.to_h { |vm| [vm.id, record.vms[vm.id].merge('backup' => site.find_last_backup(vm).time)] }.merge(record.vms.slice(*record.excluded))
-      # A second site that has restored this attempt can go on after a run that has changed nothing.
-      attempt = (record.attempt if vms == record.vms) || "#{Time.now.utc.strftime('%Y%m%dT%H%M%SZ')}-#{SecureRandom.hex(2)}"
-      record.update(state: FailoverRecord::STOPPED, vms: vms, attempt: attempt)
+      record.update(state: FailoverRecord::STOPPED, vms: vms, attempt: choose_attempt(record, vms))
       []
     end
 
@@ -73,12 +71,29 @@ module Failover
     def take_vms(excluded, hard)
       site = Site.new(@cloud)
       record = site.record
-      is_done = record.state == FailoverRecord::STOPPED && site.pending.empty? && (excluded - record.excluded).empty?
-      record.update(state: FailoverRecord::STOPPING, excluded: record.excluded | excluded) unless is_done
+      record.update(state: FailoverRecord::STOPPING, excluded: record.excluded | excluded) unless already_stopped?(site, excluded)
       @unreleased = Release.new(@cloud).run(record.excluded) if record.excluded.any? { |id| record.vms.key?(id) }
       site = Site.new(@cloud)
       unlock(site) if site.pending.any?
-      deploy(site.pending.reject { |vm| (vm.active? || vm.off?) && !vm.boot_disabled? }, hard)
+      deploy(site.pending.select { |vm| needs_deployment?(vm) }, hard)
+    end
+
+    def already_stopped?(site, excluded)
+      newly_excluded = excluded - site.record.excluded
+      site.record.state == FailoverRecord::STOPPED && site.pending.empty? && newly_excluded.empty?
+    end
+
+    # oned backs up only VMs that are running or powered off. A disabled boot marks an unfinished deployment.
+    def needs_deployment?(machine)
+      deployed = machine.active? || machine.off?
+      !deployed || machine.boot_disabled?
+    end
+
+    # A run that has changed nothing keeps the attempt's ID, so that a second site that has restored this attempt can go on.
+    def choose_attempt(record, vms)
+      return record.attempt if record.attempt && vms == record.vms
+
+      "#{Time.now.utc.strftime('%Y%m%dT%H%M%SZ')}-#{SecureRandom.hex(2)}"
     end
 
     # oned refuses to back up a locked VM.
@@ -96,7 +111,6 @@ module Failover
       vms.reject(&:sealed?).each { |vm| @cloud.call('vm.lock', vm.id, Vm::LOCK_LEVEL, false) }
     end
 
-    # oned backs up only VMs that are running or powered off.
     def deploy(idle, hard)
       power_off(idle.map(&:id)) do |vms|
         saved, cold = vms.partition(&:saved?)
@@ -120,14 +134,18 @@ module Failover
 
       vms = record_power(ids)
       Schedule.pause(@cloud, ids)
-      yield(vms).tap { record_power(ids) }
+      failures = yield(vms)
+      record_power(ids)
+      failures
     end
 
     # A VM that was created since `unlock` has no entry yet, and is left to the next round.
     def record_power(ids)
       record = FailoverRecord.read(@cloud)
       wanted = record.vms.slice(*ids)
-      Vm.living(@cloud).select { |vm| wanted.key?(vm.id) }.tap { |vms| record.update_vms(vms) { |entry, vm| Entry.record_power(entry, vm) } }
+      vms = Vm.living(@cloud).select { |vm| wanted.key?(vm.id) }
+      record.update_vms(vms) { |entry, vm| Entry.record_power(entry, vm) }
+      vms
     end
   end
 end

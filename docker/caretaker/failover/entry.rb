@@ -18,7 +18,7 @@ module Failover
       def refresh(entry, machine)
         entry = entry.except(*POWER_KEYS) if changed_by_user?(entry, machine)
         entry = { 'lock' => nil, 'unlocked' => true } if entry.empty?
-        return entry if machine.lock.nil? || machine.locked_by_check? || (machine.sealed? && !entry['unlocked'])
+        return entry unless locked_by_user?(entry, machine)
 
         entry.merge('lock' => machine.summary['lock'], 'lockOwner' => machine.lock.first.to_i)
       end
@@ -38,6 +38,13 @@ module Failover
       end
 
       private
+
+      def locked_by_user?(entry, machine)
+        return false if machine.lock.nil? || machine.locked_by_check?
+
+        locked_by_failover = machine.sealed? && !entry['unlocked']
+        !locked_by_failover
+      end
 
       # Until the VM has been found off, its shutdown counts as the failover's, because the operator may have to finish it by hand.
       def changed_by_user?(entry, machine)

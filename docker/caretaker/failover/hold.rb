@@ -20,7 +20,9 @@ module Failover
       vms = Vm.living(cloud).reject { |vm| record.excluded.include?(vm.id) }
       record.update(state: record.state || FailoverRecord::HELD)
       record.update_vms(vms) do |entry, vm|
-        Entry.record_power(entry, vm).except('unlocked').merge(vm.crashed? && !entry.key?('running') ? { 'running' => true } : {})
+        updated = Entry.record_power(entry, vm).except('unlocked')
+        updated['running'] = true if vm.crashed? && !entry.key?('running')
+        updated
       end
       vms.each { |vm| cloud.call('vm.lock', vm.id, Vm::LOCK_LEVEL, false) }
       record.update(notice: text)

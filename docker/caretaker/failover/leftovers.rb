@@ -33,7 +33,8 @@ module Failover
       attached = @site.all.flat_map { |vm| vm.summary['images'].slice(*vm.summary['disks'].keys).values }.tally
       @cloud.everybodys('image').filter_map do |element|
         image = SiteRestore::Xml.read_texts(element)
-        next if (image['PERSISTENT'] == '1' && attached.key?(image['ID'])) || !left?(image, datastores[image['DATASTORE_ID'].to_i])
+        next if image['PERSISTENT'] == '1' && attached.key?(image['ID'])
+        next unless left?(image, datastores[image['DATASTORE_ID'].to_i])
 
         ["image:#{image['ID']}", "the #{'persistent ' if image['PERSISTENT'] == '1'}image #{image['NAME']} of #{image['UNAME']}, in #{image['DATASTORE']}"]
       end
@@ -41,11 +42,18 @@ module Failover
 
     # An image on another site's storage, or whose file an earlier failover has lost, has no data here.
     def left?(image, datastore)
-      return false if image['DATASTORE_ID'].to_i == @site.datastore || image['SOURCE'].to_s.empty? || SecondSite.marked?(datastore)
+      return false if image['DATASTORE_ID'].to_i == @site.datastore
+      return false if image['SOURCE'].to_s.empty?
+      return false if SecondSite.marked?(datastore)
+      return true unless on_front_end?(datastore)
+      return false if @has_image_backups
 
+      File.exist?(image['SOURCE'])
+    end
+
+    def on_front_end?(datastore)
       template = SiteRestore::Xml.read_texts(datastore.at_xpath('TEMPLATE'))
-      is_local = LOCAL_DRIVERS.include?(template['TM_MAD']) && template['BRIDGE_LIST'].to_s.empty? && !template['NFS_AUTO_ENABLE'].to_s.casecmp?('YES')
-      !is_local || (!@has_image_backups && File.exist?(image['SOURCE']))
+      LOCAL_DRIVERS.include?(template['TM_MAD']) && template['BRIDGE_LIST'].to_s.empty? && !template['NFS_AUTO_ENABLE'].to_s.casecmp?('YES')
     end
 
     def list_snapshots

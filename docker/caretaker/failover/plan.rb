@@ -18,7 +18,9 @@ module Failover
 
     # `excluded` are the IDs of the VMs that stay, beside those of earlier runs.
     def initialize(cloud, site, excluded)
-      doubt = Reality.unknown(cloud) and raise Problem, "a failover can't start, because #{doubt}"
+      doubt = Reality.unknown(cloud)
+      raise Problem, "a failover can't start, because #{doubt}" if doubt
+
       @cloud = cloud
       @site = site
       @moving = site.vms.reject { |vm| excluded.include?(vm.id) }
@@ -47,32 +49,49 @@ module Failover
 
     def find_obstacles(vms)
       quotas = VmBackup::Quotas.new(@cloud, @site.datastore)
-      reasons = vms.to_h { |vm| [vm.id, (find_obstacle(vm) || quotas.obstacle(vm))&.then { |obstacle| "it #{obstacle}" }] }.compact
+      obstacles = vms.to_h { |vm| [vm.id, find_obstacle(vm) || quotas.obstacle(vm)] }.compact
+      reasons = obstacles.transform_values { |obstacle| "it #{obstacle}" }
       placed, unplaced = vms.reject { |vm| reasons.key?(vm.id) }.partition { |vm| PLACED_STATES.include?(vm.state) }
       reasons.update(ask_hosts(placed, unplaced))
       reasons.merge(VmBackup::Preconditions.find_failures(@cloud, placed.reject { |vm| reasons.key?(vm.id) }, increments: @increments, merge: false))
     end
 
-    # The failover itself deals with the other reasons of Machine#obstacle: the VM's state and a user's lock.
+    # The failover itself deals with the other reasons of Machine#obstacle: the VM's power state and a user's lock.
     def find_obstacle(machine)
-      return 'belongs to a virtual router, which no restore can recreate' if machine.summary['router']
-      return 'has no disk to back up' if machine.summary['disks'].empty? && machine.summary['volatile'].empty?
-      return 'backs up only some of its disks: remove DISK_IDS from its BACKUP_CONFIG' unless machine.text('BACKUPS/BACKUP_CONFIG/DISK_IDS').to_s.empty?
-      return 'is locked by the consistency check: run `check`' if machine.locked_by_check?
-      return "is #{machine.state_name}: see `onevm show #{machine.id}`" if UNSETTLED_STATES.include?(machine.state)
-      return "is in a failed or unknown state: see `onevm show #{machine.id}`" if machine.failed? && !machine.boot_disabled?
-
-      machine.disk_obstacle || machine.size_obstacle
+      find_template_obstacle(machine) || find_state_obstacle(machine) || machine.disk_obstacle || machine.size_obstacle
     end
 
-    # The scheduler may deploy an unplaced VM to any monitored host, where it would be stuck if that host has just failed.
+    def find_template_obstacle(machine)
+      return 'belongs to a virtual router, which no restore can recreate' if machine.summary['router']
+      return 'has no disk to back up' if machine.summary['disks'].empty? && machine.summary['volatile'].empty?
+
+      'backs up only some of its disks: remove DISK_IDS from its BACKUP_CONFIG' unless machine.text('BACKUPS/BACKUP_CONFIG/DISK_IDS').to_s.empty?
+    end
+
+    def find_state_obstacle(machine)
+      return 'is locked by the consistency check: run `check`' if machine.locked_by_check?
+      return "is #{machine.state_name}: see `onevm show #{machine.id}`" if UNSETTLED_STATES.include?(machine.state)
+
+      "is in a failed or unknown state: see `onevm show #{machine.id}`" if machine.failed? && !machine.boot_disabled?
+    end
+
     def ask_hosts(placed, unplaced)
       states = @cloud.list('host').to_h { |host| [host.at_xpath('NAME').text, host.at_xpath('STATE').text.to_i] }
       candidates = unplaced.empty? ? [] : states.select { |_, state| HostState::WORKING.include?(state) }.keys
       causes = Command.parallel(placed.map(&:host) | candidates, at_once: Check::Hypervisors::AT_ONCE) { |host| [host, find_outage(host, states[host])] }.to_h
-      reasons = placed.select { |vm| causes[vm.host] }.to_h { |vm| [vm.id, "its host #{vm.host} is unavailable: #{causes[vm.host]}"] }
-      failed = candidates.find { |host| causes[host] } or return reasons
-      reasons.merge(unplaced.to_h { |vm| [vm.id, "it may be deployed to #{failed}, which is unavailable: run `onehost disable #{failed}`"] })
+      block_placed(placed, causes).merge(block_unplaced(unplaced, candidates, causes))
+    end
+
+    def block_placed(vms, causes)
+      vms.select { |vm| causes[vm.host] }.to_h { |vm| [vm.id, "its host #{vm.host} is unavailable: #{causes[vm.host]}"] }
+    end
+
+    # The scheduler may deploy an unplaced VM to any monitored host, where it would be stuck if that host has just failed.
+    def block_unplaced(vms, candidates, causes)
+      failed = candidates.find { |host| causes[host] }
+      return {} unless failed
+
+      vms.to_h { |vm| [vm.id, "it may be deployed to #{failed}, which is unavailable: run `onehost disable #{failed}`"] }
     end
 
     def find_outage(host, state)
@@ -80,7 +99,8 @@ module Failover
       return "its state is #{name}" if FAILED_HOST_STATES.include?(name)
 
       # The answer is a text if the host or its libvirt doesn't respond.
-      Check::Hypervisors.runs?(host, 0).then { |answer| answer if answer.is_a?(String) }
+      answer = Check::Hypervisors.runs?(host, 0)
+      answer if answer.is_a?(String)
     end
   end
 end

@@ -29,10 +29,14 @@ module Failover
 
     # Returns why a VM isn't off, by VM ID. With `hard`, a guest that ignores the ACPI request is powered off after the driver's timeout.
     def stop(ids, hard:)
+      actions = hard ? %w[poweroff poweroff-hard] : %w[poweroff]
       drive(ids, :off?.to_proc) do |machine, sent|
         next choose_action(machine, sent, MachineState::ACTIVE) unless machine.running?
 
-        (['poweroff', *('poweroff-hard' if hard)] - sent).first or raise Problem, "its guest didn't shut down. Shut it down yourself, or add --hard"
+        untried = actions - sent
+        raise Problem, "its guest didn't shut down. Shut it down yourself, or add --hard" if untried.empty?
+
+        untried.first
       end
     end
 
@@ -51,10 +55,12 @@ module Failover
 
     # No action leads from HOLD to UNDEPLOYED, and a VM that was pending may wait for the scheduler as long as before.
     def reached?(machine, goal)
-      return machine.running? if goal == MachineState::ACTIVE
-      return machine.running? || machine.state == goal if goal == MachineState::PENDING
-
-      (Entry::UNDEPLOYED_STATES.include?(goal) ? Entry::UNDEPLOYED_STATES : [goal]).include?(machine.state)
+      case goal
+      when MachineState::ACTIVE then machine.running?
+      when MachineState::PENDING then machine.running? || machine.state == goal
+      when *Entry::UNDEPLOYED_STATES then Entry::UNDEPLOYED_STATES.include?(machine.state)
+      else machine.state == goal
+      end
     end
 
     def choose_action(machine, sent, goal)
@@ -83,15 +89,26 @@ module Failover
     # Returns the VM's failure by its ID, or an empty hash.
     def step(machine, sent)
       raise Problem, "its state is unknown, or an operation has failed. See `onevm show #{machine.id}`" if machine.failed?
-      return {} if (machine.active? && !machine.running?) || now - @sent_at[machine.id] < ACTION_SECONDS
+      return {} if busy?(machine)
 
-      action = yield(machine, sent) or return {}
+      action = yield(machine, sent)
+      return {} unless action
+
       @cloud.call('vm.action', action, machine.id)
       sent << action
       @sent_at[machine.id] = now
       {}
     rescue Problem => e
-      SiteRestore::Outage.cause_of?(e) ? raise : { machine.id => e.message }
+      raise if SiteRestore::Outage.cause_of?(e)
+
+      { machine.id => e.message }
+    end
+
+    # Returns true if the VM is in a transient state, or oned may not have applied the last action yet.
+    def busy?(machine)
+      return true if machine.active? && !machine.running?
+
+      now - @sent_at[machine.id] < ACTION_SECONDS
     end
   end
 end

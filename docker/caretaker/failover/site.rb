@@ -35,7 +35,10 @@ module Failover
 
     # The VMs that the failover has taken on, and that oned can back up now.
     def list_ready
-      record.state == FailoverRecord::STOPPING ? pending.select { |vm| record.vms.dig(vm.id, 'since') && (vm.off? || vm.running?) } : []
+      return [] unless record.state == FailoverRecord::STOPPING
+
+      taken = pending.select { |vm| record.vms.dig(vm.id, 'since') }
+      taken.select { |vm| vm.off? || vm.running? }
     end
 
     # Returns true if the running VMs should be backed up and replicated before they stop. Once the downtime has begun, only a first backup is worth it.
@@ -47,7 +50,8 @@ module Failover
 
     # Returns nil unless the VM is off and has a backup of its present disks from this failover.
     def find_last_backup(machine)
-      find_backup(machine)&.then { |backup| backup if machine.unchanged_since?(backup) }
+      backup = find_backup(machine)
+      backup if machine.unchanged_since?(backup)
     end
 
     # Returns the IDs for a list of IDs and names.
@@ -65,7 +69,10 @@ module Failover
     def find_backup(machine)
       @newest ||= VmBackup::Backups.new(VmBackup::BackupImage.all(@cloud).flat_map(&:backups).select { |backup| backup.datastore == @datastore }).newest
       since = record.vms.dig(machine.id, 'since')
-      @newest[machine.id]&.then { |backup| backup if since && backup.time >= since }
+      backup = @newest[machine.id]
+      return unless since && backup
+
+      backup if backup.time >= since
     end
   end
 end

@@ -99,7 +99,10 @@ module Failover
 
     # Excluding a VM that was handed over starts it, and the second site may have done the same.
     def reject_takeover(record, excluded)
-      raise Problem, Hold::MESSAGE if record.notice || (excluded.any? { |id| record.vms.dig(id, 'backup') } && read_notice(record))
+      raise Problem, Hold::MESSAGE if record.notice
+
+      handed_over = excluded.any? { |id| record.vms.dig(id, 'backup') }
+      raise Problem, Hold::MESSAGE if handed_over && read_notice(record)
     end
 
     # The bucket is read now, because the periodic checks may not have seen the notice yet.
@@ -111,7 +114,9 @@ module Failover
     def find_notice(record)
       read_notice(record) || record.notice
     rescue Problem => e
-      options['force'] ? record.notice : raise(Problem, "#{e.message}. If no VM runs at the second site, add --force")
+      raise Problem, "#{e.message}. If no VM runs at the second site, add --force" unless options['force']
+
+      record.notice
     end
 
     def describe(failures)

@@ -33,7 +33,7 @@ module Failover
 
     # Returns true if the VM runs, or is about to.
     def wanted_on?
-      summary['running'] && !(active? && [SHUTDOWN_POWEROFF, *POWEROFF_STEPS].include?(step)) && !boot_disabled?
+      summary['running'] && !ends_powered_off? && !boot_disabled?
     end
 
     def failed?
@@ -56,7 +56,7 @@ module Failover
 
     # Returns true if the VM was started or undeployed after it was off in this history record.
     def started_since?(number)
-      return true unless off? || (active? && POWEROFF_STEPS.include?(step))
+      return true unless off? || busy_while_off?
 
       sequence > number && read_history('RSTIME').between?(1, read_history('RETIME') - 1)
     end
@@ -82,10 +82,17 @@ module Failover
     # Returns true if the VM is off, and the backup has its disks as they are now. Every operation on a VM starts or ends a history record, and
     # a backup starts one. That record inherits the previous action, so only its running time tells whether the VM ran after the backup began.
     def unchanged_since?(backup)
-      off? && !backup.nil? && read_history('RETIME') <= read_history('RSTIME') && backup.time >= read_history('STIME')
+      return false unless off? && backup
+
+      ran_in_last_record = read_history('RETIME') > read_history('RSTIME')
+      !ran_in_last_record && backup.time >= read_history('STIME')
     end
 
     private
+
+    def busy_while_off? = active? && POWEROFF_STEPS.include?(step)
+    def powering_off? = active? && step == SHUTDOWN_POWEROFF
+    def ends_powered_off? = powering_off? || busy_while_off?
 
     def step
       text('LCM_STATE').to_i

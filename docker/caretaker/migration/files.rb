@@ -46,16 +46,27 @@ module Migration
 
     # Follows the administrator's links, because the inputs can describe only files.
     def walk(path, parents)
-      return [] if LEFTOVER.match?(path) || (File.symlink?(path) && @digests.key?(path) && @digests[path].nil? && !ROOTS.include?(path))
+      return [] if LEFTOVER.match?(path) || packaged_link?(path)
       return [path] unless File.directory?(path) && File.readable?(path)
 
       real = File.realpath(path)
-      parents.include?(real) ? [] : Dir.children(path).sort.flat_map { |name| walk("#{path}/#{name}", parents + [real]) }
+      return [] if parents.include?(real)
+
+      Dir.children(path).sort.flat_map { |name| walk("#{path}/#{name}", parents + [real]) }
+    end
+
+    def packaged_link?(path)
+      return false if ROOTS.include?(path)
+
+      File.symlink?(path) && @digests.key?(path) && @digests[path].nil?
     end
 
     def packaged?(path)
       digest = @digests[path]
-      digest && readable?(path) && (digest.size == 32 ? Digest::MD5 : Digest::SHA256).file(path).hexdigest == digest
+      return false unless digest && readable?(path)
+
+      algorithm = digest.size == 32 ? Digest::MD5 : Digest::SHA256
+      algorithm.file(path).hexdigest == digest
     end
 
     def readable?(path)

@@ -83,11 +83,19 @@ module Migration
         is_loopback = is_local && LOOPBACK.match?(word) && !OWN_PORT.match?(line[to, 7])
         next unless is_loopback || @names.include?(word)
 
-        before = line[[from - 3, 0].max...from]
-        is_address = before.end_with?('://', '@') || line[to, 2].match?(%r{\A:[/\d]}) || (from > key && !before.end_with?('/'))
-        found << word.force_encoding('UTF-8') if is_address || (!is_loopback && word.match?(/[.:]/))
+        is_qualified = !is_loopback && word.match?(/[.:]/)
+        found << word.force_encoding('UTF-8') if is_qualified || used_as_address?(line, from, to, key)
       end
       found
+    end
+
+    # Returns true if the word between the offsets `from` and `to` is in a URL, has a user, port or path, or follows the address key at `key`.
+    def used_as_address?(line, from, to, key)
+      before = line[[from - 3, 0].max...from]
+      return true if before.end_with?('://', '@')
+      return true if line[to, 2].match?(%r{\A:[/\d]})
+
+      from > key && !before.end_with?('/')
     end
   end
 end

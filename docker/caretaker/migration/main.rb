@@ -24,7 +24,7 @@ module Migration
 
       private
 
-      def run_unprivileged(action, is_running, *args)
+      def run_unprivileged(action, is_running, *args) # rubocop:disable Metrics/CyclomaticComplexity -- A flat list of actions.
         case action
         when 'inspect' then Inventory.describe
         when 'state' then State.describe.merge(isRunning: is_running)

@@ -31,11 +31,10 @@ module Migration
     def scan_object(body, is_local:)
       body.scan(ATTRIBUTE).flat_map do |key, data, text|
         value = data || text
-        next [] if !(is_local || @mention.match?(value)) || IGNORED.match?(key)
+        next [] unless is_local || @mention.match?(value)
+        next [] if IGNORED.match?(key)
 
-        names = @identity.scan("#{key}=#{value}", is_local: is_local)
-        names = list_servers(value).select { |name| @identity.include?(name) } if names.empty? && is_local && SERVER_KEY.match?(key)
-        names.map { |name| "#{key}: #{name}" }
+        scan_attribute(key, value, is_local).map { |name| "#{key}: #{name}" }
       end.uniq
     end
 
@@ -49,6 +48,14 @@ module Migration
     end
 
     private
+
+    def scan_attribute(key, value, is_local)
+      names = @identity.scan("#{key}=#{value}", is_local: is_local)
+      return names unless names.empty?
+      return [] unless is_local && SERVER_KEY.match?(key)
+
+      list_servers(value).select { |name| @identity.include?(name) }
+    end
 
     def search(kind, condition)
       Database.list_ids("#{kind}_pool", condition).each_slice(2000).flat_map do |ids|

@@ -96,7 +96,12 @@ module Migration
         temporary = {}
         Database.load do |input|
           File.foreach("#{directory}/database.sql", mode: 'rb') do |line|
-            input.write(line.sub(STATEMENT) { |table| yield(table) ? table : temporary[table] ||= "opennebula_old_#{table}" })
+            statement = line.sub(STATEMENT) do |table|
+              next table if yield(table)
+
+              temporary[table] ||= "opennebula_old_#{table}"
+            end
+            input.write(statement)
           end
         end
       ensure

@@ -34,7 +34,9 @@ module Migration
         supervisor = Thread.new { Server.query('supervisorctl', 'stop', *PROGRAMS) unless systemd? }
         # Only oned has data to finish writing. It may then wait for a driver forever, and the API is down meanwhile.
         end_daemons('TERM', 5, 'oned')
-        end_daemons('KILL', 10) or raise Failure, "the processes #{list_daemons.join(', ')} don't stop. Check the server."
+        all_ended = end_daemons('KILL', 10)
+        raise Failure, "the processes #{list_daemons.join(', ')} don't stop. Check the server." unless all_ended
+
         supervisor.join
         return if units.empty?
 
@@ -56,15 +58,9 @@ module Migration
           FileUtils.rm_f('/var/lock/one/one') if is_stopped
         end
         if systemd?
-          enabled, active = File.exist?(RECORD) ? JSON.parse(File.read(RECORD)).values_at('enabled', 'active') : [[], []]
-          enabled = active = UNITS & list_units if active.empty? && !running?
-          Server.run('systemctl', 'enable', *enabled) if enabled.any?
-          Server.query('systemctl', 'reset-failed', 'opennebula*')
-          Server.run('systemctl', 'start', *active) if active.any?
-          FileUtils.rm_f(RECORD)
+          start_units
         else
-          File.delete(PROBE) if File.file?(PROBE) && File.read(PROBE) == PROBE_SCRIPT
-          Server.query('supervisorctl', 'start', *PROGRAMS)
+          start_programs
         end
       end
 
@@ -79,6 +75,27 @@ module Migration
       end
 
       private
+
+      def start_units
+        enabled, active = read_record.values_at('enabled', 'active')
+        # Without recorded units, a stopped server starts the standard ones.
+        enabled = active = UNITS & list_units if active.empty? && !running?
+        Server.run('systemctl', 'enable', *enabled) if enabled.any?
+        Server.query('systemctl', 'reset-failed', 'opennebula*')
+        Server.run('systemctl', 'start', *active) if active.any?
+        FileUtils.rm_f(RECORD)
+      end
+
+      def start_programs
+        File.delete(PROBE) if File.file?(PROBE) && File.read(PROBE) == PROBE_SCRIPT
+        Server.query('supervisorctl', 'start', *PROGRAMS)
+      end
+
+      def read_record
+        return { 'enabled' => [], 'active' => [] } unless File.exist?(RECORD)
+
+        JSON.parse(File.read(RECORD))
+      end
 
       def chart?
         !systemd? && ENV.key?('KUBERNETES_SERVICE_HOST')
@@ -99,7 +116,7 @@ module Migration
       # A repeated stop keeps the first record, and adds the units that were started since.
       def record_units
         units = list_units
-        record = File.exist?(RECORD) ? JSON.parse(File.read(RECORD)) : { 'enabled' => [], 'active' => [] }
+        record = read_record
         record.each_key { |state| record[state] |= units.select { |unit| Server.query('systemctl', "is-#{state}", unit).match?(/\A(#{state}|activating)$/) } }
         FileUtils.mkdir_p(File.dirname(RECORD))
         File.write("#{RECORD}.new", JSON.generate(record))
@@ -110,7 +127,11 @@ module Migration
       # Returns true if no daemon with this text in its command line is left after these seconds.
       def end_daemons(signal, seconds, text = '')
         list_daemons(text).each { |pid| Server.query('sh', '-c', "kill -#{signal} #{pid}") }
-        (seconds * 10).times { running?(text) ? sleep(0.1) : break }
+        (seconds * 10).times do
+          break unless running?(text)
+
+          sleep 0.1
+        end
         !running?(text)
       end
 

@@ -7,6 +7,11 @@ module Migration
   # Sends the old front-end's data, and serves its datastores. All of it runs as oneadmin.
   module Transfer
     DIRECTORIES = %w[.one .ssh vms oneform oneks].freeze
+    # VMs that are suspended, powered off, running or unknown.
+    VMS_ON_HOSTS = 'state IN (5, 8) OR (state = 3 AND lcm_state IN (3, 16))'.freeze
+    # rsync's exit codes. The inspection reports the files that oneadmin can't read.
+    FILES_UNREADABLE = 23
+    FILES_VANISHED = 24
 
     class << self
       # Prints a tar archive with the contents of a front-end backup.
@@ -28,7 +33,7 @@ module Migration
         FileUtils.mkdir_p(path) if is_writable && !File.symlink?(path)
         in_scratch do |directory|
           # If this server is also a host, the directory has the disks of its running VMs.
-          on_hosts = is_writable ? [] : Database.list_ids('vm_pool', 'state IN (5, 8) OR (state = 3 AND lcm_state IN (3, 16))')
+          on_hosts = is_writable ? [] : Database.list_ids('vm_pool', VMS_ON_HOSTS)
           File.write("#{directory}/excluded", system_datastore?(id) ? on_hosts.map { |vm| "/#{vm}/\n" }.join : '')
           options = { 'path' => File.realpath(path), 'read only' => !is_writable, 'use chroot' => false, 'munge symlinks' => false,
                       'exclude from' => "#{directory}/excluded" }
@@ -50,10 +55,11 @@ module Migration
         Dir.mktmpdir('migration', '/var/tmp', &block)
       end
 
-      # rsync's code 24 is for files that vanished, and 23 for those that oneadmin can't read, which the inspection reports.
       def copy(from, to, is_required:)
         _, err, status = Open3.capture3('rsync', '-rLpt', '--chmod=u+rwX', "#{from}/", to)
-        raise Failure, "failed to copy #{from}: #{err.lines.first}" unless [0, 24, *(23 unless is_required)].include?(status.exitstatus)
+        accepted = [0, FILES_VANISHED]
+        accepted << FILES_UNREADABLE unless is_required
+        raise Failure, "failed to copy #{from}: #{err.lines.first}" unless accepted.include?(status.exitstatus)
       end
 
       private

@@ -103,13 +103,18 @@ module Paths
       return "Check the entry's `remoteAddr` and `remotePort`, and that the service runs." unless path.front_end?
       return 'Lower the MTU on the route, or let ICMP "fragmentation needed" pass. An overloaded front-end has the same effect.' if cause == 'stalled'
 
-      input = path.kind == 'onegate' ? 'tproxy.onegateRemoteAddr' : path.input
-      balancer = "The load balancer's address is #{@load_balancer}. " if @load_balancer
-      return "#{balancer}Create the DNS record, or correct `#{input}`." if cause == 'unresolved'
-      return "#{balancer}Correct `#{input}`, or the DNS record, NAT rule or firewall behind it." unless results.all? { |result| right_address?(result) }
+      return advise_address(cause, path) if cause == 'unresolved' || results.any? { |result| !right_address?(result) }
       return 'Make the load balancer or NAT rule forward that port to the front-end.' unless cause == 'unreachable'
 
       "Check the firewalls on the route, the load balancer#{', the `onegate` container' if path.kind == 'onegate'} and `access.hypervisorRanges`."
+    end
+
+    def advise_address(cause, path)
+      input = path.kind == 'onegate' ? 'tproxy.onegateRemoteAddr' : path.input
+      balancer = "The load balancer's address is #{@load_balancer}. " if @load_balancer
+      return "#{balancer}Create the DNS record, or correct `#{input}`." if cause == 'unresolved'
+
+      "#{balancer}Correct `#{input}`, or the DNS record, NAT rule or firewall behind it."
     end
 
     # Behind NAT, the address is right if another path or host gets through it.

@@ -20,19 +20,28 @@ module Paths
       changes = list_changes
       return [] if changes.empty?
 
-      hosts = @inventory.list_active_hosts
-      before = Survey.new(hosts.to_h { |host| [host, changes.keys] }).results
+      before = survey(@inventory.list_active_hosts, changes.keys)
       worked = before.to_h { |result| [[result.host, changes[result.path]], result.ok?] }
       return [] if worked.values.none?
 
-      after = Survey.new(before.map(&:host).to_h { |host| [host, changes.values] }, grace_seconds: GRACE_SECONDS).results
+      after = survey(before.map(&:host), changes.values, grace_seconds: GRACE_SECONDS)
       working, broken = after.partition { |result| worked[[result.host, result.path]] }
       return [] if broken.any?(&:ok?)
 
-      Diagnosis.new(after, @inventory, @addresses['loadBalancer']).explain(working.reject(&:ok?)).reject { |finding| finding.usage == :unneeded }
+      explain(after, working.reject(&:ok?))
     end
 
     private
+
+    def survey(hosts, paths, **options)
+      Survey.new(hosts.to_h { |host| [host, paths] }, **options).results
+    end
+
+    # Omits the paths that this cloud doesn't need.
+    def explain(results, failures)
+      findings = Diagnosis.new(results, @inventory, @addresses['loadBalancer']).explain(failures)
+      findings.reject { |finding| finding.usage == :unneeded }
+    end
 
     # Returns the proposed path for each current path whose address changes.
     def list_changes

@@ -61,7 +61,12 @@ module Paths
         confirm_arrival(sent.transform_keys(tokens), list_arrived)
         @results.update(results)
       end
-      paths.to_h { |host, list| [host, list.reject { |path| @results[[host, path]]&.ok? }] }.reject { |_, list| list.empty? }
+      select_pending(paths)
+    end
+
+    def select_pending(paths)
+      pending = paths.to_h { |host, list| [host, list.reject { |path| @results[[host, path]]&.ok? }] }
+      pending.reject { |_, list| list.empty? }
     end
 
     def run_probe(host, paths, tokens, seconds)

@@ -95,7 +95,8 @@ module Recovery
     # @param host [Host]
     # @raise [Postponed] instead, if the host is held or the limit is reached
     def fence(host)
-      postponement(host)&.then { |error| raise error }
+      postponed = postponement(host)
+      raise postponed if postponed
       raise limit_reached unless @limit.reserve(host.name)
 
       yield
@@ -146,7 +147,8 @@ module Recovery
 
     # Without quorum, a write blocks for seconds, and the hosts must be observed meanwhile.
     def save_in_background
-      return if @saving&.alive? || (@record.stored?(lasting_holds) && @limit.saved?)
+      return if @saving&.alive?
+      return if @record.stored?(lasting_holds) && @limit.saved?
 
       @saving = @background.call(proc { save })
     end

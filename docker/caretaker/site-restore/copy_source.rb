@@ -23,14 +23,7 @@ module SiteRestore
       snapshot_ids = copy.snapshots.transform_values { |snapshot| snapshot.fetch('id') }
       @cloud_id, catalog = choose_catalog(copy.catalogs, request.cloud_id, inventory)
       @newest = find_newest(catalog)
-      limit = request.before&.to_i || Float::INFINITY
-      complete = catalog.select { |entry| entry['time'] <= limit && entry['snapshots'].all? { |key| snapshot_ids.key?(key) } }
-      # The catalog has the size of each increment, and a restore reads the whole chain.
-      sizes = complete.to_h { |entry| [entry['snapshots'].last, entry['megabytes'].to_i] }
-      @backups = find_newest(complete).transform_values do |entry|
-        megabytes, snapshots = [sizes, snapshot_ids].map { |values| values.values_at(*entry['snapshots']) }
-        VmBackup::CopiedBackups::Copied.new(nil, nil, entry['machine'], entry['time'], megabytes.compact.sum, nil, 'copy', snapshots)
-      end
+      @backups = build_backups(catalog, snapshot_ids, request.before&.to_i || Float::INFINITY)
     end
 
     def to_s
@@ -65,8 +58,12 @@ module SiteRestore
     def notify_first_site
       site = SecondSite.read_id(Dir.home)
       catalog = @copy.snapshots(Copies::Copy::CATALOG).values.reverse.find { |snapshot| snapshot['tags'].include?("cloud-#{cloud_id}") }
-      same_cloud? && !SecondSite.get_previous_part(site).nil? && !catalog.nil? && SecondSite.from_first_site?(catalog, site) &&
-        Failover::Notice.write(@store, SecondSite.get_previous_part(site))
+      return false unless same_cloud?
+
+      first_site = SecondSite.get_previous_part(site)
+      return false if first_site.nil? || catalog.nil?
+
+      SecondSite.from_first_site?(catalog, site) && Failover::Notice.write(@store, first_site)
     end
 
     # Returns the ID of the planned failover that had locked the VMs when the catalog was written, or nil.
@@ -89,6 +86,18 @@ module SiteRestore
     end
 
     private
+
+    # Returns each VM's newest complete backup up to the time `limit`.
+    def build_backups(catalog, snapshot_ids, limit)
+      complete = catalog.select { |entry| entry['time'] <= limit && entry['snapshots'].all? { |key| snapshot_ids.key?(key) } }
+      # The catalog has the size of each increment, and a restore reads the whole chain.
+      sizes = complete.to_h { |entry| [entry['snapshots'].last, entry['megabytes'].to_i] }
+      find_newest(complete).transform_values do |entry|
+        megabytes = sizes.values_at(*entry['snapshots']).compact.sum
+        snapshots = snapshot_ids.values_at(*entry['snapshots'])
+        VmBackup::CopiedBackups::Copied.new(nil, nil, entry['machine'], entry['time'], megabytes, nil, 'copy', snapshots)
+      end
+    end
 
     def find_newest(entries)
       entries.group_by { |entry| entry['machine'] }.transform_values { |own| own.max_by { |entry| entry['time'] } }

@@ -41,7 +41,7 @@ module SiteRestore
 
     def import_own_disks(entry, marker, omitted)
       staged = index_by_disk(entry.images)
-      return [@extractor.read_metadata(entry.backup), staged] if entry.restored || (complete?(entry) && (staged.keys & omitted).empty?)
+      return [@extractor.read_metadata(entry.backup), staged] if keep_images?(entry, staged.keys, omitted)
 
       delete_images(entry)
       VmBackup::SavedDisk.refuse_full(@scratch, 0, entry.bytes)
@@ -59,12 +59,24 @@ module SiteRestore
       images.to_h { |image| [image.marker['disk'].to_i, image.id] }
     end
 
+    def keep_images?(entry, staged_disks, omitted_disks)
+      # The restored VM already uses them.
+      return true if entry.restored
+
+      complete?(entry) && (staged_disks & omitted_disks).empty?
+    end
+
     def complete?(entry)
-      entry.images.any? && entry.images.all? do |image|
-        marker = image.marker
-        stored = !file_missing?(image)
-        stored && image.state == ImageState::READY && marker['snapshot'] == entry.backup.snapshots.last && marker['disks'].to_i == entry.images.size
-      end
+      return false if entry.images.empty?
+
+      entry.images.all? { |image| stored?(image) && in_complete_set?(image, entry) }
+    end
+
+    def stored?(image) = !file_missing?(image) && image.state == ImageState::READY
+
+    # Returns true if the image is from the entry's backup, and each disk of that import has an image.
+    def in_complete_set?(image, entry)
+      image.marker['snapshot'] == entry.backup.snapshots.last && image.marker['disks'].to_i == entry.images.size
     end
 
     # Returns true if an earlier run was killed after it had registered the image, but before it moved the file.

@@ -17,16 +17,14 @@ module SiteRestore
       unknown = request.target_hosts - @hosts.map { |host, _| host.name }
       raise Problem, "--target-host #{unknown.first} isn't an OpenNebula host. Run `onehost list` for the host names" if unknown.any?
 
-      asked = @hosts.map(&:first).reject { |host| host.offline? || (request.isolated && !target?(host)) }
-      answers = Command.parallel(asked, at_once: Check::Hypervisors::AT_ONCE) { |host| ask(host, directories.fetch(host.name, [])) }
-      @answers = asked.map(&:name).zip(answers).to_h.compact
+      @answers = ask_all(directories)
       @domains = @answers.flat_map { |name, answer| answer.sightings.map { |sighting| Domain.new(sighting.machine, sighting.uuid.to_s.downcase, name) } }
       @running = @domains.to_h { |domain| [domain.id, domain.host] }
     end
 
     # Returns the domains that aren't VMs of the database, such as those of a restore before the database was replaced.
     def list_unknown_domains(vms)
-      @domains.reject { |domain| vms.key?(domain.id) && (domain.uuid.empty? || ['', domain.uuid].include?(vms[domain.id].uuid)) }
+      @domains.reject { |domain| belongs_to?(domain, vms[domain.id]) }
     end
 
     # The hosts that can take restored VMs, each with its XML element.
@@ -49,15 +47,40 @@ module SiteRestore
       undeployed = [MachineState::STOPPED, MachineState::UNDEPLOYED].include?(state)
       return 'it is undeployed, and the front-end has its disks' if undeployed && Dir["#{DATASTORES}/#{summary['directory']}/disk.*"].any?
 
-      answer = @answers[summary['host']] or return
-      has_disks = undeployed || answer.runs?(id) != false || answer.folders.nil? || answer.folders.any? { |folder| folder.place == summary['directory'] }
-      "its host #{summary['host']} is available" if has_disks
+      answer = @answers[summary['host']]
+      return unless answer
+
+      "its host #{summary['host']} is available" if undeployed || may_have_disks?(answer, id, summary['directory'])
     end
 
     private
 
+    # Only a complete answer proves that the disks are gone.
+    def may_have_disks?(answer, id, directory)
+      return true unless answer.runs?(id) == false
+      return true if answer.folders.nil?
+
+      answer.folders.any? { |folder| folder.place == directory }
+    end
+
+    # Without both UUIDs, the ID decides.
+    def belongs_to?(domain, record)
+      return false unless record
+      return true if [domain.uuid, record.uuid].include?('')
+
+      domain.uuid == record.uuid
+    end
+
     def target?(host)
       @request.target_hosts.empty? || @request.target_hosts.include?(host.name)
+    end
+
+    # Returns the answers of the hosts that respond, by host name.
+    def ask_all(directories)
+      hosts = @hosts.map(&:first).reject(&:offline?)
+      hosts.select! { |host| target?(host) } if @request.isolated
+      answers = Command.parallel(hosts, at_once: Check::Hypervisors::AT_ONCE) { |host| ask(host, directories.fetch(host.name, [])) }
+      hosts.map(&:name).zip(answers).to_h.compact
     end
 
     # Returns nil if the host doesn't respond. The plan then lists the host as unavailable.

@@ -63,7 +63,9 @@ module SiteRestore
     private
 
     def reject(reason)
-      @request.new_addresses? ? false : raise(Problem, "#{reason}, #{NEW_ADDRESSES}")
+      raise Problem, "#{reason}, #{NEW_ADDRESSES}" unless @request.new_addresses?
+
+      false
     end
 
     def match_mapping(name)

@@ -95,10 +95,14 @@ module SiteRestore
       hosts = @targets.select { |host, _| by_cluster.key?(host.cluster_id) }
       raise Problem, "no available host's cluster has its networks, its datastores and a compatible system datastore. Add them to a cluster" if hosts.empty?
 
-      hosts.select! { |_, element| Placement::Requirement.new(requirements).met?(element) }
-      raise Problem, "no available host meets its SCHED_REQUIREMENTS (#{requirements[0, 200]}). Use --ignore-requirements" if hosts.empty?
+      select_by_requirements(hosts, requirements).map { |host, _| [host, by_cluster[host.cluster_id]] }
+    end
 
-      hosts.map { |host, _| [host, by_cluster[host.cluster_id]] }
+    def select_by_requirements(hosts, requirements)
+      eligible = hosts.select { |_, element| Placement::Requirement.new(requirements).met?(element) }
+      raise Problem, "no available host meets its SCHED_REQUIREMENTS (#{requirements[0, 200]}). Use --ignore-requirements" if eligible.empty?
+
+      eligible
     rescue Placement::Requirement::Unreadable => e
       raise Problem, "its SCHED_REQUIREMENTS can't be parsed (#{e.message}). Use --ignore-requirements"
     end

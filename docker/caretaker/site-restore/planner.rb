@@ -31,14 +31,13 @@ module SiteRestore
     def build_plan
       entries = Roster.new(@cloud, @request, @inventory, @source).list_entries
       reject_unknown_names(entries)
-      directories = entries.select(&:original).group_by { |entry| entry.summary['host'] }
-      @survey = HostSurvey.new(@cloud, @request, directories.transform_values { |own| own.map { |entry| entry.summary['directory'] } })
-      @unknown_domains = @request.isolated ? [] : @survey.list_unknown_domains(@inventory.vms)
+      survey_hosts(entries)
       @networks = NetworkMatcher.new(@cloud, @request, @inventory, @source.same_cloud?)
       @placer = Placer.new(@inventory, @survey, @request)
       entries = merge_restored(entries).sort_by { |entry| [-entry.priority, entry.id] }
       mismatch = AttemptMismatch.new(@cloud, @request, @inventory, @source)
-      mixed = entries.select { |entry| mismatch.affects?(entry) }.each { |entry| entry.reason = AttemptMismatch::REASON }
+      mixed = entries.select { |entry| mismatch.affects?(entry) }
+      mixed.each { |entry| entry.reason = AttemptMismatch::REASON }
       # Within a tier, large VMs are placed first, because small VMs fit into the capacity that remains.
       entries.sort_by { |entry| [-entry.priority, -entry.summary['memory'], entry.id] }.each { |entry| decide(entry) }
       Plan.new(source: @source, request: @request, vms: entries, lost_hosts: list_lost_hosts(entries), networks: @networks, inventory: @inventory,
@@ -50,6 +49,13 @@ module SiteRestore
     def reject_unknown_names(entries)
       unknown = @request.vms.find { |given| entries.none? { |entry| VmSummary.listed?([given], entry.id, entry.name) } }
       raise Problem, "--vm #{unknown} matches no selected VM in the database or in the backups. Specify the VM's name or its ID at the first site" if unknown
+    end
+
+    def survey_hosts(entries)
+      by_host = entries.select(&:original).group_by { |entry| entry.summary['host'] }
+      directories = by_host.transform_values { |own| own.map { |entry| entry.summary['directory'] } }
+      @survey = HostSurvey.new(@cloud, @request, directories)
+      @unknown_domains = @request.isolated ? [] : @survey.list_unknown_domains(@inventory.vms)
     end
 
     def list_warnings
@@ -73,23 +79,50 @@ module SiteRestore
     end
 
     def decide(entry)
-      entry.accepted = @request.accepts_missing?(entry.id, entry.summary) || entry.earlier_marker&.[]('accepted') == 'true'
+      entry.accepted = accepts_missing?(entry)
       raise Problem, entry.reason if entry.reason
-      return keep_restored(entry) if entry.finished?
 
-      entry.reason = find_skip_reason(entry) unless entry.restored
-      return entry.action = 'skip' if entry.reason
-
-      reject_obstacles(entry) unless entry.restored
-      place(entry)
-      entry.restored ? entry.load_notes : compare_with_backup(entry)
-      entry.action = entry.earlier_marker ? 'resume' : 'restore'
+      if entry.finished?
+        keep_restored(entry)
+      elsif entry.restored
+        plan_created_vm(entry)
+      else
+        plan_missing_vm(entry)
+      end
     rescue Problem => e
       raise if Outage.cause_of?(e)
 
       entry.action = entry.accepted ? 'skip' : 'blocked'
       entry.reason = e.message
     end
+
+    # The operator's acceptance in an earlier run still counts.
+    def accepts_missing?(entry)
+      @request.accepts_missing?(entry.id, entry.summary) || entry.earlier_marker.to_h['accepted'] == 'true'
+    end
+
+    # An earlier run has created the VM, but hasn't finished it.
+    def plan_created_vm(entry)
+      place(entry)
+      entry.load_notes
+      entry.action = choose_action(entry)
+    end
+
+    def plan_missing_vm(entry)
+      entry.reason = find_skip_reason(entry)
+      if entry.reason
+        entry.action = 'skip'
+        return
+      end
+
+      reject_obstacles(entry)
+      reject_duplicate(entry) unless @request.isolated
+      place(entry)
+      compare_with_backup(entry)
+      entry.action = choose_action(entry)
+    end
+
+    def choose_action(entry) = entry.earlier_marker ? 'resume' : 'restore'
 
     def keep_restored(entry)
       raise Problem, "it was restored as VM #{entry.restored.id}, which is unavailable. #{describe_repeat(entry.restored.id)}" unless present?(entry.restored)
@@ -107,12 +140,20 @@ module SiteRestore
 
     # Returns why a VM needs no restore, or nil.
     def find_skip_reason(entry)
-      reason = find_survivor_reason(entry) and return reason
-      excluded = @source.same_cloud? && @inventory.failover.excluded.include?(entry.id) && !@request.names?(entry.id, entry.summary)
-      return unless excluded || (entry.backup.nil? && @inventory.opted_out?(entry.summary))
+      survivor_reason = find_survivor_reason(entry)
+      return survivor_reason if survivor_reason
 
-      entry.opted_out = true
-      excluded ? 'it was excluded from the planned failover' : 'it has opted out of backups'
+      if excluded_from_failover?(entry)
+        entry.opted_out = true
+        'it was excluded from the planned failover'
+      elsif entry.backup.nil? && @inventory.opted_out?(entry.summary)
+        entry.opted_out = true
+        'it has opted out of backups'
+      end
+    end
+
+    def excluded_from_failover?(entry)
+      @source.same_cloud? && @inventory.failover.excluded.include?(entry.id) && !@request.names?(entry.id, entry.summary)
     end
 
     def find_survivor_reason(entry)
@@ -128,7 +169,9 @@ module SiteRestore
 
       last = @inventory.failover.vms.dig(entry.id, 'backup') if @source.same_cloud? && @request.before.nil?
       raise Problem, "the planned failover's last backup isn't in this repository yet. Run `failover` at the first site again" if entry.backup.time < last.to_i
-      return if @request.isolated
+    end
+
+    def reject_duplicate(entry)
       raise Problem, "VM #{entry.successor.id} has its UUID, so it was already restored. Terminate that VM first" if entry.successor
 
       @domains_by_uuid ||= @unknown_domains.to_h { |domain| [domain.uuid, domain] }
@@ -158,22 +201,33 @@ module SiteRestore
 
     def place(entry)
       summary = entry.summary
-      entry.owner = @request.isolated ? [0, 0] : %w[user group].zip(%w[owner group]).map { |kind, key| match_account(kind, summary[key], summary["#{key}Id"]) }
+      entry.owner = match_owner(summary)
       entry.datastores = @placer.match_datastores(summary)
       entry.networks = @request.isolated ? [] : summary['nics'].map { |nic| @networks.match(nic, entry.owner.first) }
       megabytes = entry.bytes >> 20
       check_addresses(entry) unless entry.restored || @request.isolated
       @placer.check_space(entry.datastores.default, megabytes) unless entry.earlier_marker
-      if entry.start? && [nil, MachineState::HOLD].include?(entry.restored&.state)
+      if needs_host?(entry)
         entry.host, entry.system_datastore = @placer.reserve_host(summary, [entry.datastores.default, *entry.datastores.values], entry.networks, megabytes)
       end
       @placer.reserve_space(entry.datastores.default, megabytes) unless entry.earlier_marker
+    end
+
+    def needs_host?(entry)
+      entry.start? && [nil, MachineState::HOLD].include?(entry.restored&.state)
     end
 
     def check_addresses(entry)
       entry.summary['nics'].zip(entry.networks) do |nic, network|
         @networks.claim_address(network, nic, entry.id, entry.original&.id) if @networks.check_address(network, nic)
       end
+    end
+
+    # Returns the IDs of the user and the group. oneadmin owns the VMs of an isolated restore.
+    def match_owner(summary)
+      return [0, 0] if @request.isolated
+
+      [match_account('user', summary['owner'], summary['ownerId']), match_account('group', summary['group'], summary['groupId'])]
     end
 
     # Returns the ID of the user or group. An ID means the same account only within one cloud.
@@ -193,9 +247,15 @@ module SiteRestore
 
       replaced = entries.select { |entry| entry.pending? && entry.original }.map { |entry| entry.summary['host'] }.uniq
       @survey.unavailable_hosts.select do |host|
-        selected = replaced.include?(host.name) || (host.offline? && (@request.hosts.empty? || @request.hosts.include?(host.name)))
+        selected = replaced.include?(host.name) || requested_offline_host?(host)
         selected && @request.confirmed_lost?(host.name)
       end
+    end
+
+    def requested_offline_host?(host)
+      return false unless host.offline?
+
+      @request.hosts.empty? || @request.hosts.include?(host.name)
     end
   end
 end

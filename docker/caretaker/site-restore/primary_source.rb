@@ -15,10 +15,7 @@ module SiteRestore
       @repositories = {}
       @warnings = []
       @disk_ids = inventory.backup_images.to_h { |_, fields| [fields['ID'].text.to_i, Xml.read_ids(fields['BACKUP_DISK_IDS']).map(&:to_s)] }
-      limit = before&.to_i || Float::INFINITY
-      known = find_newest_images(inventory, limit).filter_map { |image| find_last_increment(image, limit) }
-      later = VmBackup::LaterBackups.of(cloud, known) { |reason| @warnings << "Newer backups may be missing: #{reason}" }
-      @backups = (known + later.select { |backup| backup.time <= limit }).group_by(&:machine).transform_values { |own| own.max_by(&:time) }
+      @backups = find_newest_backups(inventory, before&.to_i || Float::INFINITY)
     end
 
     def to_s
@@ -61,6 +58,14 @@ module SiteRestore
     end
 
     private
+
+    # Returns each VM's newest backup up to the time `limit`, including those that the database doesn't list.
+    def find_newest_backups(inventory, limit)
+      known = find_newest_images(inventory, limit).filter_map { |image| find_last_increment(image, limit) }
+      later = VmBackup::LaterBackups.of(@cloud, known) { |reason| @warnings << "Newer backups may be missing: #{reason}" }
+      candidates = known + later.select { |backup| backup.time <= limit }
+      candidates.group_by(&:machine).transform_values { |own| own.max_by(&:time) }
+    end
 
     # Returns the image's last backup up to the time limit, with the size of all increments that a restore reads.
     def find_last_increment(image, limit)

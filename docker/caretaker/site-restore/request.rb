@@ -56,9 +56,11 @@ module SiteRestore
 
     # Returns true if the VM matches the selection by ID or name, label, owner and host. A label also selects its sublabels, such as "shop/db".
     def selects?(id, summary)
-      labeled = @labels.empty? || @labels.any? { |wanted| summary['labels'].any? { |label| "#{label}/".start_with?("#{wanted}/") } }
-      labeled && (@vms.empty? || names?(id, summary)) &&
-        { 'owner' => @owners, 'host' => @hosts }.all? { |key, wanted| wanted.empty? || wanted.include?(summary[key]) }
+      return false unless @labels.empty? || labeled?(summary)
+      return false unless @vms.empty? || names?(id, summary)
+      return false unless @owners.empty? || @owners.include?(summary['owner'])
+
+      @hosts.empty? || @hosts.include?(summary['host'])
     end
 
     # Returns true if the operator has asked for this very VM.
@@ -72,6 +74,10 @@ module SiteRestore
     end
 
     private
+
+    def labeled?(summary)
+      @labels.any? { |wanted| summary['labels'].any? { |label| "#{label}/".start_with?("#{wanted}/") } }
+    end
 
     def read_count(key, default)
       value = @fields.fetch(key, default)

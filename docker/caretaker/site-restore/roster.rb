@@ -45,16 +45,32 @@ module SiteRestore
     # Finds the summary of a VM that isn't active in the database. Returns false if the VM wasn't lost, because backups outlive their VM.
     def complete(entry)
       entry.summary = @source.find_summary(entry.id)
-      started = entry.earlier_marker
-      return true if started && entry.summary && entry.restored&.marker&.key?('status')
-      return false if !started && @request.vms.empty? && @source.deleted?(entry.id)
+      return complete_unstarted(entry) unless entry.earlier_marker
 
-      read_record(entry) if @source.same_cloud? && @inventory.terminated?(entry.id)
-      return false unless started || @request.vms.any? || lost?(entry)
+      complete_started(entry)
+      true
+    end
+
+    def complete_started(entry)
+      return if entry.summary && entry.restored&.marker&.key?('status')
+
+      read_record(entry) if terminated?(entry)
+      read_backup(entry) unless entry.summary
+    end
+
+    # The operator can name a VM that wasn't lost, and only its summary has the name.
+    def complete_unstarted(entry)
+      only_lost = @request.vms.empty?
+      return false if only_lost && @source.deleted?(entry.id)
+
+      read_record(entry) if terminated?(entry)
+      return false if only_lost && !lost?(entry)
 
       read_backup(entry) unless entry.summary
-      started || lost?(entry) || @request.names?(entry.id, entry.summary)
+      lost?(entry) || @request.names?(entry.id, entry.summary)
     end
+
+    def terminated?(entry) = @source.same_cloud? && @inventory.terminated?(entry.id)
 
     # A terminated VM counts only if a restore at this site has replaced it. A VM that the database lacks was created after the database's backup.
     def lost?(entry)
@@ -87,13 +103,16 @@ module SiteRestore
 
     # Each restore gives a VM a new ID and keeps its UUID. Returns the IDs of the VMs that live on under a later ID, unless the operator named them.
     def list_superseded(inactive)
-      known = inactive.select { |entry| entry.record && entry.summary['uuid'] && entry.earlier_marker.nil? }
+      known = inactive.select { |entry| may_have_successor?(entry) }
       newest = known.sort_by(&:id).to_h { |entry| [entry.summary['uuid'], entry.id] }
       active = @inventory.vms.values.to_h { |vm| [vm.uuid, vm] }
       known.filter_map do |entry|
         entry.successor = active[entry.summary['uuid']]
-        entry.id if (entry.successor || newest[entry.summary['uuid']] != entry.id) && !@request.names?(entry.id, entry.summary)
+        superseded = entry.successor || newest[entry.summary['uuid']] != entry.id
+        entry.id if superseded && !@request.names?(entry.id, entry.summary)
       end
     end
+
+    def may_have_successor?(entry) = entry.record && entry.summary['uuid'] && entry.earlier_marker.nil?
   end
 end

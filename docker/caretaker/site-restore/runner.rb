@@ -152,7 +152,9 @@ module SiteRestore
     def find_silence_reason(id)
       "it answered neither its guest agent nor an IPv6 ping within #{@request.tier_timeout} s" unless VmBackup::SignOfLife.new(@cloud, id).ask
     rescue Problem => e
-      Outage.cause_of?(e) ? raise : e.message
+      raise if Outage.cause_of?(e)
+
+      e.message
     end
 
     def finish(outcome, status, reason = nil)

@@ -52,13 +52,22 @@ module SiteRestore
     def choose_description(entry, record, saved, result)
       return saved if record.nil? || @request.before || @plan.inventory.gaps.any? { |gap| gap.cover?(entry.backup.time) }
 
-      current, earlier = [record, saved].map { |description| VmBackup::Machine.images(description) }
-      changed = earlier.select { |number, image| current[number] != image && saved_disk?(saved, number) }.keys
-      return record.tap { compare_sizes(record, saved, result) } if changed.empty?
+      changed = list_detached_disks(record, saved)
+      if changed.empty?
+        compare_sizes(record, saved, result)
+        return record
+      end
 
       result.differences << "disk #{changed.join(', ')} was detached after this backup, so the VM has its definition from the backup"
-      result.missing.concat((changed & current.keys).map { |number| "the disk that replaced disk #{number} isn't in this backup" })
+      replaced = changed & VmBackup::Machine.images(record).keys
+      result.missing.concat(replaced.map { |number| "the disk that replaced disk #{number} isn't in this backup" })
       saved
+    end
+
+    # Returns the IDs of the backup's disks that have another image in the database, or none.
+    def list_detached_disks(record, saved)
+      current = VmBackup::Machine.images(record)
+      VmBackup::Machine.images(saved).select { |number, image| current[number] != image && saved_disk?(saved, number) }.keys
     end
 
     def saved_disk?(description, number)

@@ -65,10 +65,18 @@ module SiteRestore
       return "it has moved to #{original.host}" if original.host != entry.summary['host']
 
       lost = @plan.lost_hosts.find { |host| host.name == original.host }
-      return "its host #{lost.name} is no longer offline" if lost && !Enrolment::Host.new(@cloud.show('host', lost.id)).offline?
-      return if lost || @cloud.list('host').none? { |host| host.at_xpath('NAME').text == original.host }
+      if lost
+        "its host #{lost.name} is no longer offline" unless Enrolment::Host.new(@cloud.show('host', lost.id)).offline?
+      elsif may_run_on?(original.host, entry.id)
+        "it may be running on #{original.host}"
+      end
+    end
 
-      "it may be running on #{original.host}" unless Check::Hypervisors.runs?(original.host, entry.id) == false
+    # A host that doesn't answer may run the VM, unless the host was deleted from OpenNebula.
+    def may_run_on?(host_name, id)
+      return false if @cloud.list('host').none? { |host| host.at_xpath('NAME').text == host_name }
+
+      Check::Hypervisors.runs?(host_name, id) != false
     end
 
     def assign_vm(id, owner)

@@ -51,17 +51,19 @@ module SiteRestore
       began = now
       retried = false
       until (vm = show(id)).running?
-        failed = vm.active? && ActiveState::FAILURES.include?(vm.text('LCM_STATE').to_i)
-        raise Problem, describe_failure(vm) if (failed && retried) || stuck?(vm, now - began)
+        raise Problem, describe_failure(vm) if retried && failed?(vm)
+        raise Problem, describe_failure(vm) if stuck?(vm, now - began)
 
-        restarted = oned != (oned = identify_oned)
-        recover(vm) if failed || (restarted && deploying?(vm))
+        current_oned = identify_oned
+        restarted = current_oned != oned
+        recover(vm) if needs_recovery?(vm, restarted)
+        retried = true if failed?(vm)
         if restarted
           resubmit(id)
           began = now
+          oned = current_oned
           yield oned
         end
-        retried ||= failed
         sleep((now - began).clamp(POLL_SECONDS))
       end
       vm
@@ -78,14 +80,25 @@ module SiteRestore
       @cloud.call('vm.deploy', id, entry.host.id, true, entry.system_datastore.id)
     end
 
+    def needs_recovery?(machine, oned_restarted)
+      return true if failed?(machine)
+
+      oned_restarted && deploying?(machine)
+    end
+
+    def failed?(machine)
+      machine.active? && ActiveState::FAILURES.include?(machine.text('LCM_STATE').to_i)
+    end
+
     def deploying?(machine)
       machine.active? && [PROLOG, *ActiveState::BOOTS].include?(machine.text('LCM_STATE').to_i)
     end
 
     def stuck?(machine, seconds)
       return seconds > SCHEDULER_SECONDS if machine.state == MachineState::PENDING
+      return true unless machine.active?
 
-      !machine.active? || (machine.text('LCM_STATE').to_i == ActiveState::UNKNOWN && seconds > SCHEDULER_SECONDS)
+      machine.text('LCM_STATE').to_i == ActiveState::UNKNOWN && seconds > SCHEDULER_SECONDS
     end
 
     # The host may have started the VM before oned was killed. Repeating the deployment would then fail, or overwrite the disks in use.
@@ -95,7 +108,8 @@ module SiteRestore
 
       changed = -> { show(machine.id).text('LCM_STATE') != machine.text('LCM_STATE') }
       # The reconciler may have repeated the deployment already.
-      return if (deploying?(machine) && Operations::Activity.lists_vm?(machine.id)) || changed.call
+      return if deploying?(machine) && Operations::Activity.lists_vm?(machine.id)
+      return if changed.call
 
       @cloud.call('vm.recover', machine.id, runs ? RecoverOperation::SUCCESS : RecoverOperation::RETRY)
       # oned applies a recovery with success asynchronously.

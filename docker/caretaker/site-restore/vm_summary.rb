@@ -84,12 +84,14 @@ module SiteRestore
         images, volatile = elements.map { |disk| Xml.read_texts(disk) }.partition { |disk| disk['IMAGE_ID'] }
         disks = images.reject { |disk| disk['TYPE'].to_s.end_with?('CDROM') }
         {
-          'disks' => disks.to_h { |disk| disk.values_at('DISK_ID', 'DATASTORE') },
-          'images' => images.to_h { |disk| disk.values_at('DISK_ID', 'IMAGE_ID') },
-          'shared' => disks.select { |disk| disk['SHAREABLE'] == 'YES' }.to_h { |disk| disk.values_at('DISK_ID', 'IMAGE_ID') },
-          'volatile' => volatile.select { |disk| disk['TYPE'].to_s.casecmp?('fs') }.to_h { |disk| disk.values_at('DISK_ID', 'SIZE') }
+          'disks' => index_by_disk(disks, 'DATASTORE'),
+          'images' => index_by_disk(images, 'IMAGE_ID'),
+          'shared' => index_by_disk(disks.select { |disk| disk['SHAREABLE'] == 'YES' }, 'IMAGE_ID'),
+          'volatile' => index_by_disk(volatile.select { |disk| disk['TYPE'].to_s.casecmp?('fs') }, 'SIZE')
         }
       end
+
+      def index_by_disk(disks, attribute) = disks.to_h { |disk| disk.values_at('DISK_ID', attribute) }
 
       def read_devices(devices)
         {

@@ -35,7 +35,9 @@ module VmBackup
         yield id
         nil
       rescue Problem => e
-        e.is_a?(Cloud::Silence) ? raise : [id, e.message]
+        raise if e.is_a?(Cloud::Silence)
+
+        [id, e.message]
       end
       failures.compact.to_h
     end
@@ -54,8 +56,10 @@ module VmBackup
       failure = prevent_boot(machine) { power_off || record_deploy_id }
       raise Problem, "it can't be deployed for its backup: #{failure}" if failure
 
+      cleared = { 'ERROR' => '' }
       # The driver has unpacked the UEFI variables, and would overwrite them at every start.
-      @cloud.update('vm', @id, 'ERROR' => '', **(machine.uefi? && machine.text('TEMPLATE/TPM').nil? ? { Restorer::STATE => '' } : {}))
+      cleared[Restorer::STATE] = '' if machine.uefi? && machine.text('TEMPLATE/TPM').nil?
+      @cloud.update('vm', @id, **cleared)
     end
 
     # The way to HOLD leads through PENDING, where the scheduler may take the VM.
@@ -87,36 +91,58 @@ module VmBackup
       empty, named = ['', "one-#{@id}"].map { |name| "'</ETIME><DEPLOY_ID>#{name}</DEPLOY_ID>'" }
       sql = "UPDATE vm_pool SET body = REPLACE(body, #{empty}, #{named}), short_body = REPLACE(short_body, #{empty}, #{named}) WHERE oid = #{@id}"
       # A concurrent update by oned can undo the change.
-      recorded = within(CHANGE_SECONDS, every: POLL_SECONDS) { !show.text('DEPLOY_ID').to_s.empty? || @cloud.call('system.sql', sql, false).then { false } }
+      recorded = within(CHANGE_SECONDS, every: POLL_SECONDS) do
+        has_id = !show.text('DEPLOY_ID').to_s.empty?
+        @cloud.call('system.sql', sql, false) unless has_id
+        has_id
+      end
       "its DEPLOY_ID can't be set. See `onevm show #{@id}`" unless recorded
     end
 
     # Returns the reason of a failure, or nil.
     def power_off
       until (machine = show).off?
-        failure = advance(machine) and return failure
+        failure = advance(machine)
+        return failure if failure
+
         sleep POLL_SECONDS
       end
     rescue Cloud::Refusal => e
-      e.leaderless? ? raise : e.message
+      raise if e.leaderless?
+
+      e.message
     end
 
     # Takes the next step, and returns the reason if there is none.
     def advance(machine)
-      step = machine.text('LCM_STATE').to_i
-      if machine.state == MachineState::PENDING then await_scheduler
-      elsif WAITING_STATES.include?(machine.state) then change(machine, 'vm.action', machine.state == MachineState::HOLD ? 'release' : 'resume', @id)
-      elsif !machine.active? then "it is #{machine.state_name}"
-      elsif ActiveState::BOOT_FAILURES.include?(step) then change(machine, 'vm.recover', @id, RecoverOperation::SUCCESS)
-      elsif ActiveState::FAILURES.include?(step) then Cloud.reason(machine.error) || "see `onevm show #{@id}`"
-      elsif machine.running? then find_domain(machine) || change(machine, 'vm.action', 'poweroff-hard', @id)
+      case machine.state
+      when MachineState::PENDING then await_scheduler
+      when MachineState::HOLD then change(machine, 'vm.action', 'release', @id)
+      when MachineState::UNDEPLOYED then change(machine, 'vm.action', 'resume', @id)
+      when MachineState::ACTIVE then advance_active(machine)
+      else "it is #{machine.state_name}"
       end
     end
 
-    # A user may have started the VM just before its machine type changed.
-    def find_domain(machine)
-      runs = Check::Hypervisors.runs?(machine.host, @id)
-      runs == true ? 'it was started meanwhile' : runs || nil
+    def advance_active(machine)
+      step = machine.text('LCM_STATE').to_i
+      if ActiveState::BOOT_FAILURES.include?(step)
+        change(machine, 'vm.recover', @id, RecoverOperation::SUCCESS)
+      elsif ActiveState::FAILURES.include?(step)
+        Cloud.reason(machine.error) || "see `onevm show #{@id}`"
+      elsif machine.running?
+        force_off(machine)
+      end
+    end
+
+    # Powers the VM off only if its host has no domain for it. A user may have started the VM just before its machine type changed.
+    def force_off(machine)
+      answer = Check::Hypervisors.runs?(machine.host, @id)
+      return 'it was started meanwhile' if answer == true
+      # The answer is a text if the host doesn't respond.
+      return answer if answer
+
+      change(machine, 'vm.action', 'poweroff-hard', @id)
     end
 
     def await_scheduler
@@ -140,20 +166,25 @@ module VmBackup
         @cloud.call('vm.deploy', @id, host, true, datastore)
         within(CHANGE_SECONDS, every: POLL_SECONDS) { show.state != MachineState::PENDING }
       rescue Cloud::Refusal => e
-        e.leaderless? ? raise : show.state != MachineState::PENDING
+        raise if e.leaderless?
+
+        show.state != MachineState::PENDING
       end
     end
 
     # Returns the IDs of each host that meets the VM's requirements, with those of a system datastore in its cluster.
     def list_placements(machine)
-      requirements = %w[TEMPLATE/AUTOMATIC_REQUIREMENTS USER_TEMPLATE/SCHED_REQUIREMENTS].map { |path| Placement::Requirement.new(machine.text(path).to_s) }
       datastores = @cloud.list('datastore').select { |datastore| datastore.at_xpath(ENABLED_SYSTEM_DATASTORE) }
-      @cloud.list('host').flat_map do |host|
-        next [] unless HostState::WORKING.include?(host.at_xpath('STATE').text.to_i) && requirements.all? { |requirement| requirement.met?(host) }
-
-        own = datastores.select { |datastore| datastore.xpath('CLUSTERS/ID').map(&:text).include?(host.at_xpath('CLUSTER_ID').text) }
-        own.map { |datastore| [host, datastore].map { |element| element.at_xpath('ID').text.to_i } }
+      list_eligible_hosts(machine).flat_map do |host|
+        in_cluster = datastores.select { |datastore| datastore.xpath('CLUSTERS/ID').map(&:text).include?(host.at_xpath('CLUSTER_ID').text) }
+        in_cluster.map { |datastore| [host, datastore].map { |element| element.at_xpath('ID').text.to_i } }
       end
+    end
+
+    def list_eligible_hosts(machine)
+      requirements = %w[TEMPLATE/AUTOMATIC_REQUIREMENTS USER_TEMPLATE/SCHED_REQUIREMENTS].map { |path| Placement::Requirement.new(machine.text(path).to_s) }
+      working = @cloud.list('host').select { |host| HostState::WORKING.include?(host.at_xpath('STATE').text.to_i) }
+      working.select { |host| requirements.all? { |requirement| requirement.met?(host) } }
     rescue Placement::Requirement::Unreadable
       []
     end

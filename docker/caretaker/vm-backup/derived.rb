@@ -46,12 +46,9 @@ module VmBackup
 
       # Removes what a NIC has inherited from its network, before the NIC moves to another. `network` is nil if that network no longer exists.
       def leave_network(nic, network)
-        inherited = network&.xpath('VLAN_ID | TEMPLATE/* | TEMPLATE/*/* | AR_POOL/AR/*')&.map { |field| [field.name, field.text] }
-        nic.element_children.each do |field|
-          next unless LINK.include?(field.name) || (network && POLICY.match?(field.name))
-
-          field.remove if inherited.nil? || inherited.include?([field.name, field.text])
-        end
+        fields = nic.element_children
+        obsolete = network ? select_inherited(fields, network) : fields.select { |field| LINK.include?(field.name) }
+        obsolete.each(&:remove)
       end
 
       def remove(elements, names)
@@ -67,6 +64,12 @@ module VmBackup
 
         remove([nic], LEASE)
         Addresses.shorten(nic)
+      end
+
+      def select_inherited(fields, network)
+        values = network.xpath('VLAN_ID | TEMPLATE/* | TEMPLATE/*/* | AR_POOL/AR/*').map { |field| [field.name, field.text] }
+        inheritable = fields.select { |field| LINK.include?(field.name) || POLICY.match?(field.name) }
+        inheritable.select { |field| values.include?([field.name, field.text]) }
       end
 
       def strip_context(context)

@@ -37,7 +37,10 @@ module Backup
     end
 
     def second_site?
-      @first_site_hosts.any? && @declared.any? && !declared?(@first_site_hosts) && !Aliases.overlap?(@first_site_hosts, @declared)
+      return false if @first_site_hosts.empty? || @declared.empty?
+      return false if declared?(@first_site_hosts)
+
+      !Aliases.overlap?(@first_site_hosts, @declared)
     end
 
     def write_files(home)

@@ -35,9 +35,10 @@ module Backup
 
     # @return [Boolean] whether the pod is assigned to a node that has failed
     def node_down?
-      return false if node.nil? || !%w[Pending Running].include?(@status['phase'])
+      return false if node.nil?
+      return false unless %w[Pending Running].include?(@status['phase'])
 
-      NodeFailure.affects?(@pod, @time) || (!@status.key?('startTime') && @age > SCHEDULING_SECONDS)
+      NodeFailure.affects?(@pod, @time) || ignored_by_kubelet?
     end
 
     # @return [String, nil] why the pod can't run, or nil if it runs, has ended or may still start
@@ -49,6 +50,10 @@ module Backup
     end
 
     private
+
+    def ignored_by_kubelet?
+      !@status.key?('startTime') && @age > SCHEDULING_SECONDS
+    end
 
     def node
       @pod.dig('spec', 'nodeName')

@@ -64,10 +64,13 @@ module Backup
     end
 
     def write_result(pod)
-      key, error, time = RESULTS[pod.container] || return
+      return unless RESULTS.key?(pod.container)
+
+      key, error, time = RESULTS[pod.container]
       path = "/api/v1/namespaces/#{@namespace}/configmaps/#{@result}"
       previous = JSON.parse(request('GET', path).to_h.dig('data', key) || '{}')
-      result = previous.merge(error => pod.reason, **(time ? { time => Time.now.utc.iso8601 } : {}))
+      result = previous.merge(error => pod.reason)
+      result[time] = Time.now.utc.iso8601 if time
       request('PATCH', "#{path}?fieldManager=#{REPORTER}", { data: { key => JSON.generate(result) } }, MERGE)
     end
 

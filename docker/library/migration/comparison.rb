@@ -34,9 +34,10 @@ module Migration
     def unmounted?
       return copies.any? if @server['isDangling']
       return false if @files.key?('.replaced')
+      return false unless @baseline
 
-      former = (@baseline ? @baseline.dig('server', 'files').keys : []).grep_v(/\A\./)
-      return false if !@baseline || former.any? { |path| @files.key?(path) }
+      former = @baseline.dig('server', 'files').keys.grep_v(/\A\./)
+      return false if former.any? { |path| @files.key?(path) }
 
       @server['mount'] != @baseline.dig('server', 'mount') || former.any? { |path| unchanged_file?(path) }
     end

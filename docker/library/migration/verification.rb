@@ -81,7 +81,9 @@ module Migration
       vms = @cloud.everybodys('vm', Cloud::ALL)
       states = vms.to_h { |vm| [vm.at_xpath('ID').text.to_i, %w[STATE LCM_STATE].map { |name| vm.at_xpath(name).text.to_i }] }.except(*@expected['busyVms'])
       @expected['vms'].filter_map do |id, *former|
-        next if UNSETTLED.include?(former.first) || former == UNKNOWN || !states.key?(id) || states[id] == former || requested?(@cloud.show('vm', id))
+        next if UNSETTLED.include?(former.first) || former == UNKNOWN
+        next if !states.key?(id) || states[id] == former
+        next if requested?(@cloud.show('vm', id))
 
         "VM #{id} has the state #{states[id].join('/')} instead of #{former.join('/')}. See `one onevm show #{id}`"
       end

@@ -73,11 +73,11 @@ module Raft
 
     # @leaderless is the time since which oned has answered without leading.
     def track_leaderless(status)
-      if status.nil? || @leading
+      if status && !@leading
+        @leaderless ||= now
+      else
         @leaderless = nil
         reset
-      else
-        @leaderless ||= now
       end
     end
 

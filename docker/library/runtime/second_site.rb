@@ -60,7 +60,8 @@ module SecondSite
     def reject_foreign_repository(repository, cloud, site)
       return if site.nil?
 
-      owners = yield.select { |snapshot| snapshot['tags'].to_a.then { |tags| tags.include?("cloud-#{cloud}") && (tags & OWNER_TAGS).any? } }
+      of_cloud = yield.select { |snapshot| snapshot['tags'].to_a.include?("cloud-#{cloud}") }
+      owners = of_cloud.select { |snapshot| (snapshot['tags'] & OWNER_TAGS).any? }
       return if owners.none? { |snapshot| from_first_site?(snapshot, site) }
 
       raise Problem, describe_foreign_repository(repository)
