@@ -14,6 +14,7 @@ const benchmarks = [
   "firstVm",
   "restore",
   "monitoring",
+  "addresses",
   "paths",
   "pathLoad",
   "leader",
