@@ -7,16 +7,19 @@ require_relative 'report'
 module Enrolment
   # Applies and verifies what the hosts' running VMs and agents need after the drivers are copied.
   module Connectivity
+    RETRIES = 2
+
     class << self
       # Updates the transparent proxy of the hosts that have VMs. Returns the reasons, by host, why it is still stale.
       def update_proxies(hosts)
         hosts = hosts.select { |host| host.kvm? && host.machines.any? && !host.offline? }
         return {} if hosts.empty?
 
-        vms = Hosts.cloud.document('vmpool.infoextended', Cloud::EVERYBODY, Cloud::ALL, Cloud::ALL, Cloud::ALL).element_children
-        fleet = Tproxy::Fleet.new(vms.map { |element| Placement::Machine.new(element) })
+        fleet = read_fleet
         warn_about_endpoints(fleet.list_vms_with_previous_endpoint)
         stale = fleet.compare(hosts.map(&:name), correct: true)
+        # A VM that starts or stops meanwhile changes its host's bridges and proxy.
+        RETRIES.times { stale = read_fleet.compare(stale.keys, correct: true) if stale.any? }
         hosts.select { |host| stale.key?(host.name) }.to_h { |host| [host, "its transparent proxy is stale: #{stale[host.name]}"] }
       end
 
@@ -27,6 +30,11 @@ module Enrolment
       end
 
       private
+
+      def read_fleet
+        vms = Hosts.cloud.document('vmpool.infoextended', Cloud::EVERYBODY, Cloud::ALL, Cloud::ALL, Cloud::ALL).element_children
+        Tproxy::Fleet.new(vms.map { |element| Placement::Machine.new(element) })
+      end
 
       # A new context makes a guest run its contextualization again, so that is the operator's decision.
       def warn_about_endpoints(vms)
