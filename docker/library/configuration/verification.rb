@@ -21,21 +21,32 @@ module Configuration
           custom = changes.select { |entry| entry.number > built_in }
           next if custom.empty? || TEXT_FILES.match?(file)
 
-          format = select_format(file)
-          texts = [original, result].map { |root| File.read(root + file, mode: 'r:BOM|UTF-8').scrub }
-          path = compare(format, changes, texts) or next
-          entry = custom.max_by { |each| [each.path.zip(path).take_while { |a, b| a == b }.size, each.number] }
-          difference = [entry.number - built_in, "onecfg's result differs from the original file plus the settings, at #{path.join('/')}"]
-          return difference unless format.is_a?(YamlFile) && format.rewritten?(changes, *texts)
+          entry, message, is_side_effect = check_file(file, changes, custom, [original, result])
+          next unless entry
+
+          difference = [entry.number - built_in, message]
+          return difference unless is_side_effect
 
           yield difference if block_given?
-        rescue ArgumentError, Psych::Exception
-          return [custom.last.number - built_in, 'onecfg writes a file with invalid syntax']
         end
         nil
       end
 
       private
+
+      # Returns nil, or the closest of the `custom` entries, a message, and whether the difference is only a side effect.
+      def check_file(file, changes, custom, roots)
+        format = select_format(file)
+        texts = roots.map { |root| File.read(root + file, mode: 'r:BOM|UTF-8').scrub }
+        path = compare(format, changes, texts)
+        return unless path
+
+        entry = custom.max_by { |each| [each.path.zip(path).take_while { |a, b| a == b }.size, each.number] }
+        is_side_effect = format.is_a?(YamlFile) && format.rewritten?(changes, *texts)
+        [entry, "onecfg's result differs from the original file plus the settings, at #{path.join('/')}", is_side_effect]
+      rescue ArgumentError, Psych::Exception
+        [custom.last, 'onecfg writes a file with invalid syntax', false]
+      end
 
       def compare(format, entries, texts)
         original, actual = texts.map { |text| format.parse(text) }
