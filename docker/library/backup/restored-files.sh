@@ -78,7 +78,8 @@ save_previous_data() {
   directory=$PLACE/backups/before-restore-$(date -u +%Y%m%dT%H%M%SZ)
   say "saving the existing database in /var/lib/one/backups/${directory##*/}"
   if ! (umask 077 && mkdir -p "$directory" && copy_previous_data "$directory"); then
-    rm -rf "$directory" && stop "failed to save the existing database, for the reason above. The database is unchanged."
+    rm -rf "$directory" || say "failed to remove the incomplete copy $directory"
+    stop "failed to save the existing database, for the reason above. The database is unchanged."
   fi
   must_write "$ROLLBACK_MARKER" <<<"$directory"
 }

@@ -24,7 +24,8 @@ migrate_from_sqlite() {
   local users
   if ! uses_mysql; then
     # Continuing on SQLite makes the server's copy stale.
-    rm -f "$MIGRATED_MARKER" && return
+    rm -f "$MIGRATED_MARKER"
+    return
   fi
   if [[ ${OPENNEBULA_DB_MIGRATE_FROM:-} != sqlite ]] && ! is_migrated; then
     reject_partial_migration

@@ -130,6 +130,15 @@ describe("OpenNebula's tables on a database server", function () {
       .and.not.to.match(/\n(upgrading|one\.db)\n/);
   });
 
+  it("aren't replaced if their copy fails, even if the cleanup fails too", async () => {
+    const output = await run(`
+      . $LIBRARY/load backup/restored-files
+      copy_previous_data() { false; }
+      rm() { false; }
+      if (save_previous_data 2>/dev/null); then echo continued; else echo stopped; fi`);
+    expect(output).to.equal("stopped");
+  });
+
   // The dump also contains the table of another application, which keeps writing.
   const foreignTables = `
     query opennebula -e "CREATE TABLE orders (id INT); INSERT INTO orders VALUES (5)"
