@@ -1,108 +1,114 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { callAsOneadmin } from "../image/support/xmlRpc";
-import {
-  lowCpuServices,
-  quickStart,
-  replicaTestArgs,
-  waitForLeaderPod,
-} from "../support/cluster/replicaSettings";
+import { lowCpuServices } from "../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../support/cluster/testFrontEnd";
-import { eventually } from "../support/image/docker";
-import { kubectl, readJsonPath } from "../support/kubernetes/kubectl";
-import { formatFigure, measureRounds, measureSeconds, repeat } from "./figure";
+import { compileCommit, releaseWithoutPathTest as release } from "../support/image/release";
+import { buildImageOfCommit } from "../support/image/testImage";
+import { kubectl } from "../support/kubernetes/kubectl";
+import { Cleanup } from "../support/mocha/cleanup";
+import { runForOutput } from "../support/util/runCommand";
+import { createTempDir } from "../support/util/tempDir";
+import { formatFigure, measureSeconds, repeat } from "./figure";
+import { measureLoad } from "./load";
 import type { Benchmark } from "./run";
 
-/** What draining costs an idle cloud, compared with a pod without the drain's hooks. */
-export const part: Benchmark = { runs: 5, measure };
+/** The restart time and memory of an idle front-end, compared with the image and manifests of an earlier release. */
+export const part: Benchmark = { runs: 3, measure };
 
-const baselineName = "without a drain";
-
-async function measure(runs: number): Promise<readonly string[]> {
-  return [...(await compare(runs, 1)), ...(await compare(runs, 3))];
+interface Sample {
+  readonly restartSeconds: number;
+  readonly startupSeconds: number;
+  readonly megabytes: number;
 }
 
-async function compare(runs: number, replicas: number): Promise<string[]> {
-  const services = { ...lowCpuServices, oned: { resources: { requests: { cpu: "150m" } } } };
-  const args = { ...replicaTestArgs, services, settings: quickStart, replicas };
-  const current = await TestFrontEnd.deploy(args);
-  let baseline: TestFrontEnd | undefined;
+async function measure(runs: number): Promise<readonly string[]> {
+  const remains = new Cleanup();
   try {
-    const other = (baseline = await TestFrontEnd.deploy(args));
-    await removeDrainHooks(other, replicas);
-    const compareBoth = async (
-      name: string,
-      unit: string,
-      run: (frontEnd: TestFrontEnd) => Promise<number>,
-    ) => {
-      const { now, before } = await measureRounds(runs, {
-        now: () => run(current),
-        before: () => run(other),
-      });
-      return formatFigure(unit, [name, now], [baselineName, before]);
-    };
-    if (replicas > 1) {
-      return [await compareBoth("handover and stop of the leader", "s", measureHandover)];
-    }
+    const { reference } = await buildImageOfCommit(release);
+    const current = await TestFrontEnd.deploy({ services: lowCpuServices });
+    remains.add(() => current.remove());
+    const previous = await TestFrontEnd.deploy({ services: lowCpuServices, image: { reference } });
+    remains.add(() => previous.remove());
+    // Replace both first pods, whose memory includes the page cache of the first boot.
+    await restart(current);
+    await applyReleaseManifests(previous);
+    await restart(previous);
+    // The order is fixed, so that each pod idles for one restart of the other before its memory is read.
+    const rounds = await repeat(runs, async () => ({
+      now: await sample(current),
+      before: await sample(previous),
+    }));
+    const compare = (name: string, unit: string, key: keyof Sample): string =>
+      formatFigure(
+        unit,
+        [name, rounds.map(({ now }) => now[key])],
+        [`Commit ${release}`, rounds.map(({ before }) => before[key])],
+      );
     return [
-      await compareBoth(
-        "deletion of the pod to the next one's first response",
-        "s",
-        measureRestart,
-      ),
+      compare("Restart: pod deletion to the next pod's first response", "s", "restartSeconds"),
+      compare("Startup: pod creation to the first response", "s", "startupSeconds"),
+      compare("Memory of the idle pod", "MB", "megabytes"),
       await compareSizes(current, runs),
     ];
   } finally {
-    await current.remove();
-    await baseline?.remove();
+    await remains.run();
   }
 }
 
-/** Leaves only the hook with which a replica hands over. */
-async function removeDrainHooks(frontEnd: TestFrontEnd, replicas: number): Promise<void> {
-  const target = ["-n", frontEnd.namespace, "statefulset", frontEnd.name];
-  const names = await readJsonPath("{.spec.template.spec.containers[*].name}", ...target);
-  const containers = names
-    .split(" ")
-    .filter((name) => name !== "oned" || replicas === 1)
-    .map((name) => ({ name, lifecycle: null }));
-  await kubectl([
-    "patch",
-    ...target,
-    "-p",
-    JSON.stringify({ spec: { template: { spec: { containers } } } }),
-  ]);
+/** Applies the StatefulSet and ConfigMaps that the release renders. The Secrets keep their generated keys. */
+async function applyReleaseManifests(frontEnd: TestFrontEnd): Promise<void> {
+  const bin = join(await compileCommit(release), "bin");
+  const { directory, stack } = frontEnd.writeStack();
+  const out = createTempDir();
+  const flags = [
+    "--stack",
+    stack,
+    "--program",
+    join(bin, "stack/index.js"),
+    "--out",
+    out,
+    "--with-secrets",
+  ];
+  await runForOutput("node", [join(bin, "cli/main.js"), "manifests", ...flags], { cwd: directory });
+  const input = readdirSync(out)
+    .map((file) => readFileSync(join(out, file), "utf8"))
+    .filter((text) => /^kind: (StatefulSet|ConfigMap)$/m.test(text))
+    .join("---\n");
+  await kubectl(["apply", "--server-side", "--force-conflicts", "-f", "-"], { input });
+}
+
+async function sample(frontEnd: TestFrontEnd): Promise<Sample> {
+  const { megabytes } = await measureLoad(frontEnd.namespace, frontEnd.pod, 0);
+  return { megabytes, ...(await restart(frontEnd)) };
+}
+
+async function restart(frontEnd: TestFrontEnd): Promise<Omit<Sample, "megabytes">> {
+  const { namespace, pod } = frontEnd;
+  // kubectl returns when the pod is gone, which is when the StatefulSet creates the next one.
+  const stopSeconds = await measureSeconds(() => kubectl(["delete", "pod", "-n", namespace, pod]));
+  const startupSeconds = await measureSeconds(() => waitForResponse(frontEnd));
   await frontEnd.waitUntilReady();
+  // A ready pod's other daemons may still be starting, and would slow down the next measurement.
+  for (const service of ["fireedge", "oneflow", "onegate"]) {
+    await frontEnd.run(`until healthy ${service}; do sleep 0.5; done`, pod, service);
+  }
+  return { restartSeconds: stopSeconds + startupSeconds, startupSeconds };
 }
 
-async function measureRestart(frontEnd: TestFrontEnd): Promise<number> {
-  const { address, password, namespace, pod } = frontEnd;
-  const responds = () =>
-    callAsOneadmin({ address, password, seconds: 0.5 }, "system.version").then(
-      () => true,
-      () => false,
-    );
-  const seconds = await measureSeconds(async () => {
-    await kubectl(["delete", "pod", "-n", namespace, pod]);
-    await eventually("oned responds", responds, 180, 100);
-  });
-  await waitUntilIdle(frontEnd);
-  return seconds;
-}
-
-async function measureHandover(frontEnd: TestFrontEnd): Promise<number> {
-  const leader = await waitForLeaderPod(frontEnd);
-  const seconds = await measureSeconds(() =>
-    kubectl(["delete", "pod", "-n", frontEnd.namespace, leader]),
-  );
-  await waitUntilIdle(frontEnd);
-  return seconds;
-}
-
-// The daemons are still starting when the StatefulSet's status first changes.
-async function waitUntilIdle(frontEnd: TestFrontEnd): Promise<void> {
-  await sleep(3000);
-  await frontEnd.waitUntilReady();
-  await sleep(3000);
+/** Polls at a fixed rate, because the backoff of `eventually` would add up to a second. */
+async function waitForResponse({ address, password }: TestFrontEnd): Promise<void> {
+  const deadline = Date.now() + 180_000;
+  for (;;) {
+    try {
+      await callAsOneadmin({ address, password, seconds: 0.5 }, "system.version");
+      return;
+    } catch (error) {
+      if (Date.now() > deadline) throw error;
+      await sleep(100);
+    }
+  }
 }
 
 /** Times the hook itself, with copies of one VM's row. */
@@ -125,7 +131,7 @@ async function compareSizes(frontEnd: TestFrontEnd, runs: number): Promise<strin
   const small = await measureWith(1000);
   return formatFigure(
     "ms",
-    ["drain of 10,000 idle VMs", await measureWith(10_000)],
+    ["Drain of 10,000 idle VMs", await measureWith(10_000)],
     ["1,000 VMs", small],
   );
 }
