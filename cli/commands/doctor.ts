@@ -1,5 +1,6 @@
 import { isAtLeast } from "../../components/util";
 import { flag } from "../lib/args/spec";
+import { getPodSpec } from "../lib/kubernetes/objects";
 import {
   addSubject,
   fail,
@@ -26,6 +27,7 @@ import { checkLoadBalancer, checkSshPort, checkSysctl } from "../lib/preflight/n
 import { checkPulumiCli, checkStateBackend } from "../lib/preflight/pulumi";
 import type { ExecOptions } from "../lib/pulumi/cli/runner";
 import type { CommandContext } from "../lib/pulumi/commandContext";
+import { listKnownItems } from "../lib/pulumi/componentValues";
 import { findStackBackend, openCluster } from "../lib/pulumi/connection";
 import { listDesiredObjects, type DesiredState } from "../lib/pulumi/desiredState";
 import {
@@ -36,7 +38,7 @@ import {
 } from "../lib/pulumi/options";
 import type { Backend } from "../lib/pulumi/state/backend";
 import { getErrorMessage } from "../lib/util/errors";
-import { formatJson, getObjects, getString } from "../lib/util/json";
+import { formatJson, getString } from "../lib/util/json";
 
 const spec = {
   name: "doctor",
@@ -117,9 +119,9 @@ async function checkImages(
   const { finding, insecure } = await checkDocker(images, env);
   const pushed = await checkPushAccess(images, insecure, env);
   const containers = listDesiredObjects({ resources }, "StatefulSet").flatMap((statefulSet) =>
-    getObjects(statefulSet, "spec", "template", "spec", "containers"),
+    listKnownItems(getPodSpec(statefulSet).containers),
   );
-  const existing = new Set(containers.flatMap((container) => getString(container, "image") ?? []));
+  const existing = new Set(containers.flatMap((container) => container.image || []));
   for (const { name } of images) existing.delete(name);
   const found = await Promise.all([...existing].map((image) => checkImageExists(image, env)));
   return [...addSubject("Docker", finding), ...addSubject("Registry", ...pushed, ...found)];

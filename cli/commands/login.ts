@@ -6,6 +6,7 @@ import { formatSunstoneLogin, readAdminPassword } from "../lib/frontend/login";
 import { describeNodeOutages, findReplicas } from "../lib/frontend/replicas";
 import { ApiError, type KubeApi, type ObjectRef, toObjectRef } from "../lib/kubernetes/client";
 import { findCommandPod, getLoadBalancerAddresses, isFrontEnd } from "../lib/kubernetes/frontEnd";
+import type { StatefulSet } from "../lib/kubernetes/kinds";
 import { getName } from "../lib/kubernetes/objects";
 import { isReady } from "../lib/kubernetes/pods";
 import type { CommandContext } from "../lib/pulumi/commandContext";
@@ -69,7 +70,7 @@ export type LoginApi = Pick<KubeApi, "exec" | "find" | "list">;
 /** Logins, with what is needed to verify them against the running front-ends. */
 export interface StackLogins {
   readonly logins: readonly SunstoneLogin[];
-  readonly statefulSets: readonly ObjectRef[];
+  readonly statefulSets: readonly ObjectRef<"StatefulSet">[];
   readonly connect: () => Promise<LoginApi>;
 }
 
@@ -117,7 +118,7 @@ function getComponentName(component: JsonObject): string {
   return getString(component, "urn")?.split("::").at(-1) ?? "";
 }
 
-function toStatefulSetRef(component: JsonObject): ObjectRef {
+function toStatefulSetRef(component: JsonObject): ObjectRef<"StatefulSet"> {
   const name = getComponentName(component);
   const namespace = getString(component, "outputs", "namespace");
   return { apiVersion: "apps/v1", kind: "StatefulSet", name, namespace };
@@ -145,10 +146,10 @@ async function readLoginsFromCluster(
 
 async function readLogin(
   api: KubeApi,
-  statefulSet: JsonObject,
+  statefulSet: StatefulSet,
   sunstone?: string,
 ): Promise<SunstoneLogin> {
-  const service = { ...toObjectRef(statefulSet), apiVersion: "v1", kind: "Service" };
+  const service = { ...toObjectRef(statefulSet), apiVersion: "v1", kind: "Service" } as const;
   const [loadBalancer] = getLoadBalancerAddresses((await api.find(service)) ?? {});
   const url =
     sunstone === undefined ? sunstoneDisabled : resolveLoadBalancerAddress(sunstone, loadBalancer);
@@ -196,7 +197,7 @@ export async function verifyLogins({ statefulSets, connect }: StackLogins): Prom
   return (await Promise.all(checks)).flat();
 }
 
-async function isPasswordRejected(api: LoginApi, ref: ObjectRef): Promise<boolean> {
+async function isPasswordRejected(api: LoginApi, ref: ObjectRef<"StatefulSet">): Promise<boolean> {
   try {
     const statefulSet = await api.find(ref);
     if (statefulSet === undefined) return false;

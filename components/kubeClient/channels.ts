@@ -4,8 +4,9 @@
 /// <reference path="./ws.d.ts" />
 import type { IncomingMessage } from "node:http";
 import { type Duplex, type Readable, Writable } from "node:stream";
-import { asObject, type JsonObject, tryParseJson } from "../util";
+import { tryParseJson } from "../util";
 import type { Destination } from "./restClient";
+import { type ApiStatus, parseStatus } from "./status";
 
 /** An open WebSocket. It is paused until a command or a port is attached. */
 export interface Channels {
@@ -63,7 +64,7 @@ export async function openChannels(
 export function attachCommand(
   socket: Channels,
   { stdin, stdout, stderr, isTerminal }: ExecStreams,
-): Promise<JsonObject | undefined> {
+): Promise<ApiStatus | undefined> {
   return new Promise((resolve) => {
     socket.on("close", () => {
       resolve(undefined);
@@ -77,7 +78,7 @@ export function attachCommand(
       for (const output of [stdout, stderr]) {
         if (output !== process.stdout && output !== process.stderr) output.end();
       }
-      resolve(asObject(tryParseJson(data.toString())));
+      resolve(parseStatus(tryParseJson(data.toString())));
       socket.resume();
       socket.close();
     });

@@ -5,9 +5,6 @@ import {
   asObject,
   CodedError,
   getErrorMessage,
-  getObject,
-  getObjects,
-  getString,
   getUserHomeDir,
   isObject,
   type Json,
@@ -16,6 +13,17 @@ import {
   shell,
 } from "../util";
 import { decodeTextFile, loadKubeconfig } from "../yaml";
+import {
+  type ClusterEntry,
+  findContext,
+  findEntry,
+  getCurrentContext,
+  listEntries,
+  parseCluster,
+  parseUser,
+  type UserEntry,
+} from "./kubeconfig";
+import { pickStrings } from "./stringFields";
 
 /** The settings that select the cluster of a Kubernetes provider. */
 export interface ProviderSettings {
@@ -69,10 +77,10 @@ export function resolveKubeContext(
   const { cwd, env } = environment;
   const files = given === undefined ? listDefaultFiles(environment) : findProviderFile(given, cwd);
   const found = given === undefined ? mergeFiles(files) : readProviderKubeconfig(given, cwd);
-  const context = selected ?? getString(found, "current-context") ?? "";
+  const context = selected ?? getCurrentContext(found) ?? "";
   const entry = findEntry(found, "context", context);
   const clusterEntry = findClusterEntry(found, { context, cluster: cluster ?? "" });
-  const server = getString(clusterEntry, "server");
+  const { server } = parseCluster(clusterEntry);
   if (server !== undefined) {
     const contexts = [{ name: context, context: { ...entry, ...(cluster && { cluster }) } }];
     const kubeconfig = { ...found, contexts, "current-context": context };
@@ -92,15 +100,18 @@ export function resolveKubeContext(
 }
 
 /** Returns the kubeconfig entries of a context's cluster and user. */
-export function getCurrentEntries({ kubeconfig, context }: KubeContext) {
+export function getCurrentEntries({ kubeconfig, context }: KubeContext): {
+  cluster: ClusterEntry;
+  user: UserEntry;
+} {
   if (kubeconfig === undefined) {
-    const cluster: JsonObject = { "certificate-authority": join(serviceAccount, "ca.crt") };
+    const cluster = { "certificate-authority": join(serviceAccount, "ca.crt") };
     return { cluster, user: { tokenFile: join(serviceAccount, "token") } };
   }
-  const names = findEntry(kubeconfig, "context", context);
+  const names = findContext(kubeconfig, context);
   return {
-    cluster: findEntry(kubeconfig, "cluster", getString(names, "cluster")) ?? {},
-    user: findEntry(kubeconfig, "user", getString(names, "user")) ?? {},
+    cluster: parseCluster(findEntry(kubeconfig, "cluster", names?.cluster)),
+    user: parseUser(findEntry(kubeconfig, "user", names?.user)),
   };
 }
 
@@ -125,13 +136,11 @@ function listDefaultFiles({ cwd, env }: ProviderEnvironment): string[] {
 /** Merges kubeconfig files as kubectl does: the first entry with a given name wins. */
 function mergeFiles(files: readonly string[]): JsonObject {
   const configs = files.map((file) => resolvePaths(parseFile(file, "KUBECONFIG"), [dirname(file)]));
-  const merge = (key: string): JsonObject[] => configs.flatMap((config) => getObjects(config, key));
   return {
-    "current-context":
-      configs.map((entry) => getString(entry, "current-context")).find(Boolean) ?? "",
-    contexts: merge("contexts"),
-    clusters: merge("clusters"),
-    users: merge("users"),
+    "current-context": configs.map(getCurrentContext).find(Boolean) ?? "",
+    contexts: configs.flatMap((config) => listEntries(config, "context")),
+    clusters: configs.flatMap((config) => listEntries(config, "cluster")),
+    users: configs.flatMap((config) => listEntries(config, "user")),
   };
 }
 
@@ -218,16 +227,10 @@ export function formatKubeContext({ context, server }: KubeContext): string {
 }
 
 /** Returns the kubeconfig's cluster entry for the `cluster` or `context` setting, or for the current context. */
-export function findClusterEntry(kubeconfig: JsonObject, selected: Json): Json | undefined {
-  const name = getString(selected, "context") ?? getString(kubeconfig, "current-context");
-  const context = findEntry(kubeconfig, "context", name);
+export function findClusterEntry(kubeconfig: JsonObject, settings: Json): JsonObject | undefined {
+  const selected = pickStrings(settings, ["context", "cluster"]);
+  const name = selected.context ?? getCurrentContext(kubeconfig);
+  const context = findContext(kubeconfig, name);
   if (name !== undefined && context === undefined) return undefined;
-  const cluster = getString(selected, "cluster") ?? getString(context, "cluster");
-  return findEntry(kubeconfig, "cluster", cluster);
-}
-
-/** Returns the content of a named context, cluster or user. An entry without a name has the empty name. */
-function findEntry(kubeconfig: JsonObject, kind: string, name = ""): JsonObject | undefined {
-  const entry = getObjects(kubeconfig, `${kind}s`).find((item) => (item["name"] ?? "") === name);
-  return entry && getObject(entry, kind);
+  return findEntry(kubeconfig, "cluster", selected.cluster ?? context?.cluster);
 }

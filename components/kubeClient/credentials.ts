@@ -1,12 +1,7 @@
 import { readFileSync } from "node:fs";
-import {
-  CodedError,
-  getErrorMessage,
-  getObject,
-  getString,
-  type JsonObject,
-  tryOrUndefined,
-} from "../util";
+import { CodedError, getErrorMessage, tryOrUndefined } from "../util";
+import type { UserEntry } from "./kubeconfig";
+import type { StringFields } from "./stringFields";
 
 /** The token or client certificate with which a request authenticates. */
 export interface Credential {
@@ -25,14 +20,22 @@ export interface Authenticator {
   renew?(startTime: number): boolean;
 }
 
+type PemKey =
+  | "certificate-authority"
+  | "client-certificate"
+  | "client-key"
+  | "idp-certificate-authority";
+
 /** Returns the PEM text that a kubeconfig entry holds in `KEY-data`, or in the file that `KEY` names. */
-export function readPem(entry: JsonObject, key: string): string | undefined {
-  const data = getString(entry, `${key}-data`);
-  return data === undefined ? readFile(entry, key) : Buffer.from(data, "base64").toString();
+export function readPem(
+  entry: StringFields<PemKey | `${PemKey}-data`>,
+  key: PemKey,
+): string | undefined {
+  const data = entry[`${key}-data`];
+  return data === undefined ? readFile(entry[key], key) : Buffer.from(data, "base64").toString();
 }
 
-function readFile(entry: JsonObject, key: string): string | undefined {
-  const file = getString(entry, key);
+function readFile(file: string | undefined, key: string): string | undefined {
   try {
     return file && readFileSync(file, "utf8");
   } catch (error) {
@@ -42,12 +45,10 @@ function readFile(entry: JsonObject, key: string): string | undefined {
 }
 
 /** Reads a user's token, password or client certificate. Other processes may rotate the files at any time. */
-export function readStaticCredential(user: JsonObject): Credential {
-  const inline = getString(user, "token");
-  const readToken = () => readFile(user, "tokenFile")?.trim();
+export function readStaticCredential(user: UserEntry): Credential {
+  const { token: inline, username, password = "" } = user;
+  const readToken = () => readFile(user.tokenFile, "tokenFile")?.trim();
   const token = inline === undefined ? readToken() : tryOrUndefined(readToken) || inline;
-  const username = getString(user, "username");
-  const password = getString(user, "password") ?? "";
   const cert = readPem(user, "client-certificate");
   return {
     authorization: token ? `Bearer ${token}` : username && formatBasicAuth(username, password),
@@ -61,15 +62,15 @@ export function formatBasicAuth(username: string, password: string): string {
 }
 
 /** Builds the headers with which a kubeconfig user impersonates another user. */
-export function buildImpersonationHeaders(user: JsonObject): Record<string, string[]> {
+export function buildImpersonationHeaders(user: UserEntry): Record<string, string[]> {
   const escape = (key: string): string =>
     encodeURIComponent(key).replaceAll("(", "%28").replaceAll(")", "%29");
   const fields = Object.entries({
-    User: user["as"],
+    User: user.as,
     Uid: user["as-uid"],
     Group: user["as-groups"],
     ...Object.fromEntries(
-      Object.entries(getObject(user, "as-user-extra")).map(([key, values]) => [
+      Object.entries(user["as-user-extra"] ?? {}).map(([key, values]) => [
         `Extra-${escape(key)}`,
         values,
       ]),
@@ -78,11 +79,7 @@ export function buildImpersonationHeaders(user: JsonObject): Record<string, stri
   const headers = fields.map(([name, field]): [string, string[]] => [
     `Impersonate-${name}`,
     // Node.js writes headers as Latin-1, and the server reads them as UTF-8.
-    [field]
-      .flat()
-      .flatMap((value) =>
-        typeof value === "string" && value !== "" ? Buffer.from(value).toString("latin1") : [],
-      ),
+    [field].flat().flatMap((value) => (value ? Buffer.from(value).toString("latin1") : [])),
   ]);
   return Object.fromEntries(headers.filter(([, values]) => values.length > 0));
 }

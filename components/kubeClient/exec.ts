@@ -1,9 +1,9 @@
 import { IncomingMessage } from "node:http";
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
-import { getString } from "../util";
 import { attachCommand, openChannels } from "./channels";
 import { readResponse, type RestClient } from "./restClient";
+import { parseStatus } from "./status";
 
 /** A command without input, and the container that runs it. */
 export interface ExecRequest {
@@ -24,7 +24,7 @@ export async function execCommand(client: RestClient, request: ExecRequest): Pro
   );
   if (socket instanceof IncomingMessage) {
     const { status, body } = await readResponse(socket);
-    throw new Error(getString(body, "message") ?? `HTTP status ${status}`);
+    throw new Error(parseStatus(body).message ?? `HTTP status ${status}`);
   }
   const streams = { stdout: new PassThrough(), stderr: new PassThrough() };
   const outputs = Promise.all([text(streams.stdout), text(streams.stderr)]);
@@ -35,6 +35,6 @@ export async function execCommand(client: RestClient, request: ExecRequest): Pro
   clearTimeout(timer);
   if (status === undefined) throw new Error("the connection to the pod timed out or was lost");
   const [stdout, stderr] = await outputs;
-  if (status["status"] === "Success") return stdout;
-  throw new Error(/.+/.exec(stderr)?.[0] ?? getString(status, "message"));
+  if (status.isSuccess) return stdout;
+  throw new Error(/.+/.exec(stderr)?.[0] ?? status.message);
 }

@@ -2,20 +2,12 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { isatty } from "node:tty";
-import {
-  CodedError,
-  getErrorMessage,
-  getObject,
-  getObjects,
-  getString,
-  getStrings,
-  type JsonObject,
-  type Json,
-  tryOrUndefined,
-} from "../util";
+import { CodedError, getErrorMessage, isObject, type JsonObject, tryOrUndefined } from "../util";
 import { loadKubeconfig } from "../yaml";
 import type { ProviderEnvironment } from "./context";
 import { type Authenticator, type Credential, readPem } from "./credentials";
+import type { ClusterEntry, ExecConfig } from "./kubeconfig";
+import { pickStrings } from "./stringFields";
 
 interface ExecCredential extends Credential {
   /** Expiration time in epoch milliseconds. Infinity if the credential is valid until the server rejects it. */
@@ -30,8 +22,8 @@ export class ExecPlugin implements Authenticator {
   private renewedAt = 0;
 
   constructor(
-    private readonly exec: JsonObject,
-    private readonly cluster: JsonObject,
+    private readonly exec: ExecConfig,
+    private readonly cluster: ClusterEntry,
     private readonly environment: ProviderEnvironment,
   ) {}
 
@@ -69,29 +61,27 @@ export class ExecPlugin implements Authenticator {
 
 /** Runs an exec plugin. Its stderr is passed through, because it may show a URL that the user must open. */
 async function runPlugin(
-  exec: JsonObject,
-  cluster: JsonObject,
+  exec: ExecConfig,
+  cluster: ClusterEntry,
   environment: ProviderEnvironment,
 ): Promise<ExecCredential> {
-  const command = getString(exec, "command") ?? "";
-  const mode = getString(exec, "interactiveMode") ?? "IfAvailable";
-  const interactive = mode !== "Never" && isatty(0);
-  const variables = getObjects(exec, "env").map((entry) => [entry["name"], entry["value"]]);
+  const { command = "" } = exec;
+  const interactive = exec.interactiveMode !== "Never" && isatty(0);
   const info = {
-    apiVersion: getString(exec, "apiVersion") ?? "client.authentication.k8s.io/v1",
+    apiVersion: exec.apiVersion ?? "client.authentication.k8s.io/v1",
     kind: "ExecCredential",
     spec: {
       interactive,
-      ...(exec["provideClusterInfo"] === true && { cluster: buildClusterInfo(cluster) }),
+      ...(exec.provideClusterInfo && { cluster: buildClusterInfo(cluster) }),
     },
   };
   const env = {
     ...environment.env,
-    ...(Object.fromEntries(variables) as NodeJS.ProcessEnv),
+    ...exec.env,
     KUBERNETES_EXEC_INFO: JSON.stringify(info),
   };
   const stdin = interactive ? "inherit" : "ignore";
-  const plugin = spawn(command, getStrings(exec, "args"), {
+  const plugin = spawn(command, exec.args, {
     cwd: environment.cwd,
     env,
     stdio: [stdin, "pipe", "inherit"],
@@ -99,7 +89,7 @@ async function runPlugin(
   const closed = once(plugin, "close");
   const stdout = text(plugin.stdout);
   const [code] = (await closed.catch((error: unknown) => {
-    const hint = getString(exec, "installHint")?.trim() ?? "Install it, or use another context.";
+    const hint = exec.installHint?.trim() ?? "Install it, or use another context.";
     throw new CodedError(
       "ExecPluginNotFound",
       `Credential plugin ${command} can't be started (${getErrorMessage(error)}). ${hint}`,
@@ -115,30 +105,29 @@ async function runPlugin(
 }
 
 /** Builds the ExecCredential's `spec.cluster`, with the CA inlined and `config` taken from the exec extension. */
-function buildClusterInfo(cluster: JsonObject): JsonObject {
-  const { extensions: _, "certificate-authority": _file, ...fields } = cluster;
-  const settings = getObjects(cluster, "extensions").find(
-    (entry) => entry["name"] === "client.authentication.k8s.io/exec",
-  );
+function buildClusterInfo(cluster: ClusterEntry): JsonObject {
   const ca = readPem(cluster, "certificate-authority");
   return {
-    ...fields,
+    ...cluster.pluginInfo,
     ...(ca !== undefined && { "certificate-authority-data": Buffer.from(ca).toString("base64") }),
-    config: settings?.["extension"] ?? null,
   };
 }
 
 function parseCredential(command: string, stdout: string): ExecCredential {
   // client-go reads a plugin's output like a kubeconfig, as JSON or YAML.
-  const output = tryOrUndefined(() => loadKubeconfig(stdout) as Json);
-  const status = getObject(output, "status");
-  const token = getString(status, "token");
+  const output = tryOrUndefined(() => loadKubeconfig(stdout));
+  const status = pickStrings(isObject(output) && output["status"], [
+    "token",
+    "clientCertificateData",
+    "clientKeyData",
+    "expirationTimestamp",
+  ]);
+  const { token } = status;
   const credential = {
     authorization: token && `Bearer ${token}`,
-    cert: getString(status, "clientCertificateData"),
-    key: getString(status, "clientKeyData"),
-    expiresAt:
-      Date.parse(getString(status, "expirationTimestamp") ?? "") || Number.POSITIVE_INFINITY,
+    cert: status.clientCertificateData,
+    key: status.clientKeyData,
+    expiresAt: Date.parse(status.expirationTimestamp ?? "") || Number.POSITIVE_INFINITY,
   };
   if (token !== undefined || credential.cert !== undefined) return credential;
   throw new CodedError(

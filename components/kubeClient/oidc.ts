@@ -1,16 +1,10 @@
 import { readFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
-import {
-  CodedError,
-  getErrorMessage,
-  getString,
-  getValue,
-  type Json,
-  type JsonObject,
-  tryParseJson,
-} from "../util";
+import { CodedError, getErrorMessage, isObject, type Json, tryParseJson } from "../util";
 import { type Authenticator, type Credential, formatBasicAuth, readPem } from "./credentials";
+import type { OidcConfig } from "./kubeconfig";
 import { saveKubeconfig } from "./saveKubeconfig";
+import { pickStrings } from "./stringFields";
 import { createTransport, sendRequest } from "./transport";
 
 /** The `oidc` auth provider of a kubeconfig, which refreshes its ID token when that expires. */
@@ -19,7 +13,7 @@ export class OidcProvider implements Authenticator {
 
   /** @param files Kubeconfig files that may hold the tokens. */
   constructor(
-    private config: JsonObject,
+    private config: OidcConfig,
     private readonly files: readonly string[],
     private readonly env: NodeJS.ProcessEnv,
   ) {}
@@ -31,8 +25,8 @@ export class OidcProvider implements Authenticator {
     return { authorization: `Bearer ${this.get("id-token")}` };
   }
 
-  private get(key: string): string {
-    return getString(this.config, key) ?? "";
+  private get(key: keyof OidcConfig): string {
+    return this.config[key] ?? "";
   }
 
   private async refresh(): Promise<void> {
@@ -44,9 +38,9 @@ export class OidcProvider implements Authenticator {
     for (const file of this.files) {
       const content = readFileSync(file, "utf8");
       if (!content.includes(this.get("refresh-token"))) continue;
-      const updated = Object.entries(tokens)
-        .filter(([key]) => this.get(key) !== "")
-        .reduce((result, [key, token]) => result.replaceAll(this.get(key), () => token), content);
+      const updated = (["id-token", "refresh-token"] as const)
+        .filter((key) => this.get(key) !== "")
+        .reduce((result, key) => result.replaceAll(this.get(key), () => tokens[key]), content);
       saveKubeconfig(file, updated);
     }
     this.config = { ...this.config, ...tokens };
@@ -57,7 +51,7 @@ export class OidcProvider implements Authenticator {
     if (refreshToken === "") throw new Error("there is no refresh-token");
     const issuer = this.get("idp-issuer-url").replace(/\/$/, "");
     const discovery = await this.fetchJson(`${issuer}/.well-known/openid-configuration`);
-    const endpoint = getString(discovery, "token_endpoint") ?? "";
+    const { token_endpoint: endpoint = "" } = pickStrings(discovery, ["token_endpoint"]);
     const grant = { grant_type: "refresh_token", refresh_token: refreshToken };
     const [id, secret] = [this.get("client-id"), this.get("client-secret")];
     const login = formatBasicAuth(encodeURIComponent(id), encodeURIComponent(secret));
@@ -69,12 +63,9 @@ export class OidcProvider implements Authenticator {
         ...(secret && { client_secret: secret }),
       }),
     );
-    const idToken = getString(response, "id_token");
-    if (idToken === undefined) throw new Error("the issuer returned no ID token");
-    return {
-      "id-token": idToken,
-      "refresh-token": getString(response, "refresh_token") ?? refreshToken,
-    };
+    const tokens = pickStrings(response, ["id_token", "refresh_token"]);
+    if (tokens.id_token === undefined) throw new Error("the issuer returned no ID token");
+    return { "id-token": tokens.id_token, "refresh-token": tokens.refresh_token ?? refreshToken };
   }
 
   private async fetchJson(
@@ -107,5 +98,6 @@ export class OidcProvider implements Authenticator {
 /** Returns true unless a JWT is valid for another 10 seconds. */
 function isExpired(token: string): boolean {
   const claims = tryParseJson(Buffer.from(token.split(".")[1] ?? "", "base64url").toString());
-  return Number(getValue(claims, "exp") ?? 0) * 1000 < Date.now() + 10_000;
+  const expiresAt = isObject(claims) ? Number(claims["exp"] ?? 0) : 0;
+  return expiresAt * 1000 < Date.now() + 10_000;
 }

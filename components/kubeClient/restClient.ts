@@ -2,16 +2,7 @@ import { IncomingMessage, type OutgoingHttpHeaders } from "node:http";
 import type { RequestOptions } from "node:https";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  CodedError,
-  getObject,
-  getString,
-  type Json,
-  type JsonObject,
-  packageName,
-  tryOrUndefined,
-  tryParseJson,
-} from "../util";
+import { CodedError, type Json, packageName, tryOrUndefined, tryParseJson } from "../util";
 import { getCurrentEntries, type KubeContext } from "./context";
 import {
   type Authenticator,
@@ -22,6 +13,7 @@ import {
   readStaticCredential,
 } from "./credentials";
 import { ExecPlugin } from "./execCredential";
+import type { ClusterEntry, UserEntry } from "./kubeconfig";
 import { OidcProvider } from "./oidc";
 import { createTransport, sendRequest } from "./transport";
 
@@ -67,9 +59,9 @@ export class RestClient {
     const auth = getAuthenticator(isSecure ? user : {}, cluster, context);
     const settings = {
       ca: isSecure ? readPem(cluster, "certificate-authority") : undefined,
-      serverName: getString(cluster, "tls-server-name"),
+      serverName: cluster["tls-server-name"],
       isInsecure: cluster["insecure-skip-tls-verify"] === true,
-      proxyUrl: getString(cluster, "proxy-url"),
+      proxyUrl: cluster["proxy-url"],
     };
     // A connection is bound to its client certificate, so a renewed certificate gets new connections.
     let current: { cert: string | undefined; transport: Promise<RequestOptions> } | undefined;
@@ -161,32 +153,31 @@ function getUrlLogin({ username, password }: URL): string | undefined {
 const authenticators = new Map<string, Authenticator>();
 
 function getAuthenticator(
-  user: JsonObject,
-  cluster: JsonObject,
+  user: UserEntry,
+  cluster: ClusterEntry,
   { environment = { cwd: ".", env: process.env }, files = [] }: KubeContext,
 ): Authenticator {
-  const share = (config: Json, create: () => Authenticator): Authenticator => {
+  const share = (config: object, create: () => Authenticator): Authenticator => {
     const key = JSON.stringify(config);
     const shared = authenticators.get(key) ?? create();
     authenticators.set(key, shared);
     return shared;
   };
   const { authorization, ...certificate } = readStaticCredential(user);
-  const exec = getObject(user, "exec");
+  const { exec, "auth-provider": provider } = user;
   // Like client-go, skip the plugin if the user has static credentials.
-  if ("command" in exec && authorization === undefined && certificate.cert === undefined) {
-    const config = [exec, exec["provideClusterInfo"] === true ? cluster : {}];
+  if (exec !== undefined && authorization === undefined && certificate.cert === undefined) {
+    const config = [exec, exec.provideClusterInfo ? cluster : {}];
     return share(config, () => new ExecPlugin(exec, cluster, environment));
   }
-  const provider = getString(user, "auth-provider", "name");
-  if (provider === undefined || authorization !== undefined) {
+  if (provider?.name === undefined || authorization !== undefined) {
     return { getCredential: () => readStaticCredential(user) };
   }
-  if (provider !== "oidc") {
-    const message = `Kubernetes has removed the kubeconfig's auth-provider "${provider}". Switch to your cloud's credential plugin, such as gke-gcloud-auth-plugin or kubelogin.`;
+  if (provider.name !== "oidc") {
+    const message = `Kubernetes has removed the kubeconfig's auth-provider "${provider.name}". Switch to your cloud's credential plugin, such as gke-gcloud-auth-plugin or kubelogin.`;
     throw new CodedError("AuthProviderRemoved", message);
   }
-  const config = getObject(user, "auth-provider", "config");
+  const { config } = provider;
   const oidc = share(config, () => new OidcProvider(config, files, environment.env));
   return { getCredential: async () => ({ ...certificate, ...(await oidc.getCredential()) }) };
 }

@@ -5,20 +5,24 @@ import { readAdminPassword } from "../../lib/frontend/login";
 import { listUnrelatedWorkloads } from "../../lib/frontend/workloads";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
 import { getDeployedRelease } from "../../lib/kubernetes/frontEnd";
+import type { Pod, StatefulSet } from "../../lib/kubernetes/kinds";
 import { diagnosePod } from "../../lib/kubernetes/pods";
 import type { ImageArgs } from "../../lib/temporary/image";
 import { waitUntilGone } from "../../lib/temporary/namespace";
 import { generateSshKeys, renderEphemeralSimulation } from "../../lib/temporary/simulation";
 import { UsageError } from "../../lib/util/errors";
 import { formatShortList } from "../../lib/util/format";
-import { type JsonObject, getObjects, getString, getValue } from "../../lib/util/json";
 import { pollUntil } from "../../lib/util/timeouts";
 
 export const namespace = "opennebula-demo";
 const name = "opennebula";
 const label = "opennebula-kubernetes/demo";
-const pod: ObjectRef = { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace };
-const namespaceRef: ObjectRef = { apiVersion: "v1", kind: "Namespace", name: namespace };
+const pod: ObjectRef<"Pod"> = { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace };
+const namespaceRef: ObjectRef<"Namespace"> = {
+  apiVersion: "v1",
+  kind: "Namespace",
+  name: namespace,
+};
 const script = "/usr/local/lib/opennebula-kubernetes/simulation/cloud.rb";
 
 export class DemoFrontEnd {
@@ -104,21 +108,21 @@ export class DemoFrontEnd {
     throw new Error(`The namespace ${namespace} is still terminating after ${seconds} s.`);
   }
 
-  private async findStatefulSet(): Promise<JsonObject | undefined> {
-    const statefulSet = { ...pod, apiVersion: "apps/v1", kind: "StatefulSet", name };
+  private async findStatefulSet(): Promise<StatefulSet | undefined> {
+    const statefulSet = { ...pod, apiVersion: "apps/v1", kind: "StatefulSet", name } as const;
     return (await this.namespaceExists()) ? this.api.find(statefulSet) : undefined;
   }
 
   private async namespaceExists(): Promise<boolean> {
     const found = await this.api.find(namespaceRef);
     if (found === undefined) return false;
-    if (getValue(found, "metadata", "labels", label) === undefined) {
+    if (found.metadata?.labels?.[label] === undefined) {
       throw new UsageError(
         "NamespaceNotManaged",
         `The namespace ${namespace} already exists, and the demo didn't create it. Delete it, or choose another cluster with --context.`,
       );
     }
-    if (getString(found, "status", "phase") === "Terminating") {
+    if (found.status?.phase === "Terminating") {
       throw new UsageError(
         "NamespaceTerminating",
         "The previous demo is still terminating. Try again in a few seconds.",
@@ -128,13 +132,13 @@ export class DemoFrontEnd {
   }
 }
 
-function hasStarted(found: JsonObject | undefined, container: string): boolean {
-  const states = getObjects(found, "status", "containerStatuses");
-  return states.find((status) => status["name"] === container)?.["started"] === true;
+function hasStarted(found: Pod | undefined, container: string): boolean {
+  const states = found?.status?.containerStatuses ?? [];
+  return states.find((status) => status.name === container)?.started === true;
 }
 
 /** Returns why a pod isn't running yet, or "" if it is starting normally. */
-function describeWaitReason(found: JsonObject | undefined): string {
+function describeWaitReason(found: Pod | undefined): string {
   const problem = diagnosePod(found);
   if (problem?.container !== undefined) return `${problem.container}: ${problem.text}`;
   return problem?.state === "unplaced" ? `The pod is pending: ${problem.text}` : "";

@@ -6,10 +6,11 @@ import {
   getReplicaOrdinal,
 } from "../../lib/frontend/location";
 import type { KubeApi } from "../../lib/kubernetes/client";
+import type { Pod } from "../../lib/kubernetes/kinds";
 import { getLabel, getName, isTerminating, sortNewestFirst } from "../../lib/kubernetes/objects";
+import { listAllContainers } from "../../lib/kubernetes/pods";
 import { withRequestTimeout } from "../../lib/kubernetes/responses";
 import { UsageError } from "../../lib/util/errors";
-import { getObjects, getString, type JsonObject } from "../../lib/util/json";
 
 /** The logs that the user asked for. */
 export interface Selection {
@@ -21,7 +22,7 @@ export interface Selection {
 
 /** One container of a pod. */
 export interface Target {
-  readonly pod: JsonObject;
+  readonly pod: Pod;
   readonly container: string;
 }
 
@@ -39,7 +40,7 @@ export async function listPods(api: KubeApi, { name, namespace }: FrontEndKey) {
  * containers of all replicas, from which the caller picks the leader's.
  */
 export function selectContainers(
-  pods: readonly JsonObject[],
+  pods: readonly Pod[],
   name: string,
   { source, container, replica }: Selection,
 ): Target[] {
@@ -64,12 +65,12 @@ export function selectContainers(
     throw new UsageError("ConflictingOptions", message);
   }
   const isReplica = getReplicaOrdinal(pod, name) !== undefined;
-  const main = isReplica ? "oned" : getString(getObjects(pod, "spec", "containers")[0], "name");
+  const main = isReplica ? "oned" : pod.spec?.containers?.[0]?.name;
   return [toTarget(pod, container ?? main ?? "")];
 }
 
 /** Formats the output of --list. */
-export function formatSources(pods: readonly JsonObject[], name: string): string {
+export function formatSources(pods: readonly Pod[], name: string): string {
   const sources = [...listSources(pods, name)];
   const width = Math.max(...sources.map(([source]) => source.length), "SOURCE".length);
   const rows = [["SOURCE", ["PODS"]] as const, ...sources];
@@ -77,7 +78,7 @@ export function formatSources(pods: readonly JsonObject[], name: string): string
 }
 
 /** Returns the pod names by source name. */
-function listSources(pods: readonly JsonObject[], name: string): Map<string, string[]> {
+function listSources(pods: readonly Pod[], name: string): Map<string, string[]> {
   const sources = new Map<string, string[]>();
   const replicas = listReplicas(pods, name);
   for (const pod of new Set([...replicas, ...pods])) {
@@ -90,40 +91,38 @@ function listSources(pods: readonly JsonObject[], name: string): Map<string, str
 }
 
 /** Returns the source name of a pod that isn't a replica: the container name of a Job, and the component otherwise. */
-function getSourceName(pod: JsonObject, name: string): string | undefined {
+function getSourceName(pod: Pod, name: string): string | undefined {
   if (getReplicaOrdinal(pod, name) !== undefined) return undefined;
-  const [first, ...others] = getObjects(pod, "spec", "containers");
+  const [first, ...others] = pod.spec?.containers ?? [];
   const component = getLabel(pod, "app.kubernetes.io/component");
   // Use a Job's container name, because Jobs such as backup and backup-verify share a component label.
   const isJob = getLabel(pod, "job-name") !== undefined && others.length === 0;
-  const source = isJob && first?.["name"] !== "front-end" ? getString(first, "name") : component;
+  const source = isJob && first?.name !== "front-end" ? first?.name : component;
   return source ?? getName(pod);
 }
 
-function listAliases(pod: JsonObject): (string | undefined)[] {
+function listAliases(pod: Pod): (string | undefined)[] {
   return [getName(pod), getLabel(pod, "job-name"), getLabel(pod, "app.kubernetes.io/component")];
 }
 
-function listReplicas(pods: readonly JsonObject[], name: string): JsonObject[] {
+function listReplicas(pods: readonly Pod[], name: string): Pod[] {
   return pods
     .filter((pod) => getReplicaOrdinal(pod, name) !== undefined)
     .sort((a, b) => (getReplicaOrdinal(a, name) ?? 0) - (getReplicaOrdinal(b, name) ?? 0));
 }
 
-function listContainers(pod: JsonObject): string[] {
-  return ["containers", "initContainers"]
-    .flatMap((key) => getObjects(pod, "spec", key))
-    .flatMap((container) => getString(container, "name") ?? []);
+function listContainers(pod: Pod): string[] {
+  return listAllContainers(pod).map(({ name }) => name);
 }
 
-function toTarget(pod: JsonObject, container: string): Target {
+function toTarget(pod: Pod, container: string): Target {
   const containers = listContainers(pod);
   if (containers.includes(container)) return { pod, container };
   const message = `Pod ${getName(pod)} has no container ${container}. Its containers: ${containers.join(", ")}.`;
   throw new UsageError("ContainerNotFound", message);
 }
 
-function createUnknownSourceError(pods: readonly JsonObject[], name: string, source: string) {
+function createUnknownSourceError(pods: readonly Pod[], name: string, source: string) {
   const sources = [...listSources(pods, name).keys()];
   const nearest = source === "sunstone" ? "fireedge" : findNearestName(source, sources);
   const hint = nearest === undefined ? "" : ` Did you mean ${nearest}?`;

@@ -12,11 +12,11 @@ import {
 } from "../../lib/frontend/replicas";
 import { ApiError, type KubeApi, toObjectRef } from "../../lib/kubernetes/client";
 import { findCommandPod, isLeaderPod } from "../../lib/kubernetes/frontEnd";
+import type { ContainerStatus, Pod } from "../../lib/kubernetes/kinds";
 import { getName } from "../../lib/kubernetes/objects";
 import { diagnosePod, getContainerStatuses, hasJustCrashed } from "../../lib/kubernetes/pods";
 import { type LogQuery, readLines } from "../../lib/kubernetes/streams";
 import { getErrorMessage } from "../../lib/util/errors";
-import { getString, getValue, type JsonObject } from "../../lib/util/json";
 import { rejectOnTimeout } from "../../lib/util/timeouts";
 import { listPods, selectContainers, type Selection, type Target } from "./containers";
 
@@ -35,7 +35,7 @@ export interface LogRequest {
 const openTimeoutSeconds = 10;
 
 /** Prints the selected logs once, and returns the exit code. An unavailable replica doesn't stop the others. */
-export async function printLogs(request: LogRequest, pods: readonly JsonObject[]): Promise<number> {
+export async function printLogs(request: LogRequest, pods: readonly Pod[]): Promise<number> {
   const { api, frontEnd, query, log } = request;
   const targets = await selectTargets(request, pods);
   const replicas = await findReplicas(api, frontEnd.name, frontEnd.namespace);
@@ -58,10 +58,7 @@ export async function printLogs(request: LogRequest, pods: readonly JsonObject[]
   return code;
 }
 
-async function selectTargets(
-  { api, frontEnd, selection, log }: LogRequest,
-  pods: readonly JsonObject[],
-) {
+async function selectTargets({ api, frontEnd, selection, log }: LogRequest, pods: readonly Pod[]) {
   const targets = selectContainers(pods, frontEnd.name, selection);
   if (selection.replica !== undefined || targets.length < 2) return targets;
   const { name } = await findCommandPod(api, inferStatefulSet(frontEnd, pods));
@@ -75,11 +72,11 @@ async function selectTargets(
 /** Throws if a container has no log to print, with the reason that the pod's status gives. */
 function checkContainer(target: Target, isPrevious: boolean): void {
   const status = findContainerStatus(target);
-  if (getValue(status, "lastState", "terminated") !== undefined) return;
+  if (status?.lastState?.terminated !== undefined) return;
   if (isPrevious) {
     throw new CodedError("NoPreviousLog", "the container hasn't restarted. Omit --previous.");
   }
-  if (getString(status, "containerID") !== undefined) return;
+  if (status?.containerID !== undefined) return;
   const problem = diagnosePod(target.pod);
   const isOther = problem?.container !== undefined && problem.container !== target.container;
   const command = shell`logs ${getName(target.pod) ?? ""} --container ${problem?.container ?? ""}`;
@@ -87,7 +84,7 @@ function checkContainer(target: Target, isPrevious: boolean): void {
   throw new CodedError("NotStarted", `the container hasn't started (${problem?.text}). ${hint}`);
 }
 
-function findContainerStatus({ pod, container }: Target): JsonObject | undefined {
+function findContainerStatus({ pod, container }: Target): ContainerStatus | undefined {
   return getContainerStatuses(pod).find(({ name }) => name === container);
 }
 
@@ -102,7 +99,7 @@ export async function openLog(
   const opening = api.openLog(toObjectRef(pod), { ...query, container }, signal);
   return rejectOnTimeout(opening, timeout).catch((error: unknown) => {
     if (!timeout.aborted) throw error;
-    const node = getString(pod, "spec", "nodeName");
+    const node = pod.spec?.nodeName;
     const message = `node ${node} didn't respond within ${openTimeoutSeconds} s. Check the node and its network.`;
     throw new CodedError("NodeUnreachable", message);
   });
@@ -126,10 +123,7 @@ function formatTarget({ pod, container }: Target): string {
 const pollMilliseconds = 2000;
 
 /** Follows the selected logs until a Job's pod has finished, or indefinitely for a service. Returns the exit code. */
-export async function followLogs(
-  request: LogRequest,
-  pods: readonly JsonObject[],
-): Promise<number> {
+export async function followLogs(request: LogRequest, pods: readonly Pod[]): Promise<number> {
   const { frontEnd, selection } = request;
   const followers = selectContainers(pods, frontEnd.name, selection)
     .slice(0, selection.replica === "all" ? undefined : 1)
@@ -142,8 +136,8 @@ export async function followLogs(
   return Math.max(...(await Promise.all(followers)));
 }
 
-function isJobPod(pod: JsonObject): boolean {
-  return getString(pod, "spec", "restartPolicy") === "Never";
+function isJobPod(pod: Pod): boolean {
+  return pod.spec?.restartPolicy === "Never";
 }
 
 /** Follows one log across lost connections, container restarts, pod replacements and failovers. */
@@ -158,10 +152,10 @@ class LogFollower {
     private readonly selection: Selection,
   ) {}
 
-  async run(pods: readonly JsonObject[]): Promise<number> {
+  async run(pods: readonly Pod[]): Promise<number> {
     for (let target = this.select(pods); ; target = await this.poll(target)) {
       if (target === undefined) return 1;
-      const phase = getString(target.pod, "status", "phase") ?? "";
+      const phase = target.pod.status?.phase ?? "";
       const isFinished = isJobPod(target.pod) && ["Succeeded", "Failed"].includes(phase);
       this.current = target;
       const isComplete = await this.stream(target);
@@ -214,7 +208,7 @@ class LogFollower {
 
   /** Ends a stream when the selection moves to another pod. A stream from a failed node never ends by itself. */
   private async abortOnChange(target: Target, controller: AbortController): Promise<void> {
-    const getUid = (other: Target | undefined) => getString(other?.pod, "metadata", "uid");
+    const getUid = (other: Target | undefined) => other?.pod.metadata?.uid;
     while (!controller.signal.aborted) {
       const next = await this.poll(target, controller.signal);
       if (getUid(next) !== getUid(target)) controller.abort();
@@ -239,7 +233,7 @@ class LogFollower {
   }
 
   /** Picks the leader among several replicas. During an election, keeps the current replica if it is reachable. */
-  private select(pods: readonly JsonObject[]): Target | undefined {
+  private select(pods: readonly Pod[]): Target | undefined {
     const targets = selectContainers(pods, this.request.frontEnd.name, this.selection);
     const ranked = rankCommandPods(pods, this.request.frontEnd).flatMap(({ name }) =>
       targets.filter(({ pod }) => getName(pod) === name),
@@ -255,7 +249,7 @@ class LogFollower {
 }
 
 function getContainerId(target: Target): string | undefined {
-  return getString(findContainerStatus(target), "containerID");
+  return findContainerStatus(target)?.containerID;
 }
 
 function toNanoseconds(time: string): bigint {

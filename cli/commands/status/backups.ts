@@ -1,9 +1,20 @@
+import * as v from "valibot";
 import { entrypoint } from "../../lib/frontend/entrypoint";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
+import type { ConfigMap } from "../../lib/kubernetes/kinds";
 import { truncateLines } from "../../lib/terminal/output";
 import { getErrorMessage } from "../../lib/util/errors";
 import { formatTimeAgo } from "../../lib/util/format";
-import { getObject, getObjects, getString, getValue, type JsonObject } from "../../lib/util/json";
+import {
+  checkShape,
+  flag,
+  listOf,
+  maybe,
+  maybeString,
+  numeric,
+  parseShape,
+  stringOrEmpty,
+} from "../../lib/util/shape";
 
 export interface VmBackupEntry {
   readonly id: number;
@@ -38,33 +49,49 @@ export async function readVmBackupStatus(
   if (pod === undefined) return { ...empty, unknown: "the pod isn't ready" };
   try {
     const command = [entrypoint, "vm-backup", "status"];
-    return parseVmBackupStatus(JSON.parse(await api.exec(pod, "oned", command)) as JsonObject);
+    return parseVmBackupStatus(JSON.parse(await api.exec(pod, "oned", command)));
   } catch (error) {
     return { ...empty, unknown: getErrorMessage(error) };
   }
 }
 
+// Times are in epoch seconds.
+const statusShape = v.object({
+  machines: listOf(
+    v.object({
+      id: numeric,
+      name: stringOrEmpty,
+      backup: maybe(v.number()),
+      failed: flag,
+      left_out: maybeString,
+    }),
+  ),
+  trial: maybe(
+    v.object({ time: maybe(v.number()), machine: maybe(v.number()), error: maybeString }),
+  ),
+});
+
 /** Parses the output of the `vm-backup status` entrypoint command. */
-export function parseVmBackupStatus(response: JsonObject): VmBackupStatus {
-  const trial = getValue(response, "trial") ? getObject(response, "trial") : undefined;
+export function parseVmBackupStatus(response: unknown): VmBackupStatus {
+  const { machines, trial } = checkShape(statusShape, response, "the status of the VM backups");
   return {
-    machines: getObjects(response, "machines").map((vm) => ({
-      id: Number(vm["id"]),
-      name: getString(vm, "name") ?? "",
-      backup: toTimestamp(vm["backup"]),
-      failed: vm["failed"] === true,
-      leftOut: getString(vm, "left_out"),
+    machines: machines.map((vm) => ({
+      id: vm.id,
+      name: vm.name,
+      backup: toTimestamp(vm.backup),
+      failed: vm.failed,
+      leftOut: vm.left_out,
     })),
     trial: trial && {
-      time: toTimestamp(trial["time"]) ?? "",
-      machine: typeof trial["machine"] === "number" ? trial["machine"] : undefined,
-      error: getString(trial, "error"),
+      time: toTimestamp(trial.time) ?? "",
+      machine: trial.machine,
+      error: trial.error,
     },
     unknown: undefined,
   };
 }
 
-function toTimestamp(seconds: unknown): string | undefined {
+function toTimestamp(seconds: number | undefined): string | undefined {
   return typeof seconds === "number"
     ? new Date(seconds * 1000).toISOString().replace(".000", "")
     : undefined;
@@ -113,19 +140,21 @@ export interface BackupCopyStatus {
   readonly error: string | undefined;
 }
 
+const copyShape = v.object({ time: maybeString, lockedUntil: maybeString, error: maybeString });
+
 /** Parses the result ConfigMap of the copy Jobs. `resources` lists the names of the stack's resources. */
 export function parseBackupCopyStatuses(
   frontEnd: string,
   resources: readonly string[],
-  result: JsonObject | undefined,
+  result: ConfigMap | undefined,
 ): BackupCopyStatus[] {
   const jobs = { backup: "backup-copy", vmBackup: "vm-backup-copy" } as const;
   return (["backup", "vmBackup"] as const)
     .filter((copied) => resources.includes(`${frontEnd}-${jobs[copied]}`))
     .map((copied) => {
-      const entry = JSON.parse(getString(result, "data", copied) ?? "{}") as JsonObject;
-      const get = (key: string) => getString(entry, key);
-      return { copied, time: get("time"), lockedUntil: get("lockedUntil"), error: get("error") };
+      const entry = result?.data?.[copied] || "{}";
+      const { time, lockedUntil, error } = parseShape(copyShape, entry, "the copy Job's result");
+      return { copied, time, lockedUntil, error };
     });
 }
 

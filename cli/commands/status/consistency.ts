@@ -1,3 +1,4 @@
+import * as v from "valibot";
 import { commandName } from "../../lib/args/parser";
 import {
   formatFindingCounts,
@@ -7,7 +8,8 @@ import {
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
 import { truncateLines } from "../../lib/terminal/output";
 import { formatShortList, formatTimeAgo } from "../../lib/util/format";
-import { isObject, tryParseJson, getString } from "../../lib/util/json";
+import { isObject, tryParseJson } from "../../lib/util/json";
+import { checkShape, maybeString } from "../../lib/util/shape";
 
 /** Result of the last periodic consistency check that the front-end ran. */
 export interface ConsistencyStatus extends CheckResult {
@@ -19,6 +21,8 @@ export interface ConsistencyStatus extends CheckResult {
   readonly unknown?: string | undefined;
 }
 
+const runShape = v.object({ time: maybeString, error: maybeString, unknown: maybeString });
+
 /** Reads the last result from the front-end's pod. Returns undefined before the first check and with older images. */
 export async function readConsistencyStatus(
   api: Pick<KubeApi, "exec">,
@@ -27,7 +31,7 @@ export async function readConsistencyStatus(
   const output = await api.exec(pod, "sshd", ["cat", "/run/one/check.json"]).catch(() => "");
   const result = tryParseJson(output);
   if (!isObject(result)) return undefined;
-  const [time, error, unknown] = ["time", "error", "unknown"].map((key) => getString(result, key));
+  const { time, error, unknown } = checkShape(runShape, result, "the last consistency check");
   return { ...parseCheckResult(result), time, error, unknown };
 }
 

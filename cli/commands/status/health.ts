@@ -2,31 +2,31 @@
 import { formatKubeContext, type KubeContext } from "../../../components/kubeClient";
 import { readStatefulSetReplicas } from "../../lib/frontend/replicas";
 import { type KubeApi, toObjectRef } from "../../lib/kubernetes/client";
+import type { StatefulSet } from "../../lib/kubernetes/kinds";
 import { getObjectKey } from "../../lib/kubernetes/objects";
 import { toSingleLine } from "../../lib/terminal/output";
-import { getString, type JsonObject } from "../../lib/util/json";
 
 /** The health of a stack's front-ends. */
 export interface Health {
   /** Names the stack and its cluster, with a line for each deployed front-end. */
   readonly text: string;
   /** Identifies the cluster and the front-ends that the text describes. */
-  readonly location: JsonObject;
+  readonly location: { readonly cluster: string; readonly frontEnds: readonly StatefulSet[] };
 }
 
 /** Reads the health of the front-ends with these StatefulSets. */
 export async function readHealth(
   stack: string,
   { api, login }: { readonly api: KubeApi; readonly login: KubeContext },
-  statefulSets: readonly JsonObject[],
+  statefulSets: readonly StatefulSet[],
 ): Promise<Health> {
   const found = await Promise.all(statefulSets.map((object) => api.find(toObjectRef(object))));
   const deployed = found.filter((object) => object !== undefined);
   const lines = await Promise.all(deployed.map((object) => describeHealth(api, object)));
-  const frontEnds = deployed.map((object) => ({
+  const frontEnds = deployed.map((object): StatefulSet => ({
     apiVersion: "apps/v1",
     kind: "StatefulSet",
-    metadata: { ...getObjectKey(object), uid: getString(object, "metadata", "uid") ?? "" },
+    metadata: { ...getObjectKey(object), uid: object.metadata?.uid ?? "" },
   }));
   return {
     text: `Stack ${stack}, ${formatKubeContext(login)}\n${lines.join("")}\n`,
@@ -34,7 +34,7 @@ export async function readHealth(
   };
 }
 
-async function describeHealth(api: KubeApi, statefulSet: JsonObject): Promise<string> {
+async function describeHealth(api: KubeApi, statefulSet: StatefulSet): Promise<string> {
   const { name, namespace } = getObjectKey(statefulSet);
   const replicas = await readStatefulSetReplicas(api, statefulSet);
   const outages = replicas.flatMap(({ name: pod, outage }) =>

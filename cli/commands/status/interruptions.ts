@@ -1,17 +1,21 @@
+import * as v from "valibot";
 import { commandName } from "../../lib/args/parser";
 import type { KubeApi, ObjectRef } from "../../lib/kubernetes/client";
 import { truncateLines } from "../../lib/terminal/output";
-import { getString, isObject, tryParseJson } from "../../lib/util/json";
+import { tryParseJson } from "../../lib/util/json";
+import { checkShape, numeric, stringOrEmpty } from "../../lib/util/shape";
 
 /** An operation that a restart or a leader change interrupted, and that hasn't settled. */
-export interface Interruption {
+export type Interruption = v.InferOutput<typeof interruptionShape>;
+
+const interruptionShape = v.object({
   /** "vm", "backup", "image", "app", "network" or "service". */
-  readonly kind: string;
+  kind: stringOrEmpty,
   /** ID of the object. A backup has that of its VM. */
-  readonly id: number;
-  readonly sentence: string;
-  readonly advice: string;
-}
+  id: numeric,
+  sentence: stringOrEmpty,
+  advice: stringOrEmpty,
+});
 
 /** Reads the interrupted operations from the leader's pod. Images of earlier releases don't have the file. */
 export async function readInterruptions(
@@ -20,12 +24,8 @@ export async function readInterruptions(
 ): Promise<Interruption[]> {
   const output = await api.exec(pod, "sshd", ["cat", "/run/one/interrupted.json"]).catch(() => "");
   const entries = tryParseJson(output);
-  return (Array.isArray(entries) ? entries : []).filter(isObject).map((entry) => ({
-    kind: getString(entry, "kind") ?? "",
-    id: Number(entry["id"]),
-    sentence: getString(entry, "sentence") ?? "",
-    advice: getString(entry, "advice") ?? "",
-  }));
+  if (!Array.isArray(entries)) return [];
+  return checkShape(v.array(interruptionShape), entries, "the interrupted operations");
 }
 
 /** Formats the first interruptions for the status table. */

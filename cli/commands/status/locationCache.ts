@@ -2,8 +2,9 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import * as v from "valibot";
 import {
-  collectProviderSettings,
   formatKubeContext,
   type KubeContext,
   resolveKubeContext,
@@ -13,8 +14,21 @@ import { KubeApi } from "../../lib/kubernetes/client";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import { writeFileAtomically } from "../../lib/util/atomicWrite";
 import { tryOrUndefined } from "../../lib/util/errors";
-import { asObject, getObjects, getString, tryParseJson } from "../../lib/util/json";
+import { tryParseJson } from "../../lib/util/json";
+import { matchShape, maybeString } from "../../lib/util/shape";
 import { type Health, readHealth } from "./health";
+
+const statefulSetShape = v.object({
+  apiVersion: v.literal("apps/v1"),
+  kind: v.literal("StatefulSet"),
+  metadata: v.object({ name: v.string(), namespace: v.string(), uid: v.string() }),
+});
+
+const cacheShape = v.object({
+  settings: v.object({ kubeconfig: maybeString, context: maybeString, cluster: maybeString }),
+  directory: v.string(),
+  location: v.object({ cluster: v.string(), frontEnds: v.array(statefulSetShape) }),
+});
 
 /** Remembers where `status` last found a stack's front-ends. The file holds no credentials. */
 export class LocationCache {
@@ -32,19 +46,15 @@ export class LocationCache {
 
   /** Reads the health at the remembered location. Returns undefined unless the same front-ends are still there. */
   async readHealth(): Promise<Health | undefined> {
-    const cached = asObject(
-      tryParseJson(tryOrUndefined(() => readFileSync(this.file, "utf8")) ?? ""),
-    );
-    const cwd = getString(cached, "directory");
-    const statefulSets = getObjects(cached, "location", "frontEnds");
-    if (cwd === undefined || statefulSets.length === 0) return undefined;
-    const settings = collectProviderSettings((name) => getString(cached, "settings", name));
+    const text = tryOrUndefined(() => readFileSync(this.file, "utf8")) ?? "";
+    const cached = matchShape(cacheShape, tryParseJson(text));
+    if (cached === undefined || cached.location.frontEnds.length === 0) return undefined;
+    const { settings, directory: cwd, location } = cached;
     const login = resolveKubeContext(settings, { cwd, env: this.execOptions.env });
-    if (formatKubeContext(login) !== getString(cached, "location", "cluster")) return undefined;
+    if (formatKubeContext(login) !== location.cluster) return undefined;
     const api = await KubeApi.open(login);
-    const health = await readHealth(this.stack, { api, login }, statefulSets);
-    const isSame = JSON.stringify(health.location) === JSON.stringify(cached["location"]);
-    return isSame ? health : undefined;
+    const health = await readHealth(this.stack, { api, login }, location.frontEnds);
+    return isDeepStrictEqual(health.location, location) ? health : undefined;
   }
 
   /** Remembers a location, unless its kubeconfig is given inline. A failure only slows down the next run. */

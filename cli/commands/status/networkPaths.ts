@@ -1,22 +1,28 @@
+import * as v from "valibot";
 import type { KubeApi, ObjectRef } from "../../lib/kubernetes/client";
 import { formatCount, formatShortList, formatTimeAgo } from "../../lib/util/format";
-import { getObjects, getString, getStrings, isObject, tryParseJson } from "../../lib/util/json";
+import { tryParseJson } from "../../lib/util/json";
+import { listOf, matchShape, stringOrEmpty } from "../../lib/util/shape";
 
 /** Result of the front-end's last test of the network paths from its hosts. */
-export interface NetworkPathStatus {
+export type NetworkPathStatus = v.InferOutput<typeof statusShape>;
+
+const statusShape = v.object({
   /** Time of the test (ISO 8601, UTC). */
-  readonly time: string;
+  time: stringOrEmpty,
   /** Number of hosts on which the test ran. */
-  readonly tested: number;
+  tested: v.number(),
   /** Hosts on which the test couldn't run. */
-  readonly untested: readonly string[];
-  readonly findings: readonly {
-    /** "hostname", "monitorAddress" or "tproxy". */
-    readonly input: string;
-    readonly hosts: readonly string[];
-    readonly message: string;
-  }[];
-}
+  untested: listOf(v.string()),
+  findings: listOf(
+    v.object({
+      /** "hostname", "monitorAddress" or "tproxy". */
+      input: stringOrEmpty,
+      hosts: listOf(v.string()),
+      message: stringOrEmpty,
+    }),
+  ),
+});
 
 /** Reads the last result from the leader's pod. Returns undefined before the first test and with older images. */
 export async function readNetworkPaths(
@@ -24,18 +30,7 @@ export async function readNetworkPaths(
   pod: ObjectRef,
 ): Promise<NetworkPathStatus | undefined> {
   const output = await api.exec(pod, "sshd", ["cat", "/run/one/paths.json"]).catch(() => "");
-  const result = tryParseJson(output);
-  if (!isObject(result) || typeof result["tested"] !== "number") return undefined;
-  return {
-    time: getString(result, "time") ?? "",
-    tested: result["tested"],
-    untested: getStrings(result, "untested"),
-    findings: getObjects(result, "findings").map((finding) => ({
-      input: getString(finding, "input") ?? "",
-      hosts: getStrings(finding, "hosts"),
-      message: getString(finding, "message") ?? "",
-    })),
-  };
+  return matchShape(statusShape, tryParseJson(output));
 }
 
 /** Formats the result for the status table. A cloud without real hosts has no lines. */

@@ -7,10 +7,10 @@ import {
   getLoadBalancerAddresses,
   isLeaderPod,
 } from "../../lib/kubernetes/frontEnd";
-import { getKind, getName, getNamespace, isTerminating } from "../../lib/kubernetes/objects";
+import { isKind, type Pod, type Service, type StatefulSet } from "../../lib/kubernetes/kinds";
+import { getName, getNamespace, getPodSpec, isTerminating } from "../../lib/kubernetes/objects";
 import { getContainerStatuses, diagnosePod } from "../../lib/kubernetes/pods";
 import type { ObjectPair } from "../../lib/pulumi/liveStack";
-import { getObject, getObjects, getString, getStrings, type JsonObject } from "../../lib/util/json";
 import { withTimeoutFallback } from "../../lib/util/timeouts";
 
 export interface PodStatus {
@@ -31,7 +31,7 @@ export interface PodStatus {
 /** Reads the status of a replica's pod, including its volume usage. Returns undefined if the pod doesn't exist. */
 export async function readPodStatus(
   api: Pick<KubeApi, "exec" | "find">,
-  ref: ObjectRef,
+  ref: ObjectRef<"Pod">,
   isReplicated: boolean,
   replica?: Replica,
 ): Promise<PodStatus | undefined> {
@@ -54,23 +54,21 @@ export async function readPodStatus(
   };
 }
 
-export function getPodStatus(pod: JsonObject, isReplicated = false): PodStatus {
+export function getPodStatus(pod: Pod, isReplicated = false): PodStatus {
   const restarts = getContainerStatuses(pod)
-    .map(
-      (status) => [getString(status, "name") ?? "", Number(status["restartCount"] ?? 0)] as const,
-    )
+    .map(({ name, restartCount = 0 }) => [name, restartCount] as const)
     .filter(([, count]) => count > 0);
   return {
     name: getName(pod) ?? "",
     state: describeState(pod),
-    node: getString(pod, "spec", "nodeName"),
-    since: getString(pod, "metadata", "creationTimestamp"),
+    node: pod.spec?.nodeName,
+    since: pod.metadata?.creationTimestamp,
     ...(isReplicated && { leads: isLeaderPod(pod) }),
     restarts: Object.fromEntries(restarts),
   };
 }
 
-function describeState(pod: JsonObject): string {
+function describeState(pod: Pod): string {
   if (isTerminating(pod)) return "is being stopped";
   const problem = diagnosePod(pod);
   return problem === undefined ? "ready" : `not ready: ${problem.text}`;
@@ -99,8 +97,8 @@ export interface TerminatingPvcs {
 }
 
 export function findTerminatingPvcs(pairs: readonly Pick<ObjectPair, "live">[]): TerminatingPvcs {
-  const names = pairs.flatMap(({ live = {} }) =>
-    getKind(live) === "PersistentVolumeClaim" && describeTerminatingPvc(live) !== undefined
+  const names = pairs.flatMap(({ live }) =>
+    isKind(live, "PersistentVolumeClaim") && describeTerminatingPvc(live) !== undefined
       ? [getName(live) ?? ""]
       : [],
   );
@@ -121,15 +119,15 @@ export interface ServiceStatus {
 }
 
 /** Returns the status of a Service, or undefined for a headless Service. */
-export function getServiceStatus(service: JsonObject): ServiceStatus | undefined {
-  const spec = getObject(service, "spec");
-  const clusterIp = getString(spec, "clusterIP") ?? "None";
+export function getServiceStatus(service: Service): ServiceStatus | undefined {
+  const spec = service.spec ?? {};
+  const clusterIp = spec.clusterIP || "None";
   if (clusterIp === "None") return undefined;
-  const type = getString(spec, "type") ?? "ClusterIP";
-  const external = [...getLoadBalancerAddresses(service), ...getStrings(spec, "externalIPs")];
-  const ports = getObjects(spec, "ports").map((port) => {
-    const number = Number(port[type === "NodePort" ? "nodePort" : "port"]);
-    return `${getString(port, "name") ?? ""} ${number}/${getString(port, "protocol") ?? "TCP"}`;
+  const type = spec.type || "ClusterIP";
+  const external = [...getLoadBalancerAddresses(service), ...(spec.externalIPs ?? [])];
+  const ports = (spec.ports ?? []).map((port) => {
+    const number = type === "NodePort" ? port.nodePort : port.port;
+    return `${port.name ?? ""} ${number}/${port.protocol || "TCP"}`;
   });
   return {
     name: getName(service) ?? "",
@@ -142,16 +140,16 @@ export function getServiceStatus(service: JsonObject): ServiceStatus | undefined
 /** Returns when a front-end's TLS certificate expires (ISO 8601, UTC), or undefined if it can't be read. */
 export async function readCertificateExpiry(
   api: Pick<KubeApi, "find">,
-  statefulSet: JsonObject | undefined,
+  statefulSet: StatefulSet | undefined,
 ): Promise<string | undefined> {
-  const volumes = getObjects(statefulSet, "spec", "template", "spec", "volumes");
+  const volumes = getPodSpec(statefulSet).volumes ?? [];
   const volume = volumes.find(({ name }) => name === "certificate");
-  const name = getString(volume, "secret", "secretName");
+  const name = volume?.secret?.secretName;
   if (name === undefined) return undefined;
   const namespace = statefulSet && getNamespace(statefulSet);
   try {
     const secret = await api.find({ apiVersion: "v1", kind: "Secret", name, namespace });
-    const pem = Buffer.from(getString(secret, "data", "tls.crt") ?? "", "base64");
+    const pem = Buffer.from(secret?.data?.["tls.crt"] ?? "", "base64");
     return new Date(new X509Certificate(pem).validTo).toISOString();
   } catch {
     return undefined;

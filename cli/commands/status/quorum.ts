@@ -1,3 +1,4 @@
+import * as v from "valibot";
 import {
   describeCriticalDomains,
   describeOutage,
@@ -8,8 +9,10 @@ import {
 import { commandName } from "../../lib/args/parser";
 import { describeBundledDatabase } from "../../lib/frontend/replicas";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
+import type { StatefulSet } from "../../lib/kubernetes/kinds";
 import { getName } from "../../lib/kubernetes/objects";
-import { type JsonObject, tryParseJson, getString, getValue } from "../../lib/util/json";
+import { tryParseJson } from "../../lib/util/json";
+import { matchShape, maybeString } from "../../lib/util/shape";
 import { withTimeoutFallback } from "../../lib/util/timeouts";
 
 /** Whether a front-end can write, and which failures it would survive. */
@@ -29,7 +32,7 @@ export interface Availability {
 /** Reads whether a deployed front-end can write and survive failures. `leader` is its Raft leader, if reachable. */
 export async function readAvailability(
   api: Pick<KubeApi, "exec">,
-  statefulSet: JsonObject,
+  statefulSet: StatefulSet,
   replicas: readonly Replica[],
   leader: ObjectRef | undefined,
   hasBundledDatabase: boolean,
@@ -45,14 +48,15 @@ export async function readAvailability(
         ? [describeBundledDatabase(getName(statefulSet) ?? "")]
         : []),
     ],
-    isRolloutPaused:
-      getValue(statefulSet, "metadata", "annotations", pausedAnnotation) !== undefined,
+    isRolloutPaused: statefulSet.metadata?.annotations?.[pausedAnnotation] !== undefined,
   };
 }
 
 type Writes = Pick<Availability, "writable" | "writeError">;
 
 const unknownWrites: Writes = { writable: undefined, writeError: undefined };
+
+const raftStatusShape = v.object({ writable: v.boolean(), message: maybeString });
 
 async function readWrites(
   api: Pick<KubeApi, "exec">,
@@ -65,10 +69,12 @@ async function readWrites(
   }
   // Read the replica's write status from a file in the pod. Older images don't write this file.
   const output = api.exec(leader, "oned", ["cat", "/run/one/raft/status.json"]);
-  const status = tryParseJson(await withTimeoutFallback(output, 5, ""));
-  const writable = getValue(status, "writable");
-  if (typeof writable !== "boolean") return unknownWrites;
-  const reason = getString(status, "message") ?? `the leader ${leader.name} can't commit`;
+  const status = matchShape(
+    raftStatusShape,
+    tryParseJson(await withTimeoutFallback(output, 5, "")),
+  );
+  if (status === undefined) return unknownWrites;
+  const { writable, message: reason = `the leader ${leader.name} can't commit` } = status;
   return { writable, writeError: writable ? undefined : reason };
 }
 

@@ -13,10 +13,10 @@ import {
   isFrontEnd,
   getDeployedRelease,
 } from "../../lib/kubernetes/frontEnd";
+import { isKind, type Kinds, type StatefulSet } from "../../lib/kubernetes/kinds";
 import { getKind, getNamespace, getObjectKey, getReplicas } from "../../lib/kubernetes/objects";
 import type { DeployedValues, DesiredState } from "../../lib/pulumi/desiredState";
 import { type LiveStack, readLiveStack, type ObjectPair } from "../../lib/pulumi/liveStack";
-import type { JsonObject } from "../../lib/util/json";
 import {
   type BackupCopyStatus,
   parseBackupCopyStatuses,
@@ -134,9 +134,11 @@ async function readFrontEndStatus(
   const members = pairs.filter(
     (pair) => getInstanceName(pair.declared) === name && getNamespace(pair.declared) === namespace,
   );
-  const findLive = (kind: string, resource: string): JsonObject | undefined =>
-    members.find((pair) => getKind(pair.declared) === kind && pair.resource.name === resource)
-      ?.live;
+  const findLive = <Kind extends keyof Kinds>(kind: Kind, resource: string) =>
+    members
+      .filter((pair) => pair.resource.name === resource)
+      .map((pair) => pair.live)
+      .find((object) => isKind(object, kind));
   const job = findLive("Job", `${name}-hypervisors`);
   const findResult = (job: string) => findLive("ConfigMap", `${name}-${job}-result`);
   const resources = members.map(({ resource }) => resource.name);
@@ -175,7 +177,7 @@ async function readFrontEndStatus(
 }
 
 /** Returns the pod in which to run commands, or undefined if it is down. The Raft leader is used even if unready. */
-async function findReadyPod(api: KubeApi, statefulSet: JsonObject, replicas: readonly Replica[]) {
+async function findReadyPod(api: KubeApi, statefulSet: StatefulSet, replicas: readonly Replica[]) {
   const pod = await findCommandPod(api, statefulSet).catch((error: unknown) => {
     if (hasErrorCode(error, "FrontEndUnreachable")) return undefined;
     throw error;
@@ -186,11 +188,16 @@ async function findReadyPod(api: KubeApi, statefulSet: JsonObject, replicas: rea
   return replica.outage === undefined || isLeader ? pod : undefined;
 }
 
-function readPods(api: KubeApi, declared: JsonObject, replicas: readonly Replica[]) {
+function readPods(api: KubeApi, declared: StatefulSet, replicas: readonly Replica[]) {
   const length = Math.max(getReplicas(declared), 1);
   const { name, namespace } = getObjectKey(declared);
   const pods = Array.from({ length }, (_, ordinal) => {
-    const ref = { apiVersion: "v1", kind: "Pod", name: getPodName(name, ordinal), namespace };
+    const ref = {
+      apiVersion: "v1",
+      kind: "Pod",
+      name: getPodName(name, ordinal),
+      namespace,
+    } as const;
     return readPodStatus(api, ref, length > 1, replicas[ordinal]);
   });
   return Promise.all(pods);
@@ -209,7 +216,7 @@ function omitFinishedPods({ pairs, leftOver }: LiveStack): LiveStack {
   return { pairs: pairs.filter((pair) => !isFinished(pair)), leftOver };
 }
 
-function listServices({ declared, live }: ObjectPair): ServiceStatus[] {
-  const status = getKind(declared) === "Service" && live ? getServiceStatus(live) : undefined;
+function listServices({ live }: ObjectPair): ServiceStatus[] {
+  const status = isKind(live, "Service") ? getServiceStatus(live) : undefined;
   return status ? [status] : [];
 }

@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import type { Writable } from "node:stream";
+import * as v from "valibot";
 import { packageLoginMount } from "../../../components/image";
 import { CodedError } from "../../../components/util";
 import { entrypoint } from "../../lib/frontend/entrypoint";
@@ -10,35 +11,39 @@ import {
 } from "../../lib/frontend/output";
 import { toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
 import {
+  type CronJob,
+  filterByKind,
+  type KubeObject,
+  type ObjectMeta,
+  type Pod,
+  type PodSpec,
+  type PodTemplateSpec,
+  type Secret,
+} from "../../lib/kubernetes/kinds";
+import {
   buildOwnerReference,
-  getKind,
   getName,
   getObjectKey,
   hasLabels,
 } from "../../lib/kubernetes/objects";
 import { getStartBlocker, diagnosePod, isContainerRunning } from "../../lib/kubernetes/pods";
 import { TextSink } from "../../lib/kubernetes/streams";
+import { type FrontEndInputs, listKnownItems } from "../../lib/pulumi/componentValues";
 import type { StackOptions } from "../../lib/pulumi/options";
 import { evaluateWithSecrets } from "../../lib/pulumi/secrets";
 import type { Backend } from "../../lib/pulumi/state/backend";
 import type { InterruptibleSession } from "../../lib/temporary/interrupts";
-import {
-  getObject,
-  getObjects,
-  getString,
-  type JsonObject,
-  replaceDeep,
-} from "../../lib/util/json";
-import { backupReaderLabel } from "./manifests";
+import { checkShape, numeric, stringOrEmpty } from "../../lib/util/shape";
+import { backupReaderLabel, requireContainer } from "./manifests";
 import { waitForPod } from "./pod";
 import type { UpgradeTarget } from "./targets";
 
 /** The objects that read the backup repository for a clone. */
 export interface BackupReader {
   /** An idle pod to run commands in. It exits after three hours if it isn't deleted. */
-  readonly pod: JsonObject;
+  readonly pod: Pod;
   /** Secrets that the pod mounts. */
-  readonly secrets: readonly JsonObject[];
+  readonly secrets: readonly Secret[];
 }
 
 /** Builds the reader for the backup from which the clone in `namespace` is restored. */
@@ -50,7 +55,7 @@ export async function buildBackupReader(
 ): Promise<BackupReader> {
   const { verification, args } = target;
   // Only an image that is given by reference may have to download its database migrators with `packageLogin`.
-  const mayNeedLogin = "packageLogin" in args && "reference" in getObject(args, "image");
+  const mayNeedLogin = args.packageLogin !== undefined && args.image?.reference !== undefined;
   if (verification !== undefined && !mayNeedLogin) {
     return buildVerificationReader(target, verification);
   }
@@ -67,20 +72,18 @@ export async function buildBackupReader(
 export function withPackageLogin(
   reader: BackupReader,
   frontEnd: string,
-  objects: readonly JsonObject[],
+  objects: readonly KubeObject[],
 ): BackupReader {
   const secretName = `${frontEnd}-migrators-login`;
-  const secret = objects.find(
-    (object) => getKind(object) === "Secret" && getName(object) === secretName,
-  );
+  const secret = filterByKind(objects, "Secret").find((object) => getName(object) === secretName);
   if (secret === undefined) return reader;
-  const spec = getObject(reader.pod, "spec");
+  const spec = reader.pod.spec ?? {};
   const volume = { name: packageLoginMount.name, secret: { secretName, defaultMode: 0o440 } };
-  const containers = getObjects(spec, "containers").map((container) => ({
+  const containers = listKnownItems(spec.containers).map((container) => ({
     ...container,
-    volumeMounts: [...getObjects(container, "volumeMounts"), packageLoginMount],
+    volumeMounts: [...listKnownItems(container.volumeMounts), packageLoginMount],
   }));
-  const volumes = [...getObjects(spec, "volumes"), volume];
+  const volumes = [...listKnownItems(spec.volumes), volume];
   const { pod, secrets } = withPrivateSecrets(
     { ...reader.pod, spec: { ...spec, containers, volumes } },
     [secret],
@@ -91,13 +94,13 @@ export function withPackageLogin(
 /** Builds a reader for a deployed front-end's backups, based on the pod template of its verification CronJob. */
 export function buildVerificationReader(
   { name, namespace, declared, args }: UpgradeTarget,
-  verification: JsonObject,
+  verification: CronJob,
 ): BackupReader {
-  const template = getObject(verification, "spec", "jobTemplate", "spec", "template");
+  const template = verification.spec?.jobTemplate?.spec?.template ?? {};
   const metadata = {
     name: generateReaderName(name),
     namespace,
-    labels: { ...getObject(template, "metadata", "labels"), [backupReaderLabel]: "yes" },
+    labels: { ...template.metadata?.labels, [backupReaderLabel]: "yes" },
     ownerReferences: [buildOwnerReference(verification, "batch/v1", "CronJob")],
   };
   return { pod: buildIdlePod(template, declared.image, metadata, args), secrets: [] };
@@ -107,38 +110,37 @@ export function buildVerificationReader(
 function buildRestoreReader(
   { name, namespace, args, declared }: UpgradeTarget,
   cloneNamespace: string,
-  objects: readonly JsonObject[],
+  objects: readonly KubeObject[],
 ): BackupReader {
   const labels = { "app.kubernetes.io/instance": name, "app.kubernetes.io/component": "restore" };
-  const job = objects.find((object) => getKind(object) === "Job" && hasLabels(object, labels));
-  const template = getObject(job, "spec", "template");
+  const job = filterByKind(objects, "Job").find((object) => hasLabels(object, labels));
+  const template = job?.spec?.template ?? {};
   // A PVC can only be mounted in its namespace, so the reader pod runs there. Otherwise it runs beside the clone.
-  const isVolume = "volume" in getObject(args, "restore", "repository");
+  const isVolume = args.restore?.repository?.volume !== undefined;
   const key = { name: generateReaderName(name), namespace: isVolume ? namespace : cloneNamespace };
   const metadata = { ...key, labels: { [backupReaderLabel]: "yes" } };
   const pod = buildIdlePod(template, declared.image, metadata, args);
-  const secrets = objects.filter((object) => getKind(object) === "Secret");
-  return withPrivateSecrets(pod, secrets);
+  return withPrivateSecrets(pod, filterByKind(objects, "Secret"));
 }
 
 /** Gives the pod private copies of the Secrets that it mounts, because another `twin` command may run concurrently. */
-function withPrivateSecrets(pod: JsonObject, available: readonly JsonObject[]): BackupReader {
+function withPrivateSecrets(pod: Pod, available: readonly Secret[]): BackupReader {
   const { name, namespace } = getObjectKey(pod);
-  const volumes = getObjects(pod, "spec", "volumes");
-  const mounted = volumes.map((volume) => getString(volume, "secret", "secretName"));
+  const volumes = listKnownItems(pod.spec?.volumes);
+  const mounted = volumes.map((volume) => volume.secret?.secretName);
   const secrets = available.filter((secret) => mounted.includes(getName(secret)));
   const getCopyName = (secret: string): string => `${name}-${secret}`;
   const names = secrets.map(getName);
-  const changed = replaceDeep(pod, (part, path) =>
-    path.at(-1) === "secretName" && typeof part === "string" && names.includes(part)
-      ? getCopyName(part)
-      : undefined,
-  );
+  const renamed = volumes.map((volume) => {
+    const secretName = volume.secret?.secretName;
+    if (secretName === undefined || !names.includes(secretName)) return volume;
+    return { ...volume, secret: { ...volume.secret, secretName: getCopyName(secretName) } };
+  });
   const copies = secrets.map((secret) => ({
     ...secret,
     metadata: { name: getCopyName(getName(secret) ?? ""), namespace },
   }));
-  return { pod: getObject(changed), secrets: copies };
+  return { pod: { ...pod, spec: { ...pod.spec, volumes: renamed } }, secrets: copies };
 }
 
 function generateReaderName(name: string): string {
@@ -146,47 +148,49 @@ function generateReaderName(name: string): string {
 }
 
 function buildIdlePod(
-  template: JsonObject,
+  template: PodTemplateSpec,
   image: string,
-  metadata: JsonObject,
-  args: JsonObject,
-): JsonObject {
-  const { affinity: _, ...spec } = getObject(template, "spec");
-  const [container = {}] = getObjects(spec, "containers");
+  metadata: ObjectMeta,
+  args: FrontEndInputs,
+): Pod {
+  const { affinity: _, ...spec } = template.spec ?? {};
+  const container = requireContainer(spec.containers?.[0], "the container that reads the backup");
   const { args: _args, ...rest } = container;
   // The front-end's pod downloads the migrators through this proxy. The backup repository is accessed directly.
-  const url = getString(args, "internetProxy", "url");
-  const proxy = url === undefined ? [] : [{ name: "OPENNEBULA_MIGRATORS_PROXY", value: url }];
-  const env = [...getObjects(container, "env"), ...proxy];
+  const url = args.internetProxy?.url;
+  const proxy = url ? [{ name: "OPENNEBULA_MIGRATORS_PROXY", value: url }] : [];
+  const env = [...listKnownItems(container.env), ...proxy];
   const idle = { ...rest, image, env, command: ["sleep", "10800"] };
-  const mounts = getObjects(container, "volumeMounts");
+  const mounts = listKnownItems(container.volumeMounts);
   // Ensure that a volume is mounted at /run, because published images download their database migrators there.
   const run = mounts.some(({ name }) => name === "run")
-    ? { containers: [idle], volumes: getObjects(spec, "volumes") }
+    ? { containers: [idle], volumes: listKnownItems(spec.volumes) }
     : {
         containers: [{ ...idle, volumeMounts: [...mounts, { name: "run", mountPath: "/run" }] }],
-        volumes: [...getObjects(spec, "volumes"), { name: "run", emptyDir: {} }],
+        volumes: [...listKnownItems(spec.volumes), { name: "run", emptyDir: {} }],
       };
   const podSpec = { ...spec, ...run, activeDeadlineSeconds: 10_800 };
   return { apiVersion: "v1", kind: "Pod", metadata, spec: omitMissingServiceAccount(podSpec) };
 }
 
 // Removes the restore Job's ServiceAccount, which doesn't exist before the first `up`. A user's own is kept.
-function omitMissingServiceAccount(spec: JsonObject): JsonObject {
-  const account = getString(spec, "serviceAccountName") ?? "";
+function omitMissingServiceAccount(spec: PodSpec): PodSpec {
+  const account = spec.serviceAccountName ?? "";
   if (!/-restore-[0-9a-f]{8}$/.test(account)) return spec;
   const { serviceAccountName: _, ...rest } = spec;
   return { ...rest, automountServiceAccountToken: false };
 }
 
-export interface CloneBackup {
+export type CloneBackup = v.InferOutput<typeof backupShape>;
+
+const backupShape = v.object({
   /** Time of the backup (ISO 8601, UTC). */
-  readonly time: string;
+  time: stringOrEmpty,
   /** OpenNebula version in the backup. */
-  readonly version: string;
+  version: stringOrEmpty,
   /** Time it took to fetch the backup from its repository. */
-  readonly seconds: number;
-}
+  seconds: v.nullish(numeric, 0),
+});
 
 /** A running pod that streams the backup. */
 export interface BackupSource {
@@ -215,11 +219,11 @@ export async function openBackupSource(
 async function sendBackup(
   api: KubeApi,
   session: InterruptibleSession,
-  reader: JsonObject,
+  reader: Pod,
   output: Writable,
 ): Promise<CloneBackup> {
   const ref = toObjectRef(reader);
-  const container = getString(getObjects(reader, "spec", "containers")[0], "name") ?? "";
+  const container = reader.spec?.containers?.[0]?.name ?? "";
   await waitForPod(session, async () => {
     const pod = (await api.find(ref)) ?? {};
     if (isContainerRunning(pod, container)) return pod;
@@ -239,12 +243,10 @@ async function sendBackup(
     const reason = parseFailureReason(stderr.text, "twin-send");
     throw new CodedError("BackupUnreadable", `The backup can't be read: ${reason}`);
   }
-  const result = parseResultLine(stderr.text);
-  const [time = "", version = ""] = [getString(result, "time"), getString(result, "version")];
-  return { time, version, seconds: Number(result["seconds"] ?? 0) };
+  return checkShape(backupShape, parseResultLine(stderr.text), "the result of twin-send");
 }
 
-function withOwner(pod: JsonObject, secret: JsonObject): JsonObject {
+function withOwner(pod: KubeObject, secret: Secret): Secret {
   const ownerReferences = [buildOwnerReference(pod, "v1", "Pod")];
-  return { ...secret, metadata: { ...getObject(secret, "metadata"), ownerReferences } };
+  return { ...secret, metadata: { ...secret.metadata, ownerReferences } };
 }

@@ -5,7 +5,8 @@ import { type Downtime, monitorDowntime } from "../../lib/frontend/downtime";
 import { entrypoint } from "../../lib/frontend/entrypoint";
 import { findLogPhase, inlineCause, parseStartFailure } from "../../lib/frontend/output";
 import { ApiError, type KubeApi, type ObjectRef, toObjectRef } from "../../lib/kubernetes/client";
-import { getLabel, getObjectKey, isTerminating } from "../../lib/kubernetes/objects";
+import type { KubeObject, Namespace, Pod } from "../../lib/kubernetes/kinds";
+import { getAnnotation, getLabel, getObjectKey, isTerminating } from "../../lib/kubernetes/objects";
 import {
   diagnosePod,
   getContainerStartTime,
@@ -20,7 +21,6 @@ import { listFrontEndStatefulSets, type DesiredState } from "../../lib/pulumi/de
 import { raceInterrupt, type InterruptibleSession } from "../../lib/temporary/interrupts";
 import { copyPullSecret, deleteCloneNamespace } from "../../lib/temporary/namespace";
 import { UsageError } from "../../lib/util/errors";
-import { getString, type JsonObject } from "../../lib/util/json";
 import type { CloneBackup, BackupSource } from "./backupReader";
 import { verifyNetworkPolicies } from "./isolation";
 import {
@@ -41,8 +41,8 @@ export class CloneStartError extends Error {}
 
 /** An isolated clone of a front-end in a dedicated namespace. */
 export class FrontEndClone {
-  readonly pod: ObjectRef;
-  private readonly namespaceRef: ObjectRef;
+  readonly pod: ObjectRef<"Pod">;
+  private readonly namespaceRef: ObjectRef<"Namespace">;
   /** Password of the clone's oneadmin. */
   readonly password = randomBytes(9).toString("base64url");
   /** How the clone is isolated from the network: by disabled interfaces or by NetworkPolicies. */
@@ -79,7 +79,7 @@ export class FrontEndClone {
     await this.apply(buildDenyAllPolicies(this.namespace));
   }
 
-  async apply(objects: readonly JsonObject[]): Promise<void> {
+  async apply(objects: readonly KubeObject[]): Promise<void> {
     for (const object of objects) await this.api.apply(object);
   }
 
@@ -100,7 +100,7 @@ export class FrontEndClone {
   }
 
   /** Waits until the pod of the given stage is ready. */
-  waitUntilReady(stage: CloneStage): Promise<JsonObject> {
+  waitUntilReady(stage: CloneStage): Promise<Pod> {
     return this.waitUntil(stage, isReady);
   }
 
@@ -108,10 +108,10 @@ export class FrontEndClone {
    * Rolls the pod over to another stage and returns the downtime in seconds, measured as `up` does. If `source` is
    * given, the backup is streamed again; the transfer doesn't count as downtime.
    */
-  async rollOut(objects: readonly JsonObject[], stage: CloneStage, source?: BackupSource) {
-    const statefulSet = objects.find((object) => object["kind"] === "StatefulSet") ?? {};
+  async rollOut(objects: readonly KubeObject[], stage: CloneStage, source?: BackupSource) {
+    const statefulSet = objects.find((object) => object.kind === "StatefulSet") ?? {};
     const stopMonitor = await monitorDowntime(this.api, [{ inputs: statefulSet }]);
-    let pod: JsonObject = {};
+    let pod: Pod = {};
     let downtimes: Downtime[];
     let transferSeconds = 0;
     try {
@@ -156,15 +156,12 @@ export class FrontEndClone {
     return inlineCause(text, async () => `${await readLog(true)}\n${await readLog(false)}`);
   }
 
-  private waitUntil(
-    stage: CloneStage,
-    predicate: (pod: JsonObject) => boolean,
-  ): Promise<JsonObject> {
+  private waitUntil(stage: CloneStage, predicate: (pod: Pod) => boolean): Promise<Pod> {
     return waitForPod(this.session, async () => {
       // Ignore a failed request and poll again, because a busy API server occasionally fails one.
-      const pod = await this.api.find(this.pod).catch(() => ({}));
+      const pod = await this.api.find(this.pod).catch((): Pod => ({}));
       if (pod === undefined) return this.explainMissingPod();
-      if (getString(pod, "metadata", "annotations", stageAnnotation) !== stage) return undefined;
+      if (getAnnotation(pod, stageAnnotation) !== stage) return undefined;
       if (predicate(pod)) return pod;
       const problem = diagnosePod(pod);
       if (problem === undefined || !hasFailed(pod, problem)) return getStartBlocker(problem);
@@ -174,18 +171,18 @@ export class FrontEndClone {
 
   /** Returns why the pod can't be created, or undefined if it may still appear. */
   private async explainMissingPod(): Promise<string | undefined> {
-    const namespace = await this.api.find(this.namespaceRef).catch(() => ({}));
-    if (namespace === undefined || getString(namespace, "status", "phase") === "Terminating") {
+    const namespace = await this.api.find(this.namespaceRef).catch((): Namespace => ({}));
+    if (namespace === undefined || namespace.status?.phase === "Terminating") {
       throw new CodedError("CloneDeleted", "The clone was deleted. Run the command again.");
     }
     const events = await this.api.list("v1", "Event", this.namespace).catch(() => []);
-    const last = events.filter((event) => event["reason"] === "FailedCreate").at(-1);
-    return last && `the cluster rejected its pod: ${getString(last, "message") ?? ""}`;
+    const last = events.filter((event) => event.reason === "FailedCreate").at(-1);
+    return last && `the cluster rejected its pod: ${last.message ?? ""}`;
   }
 }
 
 /** Returns true if a pod can't start, or if oned's drivers keep timing out until restarts are minutes apart. */
-function hasFailed(pod: JsonObject, { state, container, text }: PodProblem): boolean {
+function hasFailed(pod: Pod, { state, container, text }: PodProblem): boolean {
   if (state === "failed") return true;
   return parseStartFailure(text).code === "DriverTimeout" && getRestartCount(pod, container) >= 6;
 }
@@ -202,7 +199,7 @@ function explainForbidden(error: unknown): never {
  * Returns the seconds of startup that only a clone needs: network isolation, the database sidecar, and the setup of
  * simulated drivers. `log` is the log of the `prepare` container, with timestamps.
  */
-export function getStartupOverhead(pod: JsonObject, stage: CloneStage, log: string): number {
+export function getStartupOverhead(pod: Pod, stage: CloneStage, log: string): number {
   const first = ["cut-off", "server", "check"]
     .map((name) => getContainerStartTime(pod, name))
     .find(Boolean);

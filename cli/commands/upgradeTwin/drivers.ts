@@ -1,8 +1,15 @@
 import { createHash } from "node:crypto";
-import { fileRoots } from "../../../components/remotes";
+import { fileRoots, type RemotesFile } from "../../../components/remotes";
 import type { KubeApi } from "../../lib/kubernetes/client";
-import { type JsonObject, getObjects, getString } from "../../lib/util/json";
+import {
+  type FrontEndInputs,
+  listKnownItems,
+  type SerializedFields,
+} from "../../lib/pulumi/componentValues";
 import type { UpgradeTarget } from "./targets";
+
+/** An entry of `remotes` or `configFiles`. */
+export type CustomFile = SerializedFields<RemotesFile>;
 
 /** SHA-256 digests of the driver files that an OpenNebula version ships, by path. */
 export interface PackagedDrivers {
@@ -17,46 +24,42 @@ export interface PackagedDrivers {
 export async function readCustomFiles(
   api: KubeApi,
   { args, namespace }: UpgradeTarget,
-  input: "remotes" | "configFiles",
-): Promise<JsonObject[]> {
-  const isOmitted = (file: JsonObject): boolean =>
+  input: keyof typeof fileRoots,
+): Promise<CustomFile[]> {
+  const isOmitted = (file: CustomFile): boolean =>
     isSecretFile(file) &&
-    ("directory" in file ||
+    (file.directory !== undefined ||
       input === "configFiles" ||
-      (getString(file, "path") ?? "").startsWith("etc/"));
-  const entries = getObjects(args, input).filter((file) => !isOmitted(file));
+      (file.path ?? "").startsWith("etc/"));
+  const entries = listKnownItems(args[input]).filter((file) => !isOmitted(file));
   const files = entries.map(async (file) => {
-    if ("directory" in file) return file;
+    if (file.directory !== undefined) return file;
     const { path = "", executable = false } = file;
-    const content = file["secret"] === true ? undefined : await readContent(api, namespace, file);
-    return { path, executable, content: content ?? "#!/bin/sh\n" };
+    const content = file.secret === true ? undefined : await readContent(api, namespace, file);
+    return { path, executable, content: content || "#!/bin/sh\n" };
   });
   return Promise.all(files);
 }
 
-function isSecretFile(file: JsonObject): boolean {
-  return file["secret"] === true || "existingSecret" in file;
+function isSecretFile(file: CustomFile): boolean {
+  return file.secret === true || file.existingSecret !== undefined;
 }
 
-/** Returns true if a setting edits a file that the clone doesn't get. */
-export function editsSecretFile(args: JsonObject, setting: JsonObject): boolean {
-  return Object.entries(fileRoots).some(([input, root]) =>
-    getObjects(args, input)
+/** Returns true if the clone doesn't get the file at `path`, which a setting edits. */
+export function editsSecretFile(args: FrontEndInputs, path = ""): boolean {
+  return (["remotes", "configFiles"] as const).some((input) =>
+    listKnownItems(args[input])
       .filter(isSecretFile)
-      .some((file) =>
-        `${getString(setting, "file") ?? ""}/`.startsWith(
-          `${root}/${getString(file, "path") ?? ""}/`,
-        ),
-      ),
+      .some((file) => `${path}/`.startsWith(`${fileRoots[input]}/${file.path ?? ""}/`)),
   );
 }
 
-async function readContent(api: KubeApi, namespace: string, file: JsonObject) {
-  const name = getString(file, "existingConfigMap");
-  if (name === undefined) return getString(file, "content");
+async function readContent(api: KubeApi, namespace: string, file: CustomFile) {
+  const name = file.existingConfigMap;
+  if (!name) return file.content;
   const configMap = await api.find({ apiVersion: "v1", kind: "ConfigMap", name, namespace });
-  const key = getString(file, "key") ?? getString(file, "path")?.split("/").at(-1) ?? "";
-  return getString(configMap, "data", key);
+  const key = file.key || file.path?.split("/").at(-1) || "";
+  return configMap?.data?.[key];
 }
 
 const remotesDirectory = "/usr/share/opennebula-kubernetes/remotes";
@@ -79,12 +82,12 @@ export function parseDriverDigests(output: string): PackagedDrivers {
 
 /** Returns a message for each custom driver file that differs from the file in the new package. */
 export function describeDriverChanges(
-  files: readonly JsonObject[],
+  files: readonly CustomFile[],
   before: PackagedDrivers,
   after: PackagedDrivers,
 ): string[] {
   return files.flatMap((file) => {
-    const [path = "", content = ""] = [getString(file, "path"), getString(file, "content")];
+    const { path = "", content = "" } = file;
     const custom = createHash("sha256").update(content).digest("hex");
     const [previous, next] = [before.digests.get(path), after.digests.get(path)];
     if (next === undefined && previous !== undefined) {

@@ -1,9 +1,9 @@
 import { CodedError, poll } from "../../../components/util";
 import { toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
+import type { Pod } from "../../lib/kubernetes/kinds";
 import { getStartBlocker, diagnosePod, isContainerRunning } from "../../lib/kubernetes/pods";
 import { TextSink } from "../../lib/kubernetes/streams";
 import type { InterruptibleSession } from "../../lib/temporary/interrupts";
-import { type JsonObject, getString } from "../../lib/util/json";
 import { buildPolicy } from "./manifests";
 import { waitForPod } from "./pod";
 import type { ImageRelease } from "./targets";
@@ -35,14 +35,14 @@ export async function verifyNetworkPolicies(
 ): Promise<boolean> {
   const server = buildProbePod("answers", namespace, release);
   const client = buildProbePod("asks", namespace, release);
-  const startPod = async (pod: JsonObject): Promise<JsonObject> => {
+  const startPod = async (pod: Pod): Promise<Pod> => {
     await api.create(pod);
     return waitForPod(session, async () => {
       const live = (await api.find(toObjectRef(pod))) ?? {};
       return isContainerRunning(live, "check") ? live : getStartBlocker(diagnosePod(live));
     });
   };
-  const address = getString(await startPod(server), "status", "podIP") ?? "";
+  const address = (await startPod(server)).status?.podIP ?? "";
   await startPod(client);
   const command = ["nc", "-z", "-w", "2", address, port];
   const waitForReachability = (expected: boolean): Promise<boolean> => {
@@ -74,7 +74,7 @@ function buildProbePod(
   name: keyof typeof commands,
   namespace: string,
   { image, pullSecrets = [] }: ImageRelease,
-): JsonObject {
+): Pod {
   return {
     apiVersion: "v1",
     kind: "Pod",

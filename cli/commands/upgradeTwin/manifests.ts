@@ -1,17 +1,28 @@
 import { buildDatabaseInitSql } from "../../../components/database";
+import { CodedError } from "../../../components/util";
 import { listInputs } from "../../lib/frontend/inputUses";
 import { isFrontEnd } from "../../lib/kubernetes/frontEnd";
-import { getLabel, getKind } from "../../lib/kubernetes/objects";
-import { withPodSpec } from "../../lib/temporary/simulation";
 import {
-  getObject,
-  getObjects,
-  getString,
-  type JsonObject,
-  pick,
-  replaceDeep,
-} from "../../lib/util/json";
-import { editsSecretFile } from "./drivers";
+  type Container,
+  filterByKind,
+  isKind,
+  type KubeObject,
+  type Namespace,
+  type NetworkPolicy,
+  type PodSpec,
+  type Secret,
+  type StatefulSet,
+  type Volume,
+} from "../../lib/kubernetes/kinds";
+import { getKind, getLabel, getPodSpec } from "../../lib/kubernetes/objects";
+import {
+  type FrontEndInputs,
+  getKnownObject,
+  listKnownItems,
+} from "../../lib/pulumi/componentValues";
+import { withPodSpec } from "../../lib/temporary/simulation";
+import { pick } from "../../lib/util/json";
+import { type CustomFile, editsSecretFile } from "./drivers";
 import type { ImageRelease, UpgradeTarget } from "./targets";
 
 /** Label on a clone's namespace. Its value is the namespace of the original front-end. */
@@ -33,94 +44,105 @@ export interface ClonePodOptions {
 }
 
 /** Replaces the placeholder that offline evaluation leaves in the database Secrets with a real password. */
-export function withDatabasePassword(object: JsonObject, password: string): JsonObject {
-  const data = getObject(object, "stringData");
+export function withDatabasePassword(object: KubeObject, password: string): KubeObject {
   if (!isDatabaseObject(object) || !hasDatabasePassword(object)) return object;
+  const data = object.stringData;
   // Also create the user for localhost: an anonymous localhost account would take precedence over 'user'@'%'.
   const start = buildDatabaseInitSql([password]);
   const statements = { "start.sql": start + start.replaceAll("'@'%'", "'@'localhost'") };
   const stringData = { ...data, password, ...("start.sql" in data ? statements : {}) };
-  return { ...object, stringData };
+  const secret: Secret = { ...object, stringData };
+  return secret;
 }
 
 // The server's certificate Secret has no password. A clone omits it, because its database traffic stays in the pod.
-function hasDatabasePassword(object: JsonObject): boolean {
-  return "password" in getObject(object, "stringData");
+function hasDatabasePassword(
+  object: KubeObject,
+): object is Secret & Required<Pick<Secret, "stringData">> {
+  return isKind(object, "Secret") && object.stringData?.["password"] !== undefined;
 }
 
-function isDatabaseObject(object: JsonObject): boolean {
+function isDatabaseObject(object: KubeObject): boolean {
   return getLabel(object, "app.kubernetes.io/component") === "database";
 }
 
 /** Converts a simulated front-end's manifests for a clone. The database moves into the pod, which has no network. */
 export function buildCloneManifests(
-  objects: readonly JsonObject[],
+  objects: readonly KubeObject[],
   options: ClonePodOptions,
-): JsonObject[] {
-  const server = objects.find((object) => getKind(object) === "StatefulSet" && !isFrontEnd(object));
+): KubeObject[] {
+  const server = filterByKind(objects, "StatefulSet").find((object) => !isFrontEnd(object));
   const kinds = ["Secret", "ConfigMap", "Service", "StatefulSet"];
   return objects
     .filter((object) => kinds.includes(getKind(object)))
     .filter((object) => !isDatabaseObject(object) || hasDatabasePassword(object))
-    .map((object) =>
-      isFrontEnd(object) ? buildStatefulSet(object, server ?? {}, options) : object,
-    );
+    .map((object) => (isFrontEnd(object) ? buildStatefulSet(object, server, options) : object));
 }
 
-/** Builds the clone's StatefulSet. `server` is the MariaDB StatefulSet, or an empty object for SQLite. */
+/** Builds the clone's StatefulSet. `server` is the MariaDB StatefulSet, or undefined for SQLite. */
 function buildStatefulSet(
-  statefulSet: JsonObject,
-  server: JsonObject,
+  statefulSet: StatefulSet,
+  server: StatefulSet | undefined,
   options: ClonePodOptions,
-): JsonObject {
-  const pod = getObject(statefulSet, "spec", "template", "spec");
-  const initContainers = getObjects(pod, "initContainers");
-  const prepare = initContainers.find((container) => container["name"] === "prepare") ?? {};
-  const serverPod = getObject(server, "spec", "template", "spec");
-  const hasServer = "spec" in server;
-  const changed = withPodSpec(statefulSet, {
+): StatefulSet {
+  const pod = getPodSpec(statefulSet);
+  const prepare = requireContainer(
+    pod.initContainers?.find(({ name }) => name === "prepare"),
+    "the front-end's init container prepare",
+  );
+  const initContainers = [
+    ...(options.isCutOff ? [buildIsolationContainer(prepare, options)] : []),
+    ...(server ? [buildDatabaseSidecar(getPodSpec(server))] : []),
+    buildSimulationCheck(prepare),
+    buildRestoreContainer(prepare, options),
+    ...(pod.initContainers ?? []),
+  ];
+  const env = {
+    // In "twin" mode, simulated drivers start as slowly as real ones, so that the measured downtime is realistic.
+    OPENNEBULA_SIMULATION: "twin",
+    ...(server && { OPENNEBULA_DB_HOST: "127.0.0.1" }),
+  };
+  const adapt = (container: Container) => withEnvOverrides(withMinimalRequests(container), env);
+  return withPodSpec(withStage(statefulSet, options.stage), {
     ...pod,
     // Disable DNS resolution too.
     dnsPolicy: "None",
     dnsConfig: { nameservers: ["127.0.0.1"] },
-    initContainers: [
-      ...(options.isCutOff ? [buildIsolationContainer(prepare, options)] : []),
-      ...(hasServer ? [buildDatabaseSidecar(serverPod)] : []),
-      buildSimulationCheck(prepare),
-      buildRestoreContainer(prepare, options),
-      ...initContainers,
-    ],
-    volumes: [...getObjects(pod, "volumes"), ...buildDatabaseVolumes(serverPod)],
+    initContainers: initContainers.map(adapt),
+    containers: pod.containers?.map(adapt),
+    volumes: [...(pod.volumes ?? []), ...buildDatabaseVolumes(getPodSpec(server))],
   });
-  const annotated = withStage(withMinimalRequests(changed), options.stage);
-  // In "twin" mode, simulated drivers start as slowly as real ones, so that the measured downtime is realistic.
-  const timed = withEnvVar(annotated, "OPENNEBULA_SIMULATION", "twin");
-  return hasServer ? withEnvVar(timed, "OPENNEBULA_DB_HOST", "127.0.0.1") : timed;
+}
+
+/** Returns a container from which a clone's container is derived. Throws if it is missing. */
+export function requireContainer(container: Container | undefined, description: string): Container {
+  if (container !== undefined) return container;
+  throw new CodedError(
+    "UnexpectedData",
+    `The clone can't be created, because ${description} is missing. Update opennebula-kubernetes, and report a bug if the error persists.`,
+  );
 }
 
 /** Minimizes resource requests, so that a clone on a full node can't keep the real front-end from being scheduled. */
-function withMinimalRequests(statefulSet: JsonObject): JsonObject {
-  const changed = replaceDeep(statefulSet, (part, path) => {
-    if (path.at(-1) !== "resources" || !path.includes("template")) return undefined;
-    return { ...getObject(part), requests: { cpu: "10m", memory: "32Mi" } };
-  });
-  return getObject(changed);
+function withMinimalRequests(container: Container): Container {
+  if (container.resources === undefined) return container;
+  const requests = { cpu: "10m", memory: "32Mi" };
+  return { ...container, resources: { ...getKnownObject(container.resources), requests } };
 }
 
-function withStage(statefulSet: JsonObject, stage: CloneStage): JsonObject {
-  const changed = replaceDeep(statefulSet, (part, path) => {
-    if (path.join(".") !== "spec.template.metadata") return undefined;
-    const annotations = { ...getObject(part, "annotations"), [stageAnnotation]: stage };
-    return { ...getObject(part), annotations };
-  });
-  return getObject(changed);
+function withStage(statefulSet: StatefulSet, stage: CloneStage): StatefulSet {
+  const { spec } = statefulSet;
+  const metadata = spec?.template?.metadata;
+  const annotations = { ...metadata?.annotations, [stageAnnotation]: stage };
+  const template = { ...spec?.template, metadata: { ...metadata, annotations } };
+  return { ...statefulSet, spec: { ...spec, template } };
 }
 
 /** Builds the init container that restores the backup: once at the start, and again for the rollback. */
-function buildRestoreContainer(prepare: JsonObject, { image, stage }: ClonePodOptions): JsonObject {
+function buildRestoreContainer(prepare: Container, { image, stage }: ClonePodOptions): Container {
   const request = stage === "back" ? "back" : "begin";
   const env = [
-    ...getObjects(prepare, "env"),
+    ...(prepare.env ?? []),
     { name: "OPENNEBULA_RESTORE_REQUEST", value: request },
     // Wait up to three hours, which allows for a large backup over a slow connection.
     { name: "OPENNEBULA_WAIT_SECONDS", value: "10800" },
@@ -132,7 +154,7 @@ const imageTooOldMessage =
   "the image is of an earlier release, which can't simulate its drivers: deploy one of this release first.";
 
 /** Builds an init container that fails if the image is too old to simulate drivers, and would run the real ones. */
-function buildSimulationCheck(prepare: JsonObject): JsonObject {
+function buildSimulationCheck(prepare: Container): Container {
   const { env: _env, args: _args, volumeMounts: _mounts, ...common } = prepare;
   const file = "/usr/local/lib/opennebula-kubernetes/simulation/machine_driver.rb";
   const script = `[ -e ${file} ] || { echo "${imageTooOldMessage}" >&2; exit 1; }`;
@@ -141,9 +163,9 @@ function buildSimulationCheck(prepare: JsonObject): JsonObject {
 
 /** Builds the init container that disables the pod's network. It needs root and NET_ADMIN. */
 export function buildIsolationContainer(
-  { imagePullPolicy }: JsonObject,
+  { imagePullPolicy }: Pick<Container, "imagePullPolicy">,
   { image }: Pick<ClonePodOptions, "image">,
-): JsonObject {
+): Container {
   return {
     name: "cut-off",
     image,
@@ -164,41 +186,43 @@ export function buildIsolationContainer(
 // Prefix for the database server's volumes, whose names would collide with those of the front-end.
 const prefix = "server-";
 
-function buildDatabaseSidecar(pod: JsonObject): JsonObject {
-  const [container = {}] = getObjects(pod, "containers");
-  const { runAsUser = 999, runAsGroup = 999 } = getObject(pod, "securityContext");
-  const volumeMounts = getObjects(container, "volumeMounts").map((mount) =>
-    mount["name"] === "data"
+function buildDatabaseSidecar(pod: PodSpec): Container {
+  const container = requireContainer(pod.containers?.[0], "the database server's container");
+  const { runAsUser = 999, runAsGroup = 999 } = pod.securityContext ?? {};
+  const volumeMounts = (container.volumeMounts ?? []).map((mount) =>
+    mount.name === "data"
       ? { ...mount, subPath: "server" }
-      : { ...mount, name: `${prefix}${getString(mount, "name") ?? ""}` },
+      : { ...mount, name: `${prefix}${mount.name}` },
   );
-  const securityContext = { ...getObject(container, "securityContext"), runAsUser, runAsGroup };
+  const securityContext = { ...container.securityContext, runAsUser, runAsGroup };
   return { ...container, restartPolicy: "Always", securityContext, volumeMounts };
 }
 
-function buildDatabaseVolumes(pod: JsonObject): JsonObject[] {
-  return getObjects(pod, "volumes")
-    .filter((volume) => volume["name"] !== "data")
-    .map((volume) => ({ ...volume, name: `${prefix}${getString(volume, "name") ?? ""}` }));
+function buildDatabaseVolumes(pod: PodSpec): Volume[] {
+  return (pod.volumes ?? [])
+    .filter((volume) => volume.name !== "data")
+    .map((volume) => ({ ...volume, name: `${prefix}${volume.name}` }));
 }
 
-/** Overrides an environment variable in every container that already defines it. */
-function withEnvVar(statefulSet: JsonObject, name: string, value: string): JsonObject {
-  const changed = replaceDeep(statefulSet, (part) =>
-    getString(part, "name") === name ? { name, value } : undefined,
-  );
-  return getObject(changed);
+/** Overrides the environment variables that a container already defines. */
+function withEnvOverrides(container: Container, values: Record<string, string>): Container {
+  if (container.env === undefined) return container;
+  const env = container.env.map((variable) => {
+    const { name } = variable;
+    return Object.hasOwn(values, name) ? { name, value: values[name] } : variable;
+  });
+  return { ...container, env };
 }
 
 /** Builds a clone's namespace. Disabling the pod's network requires the privileged Pod Security level. */
-export function buildCloneNamespace(name: string, origin: string, isCutOff: boolean): JsonObject {
+export function buildCloneNamespace(name: string, origin: string, isCutOff: boolean): Namespace {
   const level = isCutOff ? "privileged" : "restricted";
   const labels = { [cloneLabel]: origin, "pod-security.kubernetes.io/enforce": level };
   return { apiVersion: "v1", kind: "Namespace", metadata: { name, labels } };
 }
 
 /** Builds NetworkPolicies that deny all traffic in the namespace, except egress from the backup reader pod. */
-export function buildDenyAllPolicies(namespace: string): JsonObject[] {
+export function buildDenyAllPolicies(namespace: string): NetworkPolicy[] {
   const podSelector = { matchLabels: { [backupReaderLabel]: "yes" } };
   return [
     buildPolicy("closed", namespace, { podSelector: {}, policyTypes: ["Ingress", "Egress"] }),
@@ -206,30 +230,34 @@ export function buildDenyAllPolicies(namespace: string): JsonObject[] {
   ];
 }
 
-export function buildPolicy(name: string, namespace: string, spec: JsonObject): JsonObject {
+export function buildPolicy(
+  name: string,
+  namespace: string,
+  spec: NetworkPolicy["spec"],
+): NetworkPolicy {
   const metadata = { name, namespace };
   return { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata, spec };
 }
 
 /** The namespace of a clone, and credentials generated only for that clone. */
-export interface CloneIdentity {
-  readonly namespace: string;
-  readonly credentials: JsonObject;
-}
+export type CloneIdentity = Required<Pick<FrontEndInputs, "namespace" | "credentials">>;
 
 const inheritedKeys = listInputs(({ twin }) => twin);
 
 // Disabled in a clone: hem runs hooks, and guacd opens console connections to hosts.
-const disabled = { hem: { enabled: false }, guacd: { enabled: false } };
+const disabled = {
+  hem: { enabled: false },
+  guacd: { enabled: false },
+} satisfies FrontEndInputs["services"];
 
 /** Builds the component arguments for a clone of the running release. */
 export function buildCurrentArgs(
   { args }: UpgradeTarget,
   running: ImageRelease,
   identity: CloneIdentity,
-): JsonObject {
+): FrontEndInputs {
   // Omit the `oneform` and `oneks` services, because the running release may be too old to support them.
-  const { oneform: _form, oneks: _ks, ...services } = getObject(args, "services");
+  const { oneform: _form, oneks: _ks, ...services } = getKnownObject(args.services) ?? {};
   return { ...buildCommonArgs(args, running, identity), services: { ...services, ...disabled } };
 }
 
@@ -237,16 +265,16 @@ export function buildCurrentArgs(
 export function buildUpgradedArgs(
   target: UpgradeTarget,
   identity: CloneIdentity,
-  drivers: JsonObject[],
-  configFiles: JsonObject[] = [],
-): JsonObject {
+  drivers: CustomFile[],
+  configFiles: CustomFile[] = [],
+): FrontEndInputs {
   const { args, declared } = target;
-  const settings = getObjects(args, "settings")
-    .filter((setting) => !editsSecretFile(args, setting))
+  const settings = listKnownItems(args.settings)
+    .filter((setting) => !editsSecretFile(args, setting.file))
     .map(({ secret: _, ...setting }) => setting);
   return {
     ...buildCommonArgs(args, declared, identity),
-    services: { ...getObject(args, "services"), ...disabled },
+    services: { ...getKnownObject(args.services), ...disabled },
     ...(settings.length === 0 ? {} : { settings }),
     ...(drivers.length === 0 ? {} : { remotes: drivers }),
     ...(configFiles.length === 0 ? {} : { configFiles }),
@@ -254,14 +282,14 @@ export function buildUpgradedArgs(
 }
 
 function buildCommonArgs(
-  args: JsonObject,
+  args: FrontEndInputs,
   release: ImageRelease,
   identity: CloneIdentity,
-): JsonObject {
+): FrontEndInputs {
   const { version, image, pullSecrets = [] } = release;
-  const { storageClass } = getObject(args, "storage");
-  const pullPolicy = getString(args, "image", "pullPolicy");
-  const bundled = getObject(args, "database", "bundled");
+  const storageClass = args.storage?.storageClass;
+  const pullPolicy = args.image?.pullPolicy;
+  const bundled = getKnownObject(args.database?.bundled) ?? {};
   return {
     ...pick(args, inheritedKeys),
     version,
@@ -269,6 +297,6 @@ function buildCommonArgs(
     image: { reference: image, pullSecrets: [...pullSecrets], ...(pullPolicy && { pullPolicy }) },
     storage: { retain: false, ...(storageClass && { storageClass }) },
     // If the original uses an external database, give the clone its own MariaDB server instead.
-    ...("database" in args ? { database: { bundled } } : {}),
+    ...(args.database !== undefined ? { database: { bundled } } : {}),
   };
 }

@@ -1,6 +1,6 @@
 import { CodedError, poll } from "../../../components/util";
+import type { Pod } from "../../lib/kubernetes/kinds";
 import type { InterruptibleSession } from "../../lib/temporary/interrupts";
-import type { JsonObject } from "../../lib/util/json";
 
 // Report a blocked pod after 5 s. Give up after 300 s, enough for a new node to join or a registry to recover.
 const [quietSeconds, timeoutSeconds] = [5, 300];
@@ -32,8 +32,8 @@ export class BlockedPodTimer {
 /** Calls `check` until it returns a pod. Until then, `check` returns what blocks the pod from starting, if anything. */
 export function waitForPod(
   { log, signal }: InterruptibleSession,
-  check: () => Promise<JsonObject | string | undefined>,
-): Promise<JsonObject> {
+  check: () => Promise<Pod | string | undefined>,
+): Promise<Pod> {
   const timer = new BlockedPodTimer(log);
   return poll(500, async () => {
     signal.throwIfAborted();

@@ -1,11 +1,12 @@
 import { commandName } from "../../lib/args/parser";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { getInstanceName, isFrontEnd, getDeployedRelease } from "../../lib/kubernetes/frontEnd";
-import { getObjectKey } from "../../lib/kubernetes/objects";
+import type { CronJob, StatefulSet } from "../../lib/kubernetes/kinds";
+import { getObjectKey, getPodSpec } from "../../lib/kubernetes/objects";
+import { type FrontEndInputs, listKnownItems } from "../../lib/pulumi/componentValues";
 import type { DesiredState } from "../../lib/pulumi/desiredState";
 import { readLiveStack, type ObjectPair } from "../../lib/pulumi/liveStack";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, getObjects, getString } from "../../lib/util/json";
 
 /** An OpenNebula version and the container image that provides it. */
 export interface ImageRelease {
@@ -18,12 +19,12 @@ export interface UpgradeTarget {
   readonly name: string;
   readonly namespace: string;
   /** Component arguments from the program, without secrets. */
-  readonly args: JsonObject;
+  readonly args: FrontEndInputs;
   /** The deployed version and image. Undefined before the first `up`. */
   readonly running: ImageRelease | undefined;
   readonly declared: ImageRelease;
   /** The backup verification CronJob, whose pod template can access the repository. Undefined before the first `up`. */
-  readonly verification: JsonObject | undefined;
+  readonly verification: CronJob | undefined;
 }
 
 /** Lists a stack's front-ends. Each must have backups or, if it isn't deployed yet, a `restore` source. `asUndeployed` selects the latter. */
@@ -47,7 +48,7 @@ function toUpgradeTarget(
 ): UpgradeTarget {
   const { name, namespace } = getObjectKey(declared);
   const args = frontEnds[name] ?? {};
-  if (live === undefined && !("restore" in args)) {
+  if (live === undefined && args.restore === undefined) {
     throw new UsageError(
       "NotDeployed",
       `Front-end ${name} isn't deployed and has no restore source, so there is nothing to upgrade.`,
@@ -66,9 +67,9 @@ function toUpgradeTarget(
   return { name, namespace, args, running, declared: readRelease(declared), verification };
 }
 
-function readRelease(statefulSet: JsonObject): ImageRelease {
+function readRelease(statefulSet: StatefulSet): ImageRelease {
   const { version = "", image = "" } = getDeployedRelease(statefulSet);
-  const secrets = getObjects(statefulSet, "spec", "template", "spec", "imagePullSecrets");
-  const pullSecrets = secrets.flatMap((secret) => getString(secret, "name") ?? []);
+  const secrets = listKnownItems(getPodSpec(statefulSet).imagePullSecrets);
+  const pullSecrets = secrets.flatMap((secret) => secret.name || []);
   return { version, image, pullSecrets };
 }

@@ -1,10 +1,13 @@
 import { randomBytes } from "node:crypto";
+import * as v from "valibot";
 import { CodedError } from "../../../components/util";
 import { parseStartFailure } from "../../lib/frontend/output";
 import type { KubeApi } from "../../lib/kubernetes/client";
+import type { KubeObject } from "../../lib/kubernetes/kinds";
+import type { FrontEndInputs } from "../../lib/pulumi/componentValues";
 import type { InterruptibleSession } from "../../lib/temporary/interrupts";
 import { generateSshKeys, renderSimulation } from "../../lib/temporary/simulation";
-import { type Json, type JsonObject, getObject, getObjects, getString } from "../../lib/util/json";
+import { listOf, numeric, parseShape, recordOf, stringOrEmpty } from "../../lib/util/shape";
 import {
   type BackupReader,
   type BackupSource,
@@ -62,7 +65,7 @@ class UpgradeTest {
       "after",
     );
     if (target.running === undefined) return this.testFirstStart(source, next);
-    const paths = drivers.map((file) => getString(file, "path") ?? "");
+    const paths = drivers.map((file) => file.path ?? "");
     const current = buildCurrentArgs(target, target.running, this.identity);
     await clone.apply(await this.buildManifests(current, "before"));
     log(`Restoring the newest backup of ${target.name}.`);
@@ -78,7 +81,7 @@ class UpgradeTest {
     return this.catchStartFailure(start, async () => {
       const outage = await clone.rollOut(next, "after");
       const after = parseDriverDigests(await clone.run(buildDigestCommand(paths)));
-      const replicas = Number(target.args["replicas"] ?? 1);
+      const replicas = Number(target.args.replicas ?? 1);
       const changes = await this.readChanges();
       const found = { ...changes, next: after.version, outage, ...(replicas > 1 && { replicas }) };
       log(`OpenNebula ${after.version} is ready. Testing the rollback.`);
@@ -96,7 +99,7 @@ class UpgradeTest {
   /** Tests the first start of an undeployed front-end from its `restore` source. */
   private async testFirstStart(
     source: BackupSource,
-    next: readonly JsonObject[],
+    next: readonly KubeObject[],
   ): Promise<UpgradeTestResult> {
     const { target, clone } = this;
     const { log } = clone.session;
@@ -140,7 +143,7 @@ class UpgradeTest {
   }
 
   /** Returns the duration of the rollback in seconds, or the reason why the rollback failed. */
-  private async rollBack(current: JsonObject, source: BackupSource, { seconds }: CloneBackup) {
+  private async rollBack(current: FrontEndInputs, source: BackupSource, { seconds }: CloneBackup) {
     try {
       const downtime = await this.clone.rollOut(
         await this.buildManifests(current, "back"),
@@ -154,7 +157,7 @@ class UpgradeTest {
     }
   }
 
-  private async buildManifests(args: JsonObject, stage: CloneStage): Promise<JsonObject[]> {
+  private async buildManifests(args: FrontEndInputs, stage: CloneStage): Promise<KubeObject[]> {
     const { name, declared } = this.target;
     const options = { stage, image: declared.image, isCutOff: this.clone.network.isCutOff };
     const objects = buildCloneManifests(await renderSimulation(name, args), options);
@@ -195,12 +198,18 @@ function describeFailure(message: string): string {
   return reason.charAt(0).toUpperCase() + reason.slice(1);
 }
 
+const comparisonShape = recordOf(
+  v.object({
+    same: v.nullish(numeric, 0),
+    others: listOf(v.object({ name: stringOrEmpty, reason: stringOrEmpty })),
+  }),
+);
+
 function parseComparison(output: string): Record<string, ObjectComparison> {
-  const entries = Object.entries(getObject(JSON.parse(output) as Json)).map(([kind, entry]) => {
-    const others = getObjects(entry, "others").map(
-      (other) => `${getString(other, "name") ?? ""} (${getString(other, "reason") ?? ""})`,
-    );
-    return [kind, { same: Number(getObject(entry)["same"] ?? 0), others }] as const;
+  const kinds = parseShape(comparisonShape, output, "the comparison of the clone's objects");
+  const entries = Object.entries(kinds).map(([kind, entry]) => {
+    const others = entry.others.map(({ name, reason }) => `${name} (${reason})`);
+    return [kind, { same: entry.same, others }] as const;
   });
   return Object.fromEntries(entries);
 }

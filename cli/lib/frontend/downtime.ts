@@ -1,10 +1,11 @@
 import { setTimeout } from "node:timers/promises";
 import type { KubeApi } from "../kubernetes/client";
 import { getInstanceName, isLeaderPod } from "../kubernetes/frontEnd";
+import type { Pod } from "../kubernetes/kinds";
 import { getObjectKey, isTerminating, getName } from "../kubernetes/objects";
 import { isReady } from "../kubernetes/pods";
 import { listStateFrontEnds } from "../pulumi/state/state";
-import { type JsonObject, getString } from "../util/json";
+import type { JsonObject } from "../util/json";
 
 /** The effect of an update on a front-end's availability. */
 export interface Downtime {
@@ -64,14 +65,14 @@ async function measureDowntime(isUp: () => Promise<boolean>, signal: AbortSignal
 }
 
 /** Returns true if a pod serves clients. Readiness isn't enough, because followers are ready too. */
-function isServing(pods: readonly JsonObject[]): boolean {
+function isServing(pods: readonly Pod[]): boolean {
   // A terminating single replica only looks ready. With several, a terminating leader serves until the handover.
   const serving = pods.length === 1 ? pods.filter((pod) => !isTerminating(pod)) : pods;
   return serving.some((pod) => isReady(pod) && isLeaderPod(pod));
 }
 
 /** Returns true if a terminating single replica still serves, because its drain holds the lock. */
-async function isDraining(api: KubeApi, [pod, ...others]: readonly JsonObject[]): Promise<boolean> {
+async function isDraining(api: KubeApi, [pod, ...others]: readonly Pod[]): Promise<boolean> {
   if (pod === undefined || others.length > 0 || !isTerminating(pod)) return false;
   const ref = { apiVersion: "v1", kind: "Pod", ...getObjectKey(pod) };
   const script = "{ flock --shared --nonblock 0 || echo locked; } </run/one/public/draining";
@@ -87,7 +88,7 @@ export async function listReplicaPods(api: Pick<KubeApi, "list">, name: string, 
   );
 }
 
-function getFirstPodUid(pods: readonly JsonObject[]): string | undefined {
+function getFirstPodUid(pods: readonly Pod[]): string | undefined {
   const first = pods.find((pod) => getName(pod)?.endsWith("-0"));
-  return getString(first, "metadata", "uid");
+  return first?.metadata?.uid;
 }

@@ -1,4 +1,5 @@
-import { type JsonObject, getObjects, getString, getStrings } from "../util/json";
+import * as v from "valibot";
+import { checkShape, listOf, maybe, maybeString, numeric, stringOrEmpty } from "../util/shape";
 
 /** Severities of consistency check findings, most severe first. */
 export const severities = ["danger", "wrong", "lost", "waste"] as const;
@@ -9,7 +10,7 @@ export interface Finding {
   readonly id: string;
   readonly severity: Severity;
   readonly sentence: string;
-  readonly advice: string | undefined;
+  readonly advice?: string;
   /** Automatic repair steps. Empty if the finding must be resolved manually. */
   readonly repair: readonly string[];
 }
@@ -26,31 +27,29 @@ export interface CheckResult {
   readonly warnings?: readonly string[];
 }
 
-export function parseCheckResult(response: JsonObject): CheckResult {
-  const getRank = ({ severity }: Finding): number => severities.indexOf(severity);
-  const findings = getObjects(response, "findings").map(parseFinding);
-  return {
-    machines: Number(response["machines"] ?? 0),
-    hypervisors: Number(response["hypervisors"] ?? 0),
-    seconds: Number(response["seconds"] ?? 0),
-    findings: findings.sort((a, b) => getRank(a) - getRank(b)),
-    notCompared: getObjects(response, "notCompared").map((host) => ({
-      host: getString(host, "host") ?? "",
-      reason: getString(host, "reason") ?? "",
-    })),
-    ...("warnings" in response && { warnings: getStrings(response, "warnings") }),
-  };
-}
+const findingShape = v.object({
+  id: stringOrEmpty,
+  // Treat an unknown severity, which a newer image may report, as an ordinary inconsistency ("wrong").
+  severity: v.fallback(v.picklist(severities), "wrong"),
+  sentence: stringOrEmpty,
+  advice: maybeString,
+  repair: listOf(v.string()),
+});
 
-function parseFinding(finding: JsonObject): Finding {
-  return {
-    id: getString(finding, "id") ?? "",
-    // Treat an unknown severity, which a newer image may report, as an ordinary inconsistency ("wrong").
-    severity: severities.find((severity) => severity === finding["severity"]) ?? "wrong",
-    sentence: getString(finding, "sentence") ?? "",
-    advice: getString(finding, "advice"),
-    repair: getStrings(finding, "repair"),
-  };
+const resultShape = v.object({
+  machines: v.nullish(numeric, 0),
+  hypervisors: v.nullish(numeric, 0),
+  seconds: v.nullish(numeric, 0),
+  findings: listOf(findingShape),
+  notCompared: listOf(v.object({ host: stringOrEmpty, reason: stringOrEmpty })),
+  warnings: maybe(v.array(v.string())),
+});
+
+export function parseCheckResult(response: unknown): CheckResult {
+  const result = checkShape(resultShape, response, "the result of the consistency check");
+  const getRank = ({ severity }: Finding): number => severities.indexOf(severity);
+  result.findings.sort((a, b) => getRank(a) - getRank(b));
+  return result;
 }
 
 /** Formats the number of findings per severity, such as "2 dangers, 1 wrong". Empty if there are no findings. */

@@ -1,7 +1,9 @@
+import * as v from "valibot";
 import { type HypervisorState, parseHypervisorStates } from "../../../components/hypervisors";
 import type { ObjectRef, KubeApi } from "../kubernetes/client";
+import type { ConfigMap } from "../kubernetes/kinds";
 import { getErrorMessage } from "../util/errors";
-import { type JsonObject, getString } from "../util/json";
+import { parseShape } from "../util/shape";
 import { buildInlineRubyCommand } from "./entrypoint";
 
 /** A host's state in OpenNebula, including pending package updates. */
@@ -40,7 +42,7 @@ export const buildListHostsCommand = (): string[] =>
 export async function readHypervisorStatus(
   api: KubeApi,
   pod: ObjectRef | undefined,
-  enrollment: JsonObject | undefined,
+  enrollment: ConfigMap | undefined,
 ): Promise<HypervisorStatus> {
   let outdated = "the pod isn't ready";
   try {
@@ -49,11 +51,27 @@ export async function readHypervisorStatus(
   } catch (error) {
     outdated = getErrorMessage(error);
   }
-  const hypervisors = getString(enrollment, "data", "hypervisors");
-  const hosts = hypervisors === undefined ? [] : parseHypervisorStates({ hypervisors });
+  const hypervisors = enrollment?.data?.["hypervisors"];
+  const hosts = hypervisors ? parseHypervisorStates({ hypervisors }) : [];
   return { hosts, outdated };
 }
 
+const hostShape = v.object({
+  name: v.string(),
+  id: v.optional(v.number()),
+  state: v.optional(v.string()),
+  lastMonitored: v.optional(v.string()),
+  waitingPatches: v.optional(v.number()),
+  waitsForRestart: v.optional(v.boolean()),
+  error: v.optional(v.string()),
+  maintenance: v.optional(v.string()),
+  version: v.optional(v.string()),
+  recovered: v.optional(v.string()),
+  forecast: v.optional(v.string()),
+  clockOffsetSeconds: v.optional(v.number()),
+  isSilent: v.optional(v.boolean()),
+});
+
 export function parseHosts(output: string): HostStatus[] {
-  return JSON.parse(output) as HostStatus[];
+  return parseShape(v.array(hostShape), output, "the list of hosts");
 }

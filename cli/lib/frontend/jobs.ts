@@ -3,29 +3,29 @@ import { type LastBackup, parseLastBackup } from "../../../components/backup";
 import { findStrandedVolume } from "../../../components/replicas";
 import { poll } from "../../../components/util";
 import { ApiError, type KubeApi, type ObjectRef } from "../kubernetes/client";
+import type { ConfigMap, CronJob, Job, Pod } from "../kubernetes/kinds";
 import { buildOwnerReference, getLabel, getName, getNamespace } from "../kubernetes/objects";
 import { isReady, getStartBlocker, diagnosePod } from "../kubernetes/pods";
 import type { Log } from "../kubernetes/streams";
 import { toSingleLine } from "../terminal/output";
-import { asObject, getObject, getObjects, getString, type JsonObject } from "../util/json";
 
 const secondsPerDay = 24 * 3600;
 
 /** Builds a Job from a CronJob's template, like `kubectl create job --from`. The Job and its log are kept for a day. */
-export function buildJobFromCronJob(cronJob: JsonObject): JsonObject {
-  const { metadata, spec } = getObject(cronJob, "spec", "jobTemplate");
+export function buildJobFromCronJob(cronJob: CronJob): Job {
+  const { metadata, spec } = cronJob.spec?.jobTemplate ?? {};
   return {
     apiVersion: "batch/v1",
     kind: "Job",
     metadata: {
-      ...asObject(metadata),
+      ...metadata,
       name: `${getName(cronJob) ?? ""}-${randomBytes(4).toString("hex")}`,
       namespace: getNamespace(cronJob) ?? "default",
       annotations: { "cronjob.kubernetes.io/instantiate": "manual" },
       // Don't make the CronJob the Job's controller, or its history limit would delete the Job early.
       ownerReferences: [buildOwnerReference(cronJob, "batch/v1", "CronJob")],
     },
-    spec: { ttlSecondsAfterFinished: secondsPerDay, ...asObject(spec) },
+    spec: { ttlSecondsAfterFinished: secondsPerDay, ...spec },
   };
 }
 
@@ -44,13 +44,13 @@ const maxAttempts = 60;
 export function pollJob<T>(
   api: KubeApi,
   ref: ObjectRef,
-  getResult: (job: JsonObject | undefined) => Promise<T | undefined>,
+  getResult: (job: Job | undefined) => Promise<T | undefined>,
   pause: () => Promise<unknown>,
 ): Promise<T> {
   let failures = 0;
   return poll(pause, async () => {
     try {
-      const result = await getResult(await api.find(ref));
+      const result = await getResult(await api.find({ ...ref, kind: "Job" }));
       failures = 0;
       return result;
     } catch (error) {
@@ -73,22 +73,22 @@ export interface JobStatus {
   readonly reason: string | undefined;
 }
 
-export function getJobStatus(job: JsonObject): JobStatus {
-  const status = getObject(job, "status");
-  const conditions = getObjects(status, "conditions").filter((entry) => entry["status"] === "True");
+export function getJobStatus(job: Job): JobStatus {
+  const status = job.status ?? {};
+  const conditions = (status.conditions ?? []).filter((entry) => entry.status === "True");
   const complete = conditions.find(({ type }) => type === "Complete");
   const failed = conditions.find(({ type }) => type === "Failed");
-  const changed = getString(complete ?? failed, "lastTransitionTime");
-  const completed = getString(status, "completionTime") ?? changed;
+  const changed = (complete ?? failed)?.lastTransitionTime;
+  const completed = status.completionTime || changed;
   if (complete) return { state: "done", time: completed, reason: undefined };
-  if (!failed) return { state: "running", time: getString(status, "startTime"), reason: undefined };
-  const reason = getString(failed, "message") ?? getString(failed, "reason");
+  if (!failed) return { state: "running", time: status.startTime, reason: undefined };
+  const reason = failed.message || failed.reason;
   return { state: "failed", time: changed, reason };
 }
 
 /** Parses the ConfigMap in which backup Jobs store their result. */
-export function parseBackupResult(result: JsonObject | undefined): LastBackup | undefined {
-  return result && parseLastBackup(getObject(result, "data") as Record<string, string>);
+export function parseBackupResult(result: ConfigMap | undefined): LastBackup | undefined {
+  return result && parseLastBackup(result.data ?? {});
 }
 
 /** Waits for a Job to end. Deletes the Job if its pod can't run, so that it doesn't start hours later. */
@@ -96,7 +96,7 @@ export function waitForOutcome(api: KubeApi, job: ObjectRef, pause: () => Promis
   const scheduling = new SchedulingCheck(api, job, (text) => {
     log(toSingleLine(text));
   });
-  const check = async (live: JsonObject | undefined): Promise<JobOutcome | undefined> => {
+  const check = async (live: Job | undefined): Promise<JobOutcome | undefined> => {
     if (live === undefined) return { state: "deleted" };
     const { state, reason = "the Job failed." } = getJobStatus(live);
     if (state !== "running") return { state, reason };
@@ -153,12 +153,12 @@ export class SchedulingCheck {
     return `the pod hasn't started within ${schedulingSeconds} s: ${blocker}`;
   }
 
-  private async findFailedNode(pod: JsonObject): Promise<string | undefined> {
-    const name = getString(pod, "spec", "nodeName");
-    const isActive = ["Pending", "Running"].includes(getString(pod, "status", "phase") ?? "");
+  private async findFailedNode(pod: Pod): Promise<string | undefined> {
+    const name = pod.spec?.nodeName;
+    const isActive = ["Pending", "Running"].includes(pod.status?.phase ?? "");
     if (name === undefined || !isActive || isReady(pod)) return undefined;
     // Ignore a failure to read the Node, such as a missing permission. The Node only improves the error message.
-    const ref = { apiVersion: "v1", kind: "Node", name };
+    const ref = { apiVersion: "v1", kind: "Node", name } as const;
     const node = await this.api.find(ref).catch(() => undefined);
     return node === undefined || isReady(node) ? undefined : name;
   }

@@ -2,7 +2,7 @@ import { type ErrorCode, hasErrorCode } from "../../../components/util";
 import { option, stackOption } from "../args/spec";
 import type { KubeApi } from "../kubernetes/client";
 import { getInstanceName } from "../kubernetes/frontEnd";
-import type { KubeObject } from "../kubernetes/kinds";
+import type { KubeObject, Pod, StatefulSet } from "../kubernetes/kinds";
 import { getLabel, getName, getObjectKey } from "../kubernetes/objects";
 import type { PulumiCli } from "../pulumi/cli/runner";
 import type { CommandContext } from "../pulumi/commandContext";
@@ -11,7 +11,6 @@ import { type DesiredState, listFrontEndStatefulSets } from "../pulumi/desiredSt
 import { frontEndOption, resolveStackOptions, type StackArguments } from "../pulumi/options";
 import { getErrorMessage, UsageError } from "../util/errors";
 import { formatList } from "../util/format";
-import type { JsonObject } from "../util/json";
 import { rejectOnTimeout } from "../util/timeouts";
 
 /** Options that select a front-end, either by its stack or by its namespace. */
@@ -120,29 +119,29 @@ async function discoverFrontEndName(api: KubeApi, namespace: string): Promise<st
   );
 }
 
-function isFrontEndObject(object: JsonObject): boolean {
+function isFrontEndObject(object: KubeObject): boolean {
   return getLabel(object, "app.kubernetes.io/name") === "opennebula";
 }
 
 /** Returns true if a Kubernetes object has the labels of the front-end `name`. */
-export function belongsToFrontEnd(object: JsonObject, name: string): boolean {
+export function belongsToFrontEnd(object: KubeObject, name: string): boolean {
   return isFrontEndObject(object) && getInstanceName(object) === name;
 }
 
 /** Returns the ordinal of a replica's pod of the front-end `name`, or undefined for any other pod. */
-export function getReplicaOrdinal(pod: JsonObject, name: string): number | undefined {
+export function getReplicaOrdinal(pod: Pod, name: string): number | undefined {
   const [, prefix, ordinal] = /^(.+)-(\d+)$/.exec(getName(pod) ?? "") ?? [];
   return prefix === name ? Number(ordinal) : undefined;
 }
 
 /** Describes a front-end's StatefulSet by its pods, for users who may read pods but not StatefulSets. */
-export function inferStatefulSet({ name, namespace }: FrontEndKey, pods: readonly JsonObject[]) {
+export function inferStatefulSet({ name, namespace }: FrontEndKey, pods: readonly Pod[]) {
   const replicas = Math.max(0, ...pods.flatMap((pod) => getReplicaOrdinal(pod, name) ?? [])) + 1;
   return { metadata: { name, namespace }, spec: { replicas } };
 }
 
 /** Returns the stack's StatefulSet of the front-end `name`, or its only one. Throws unless exactly one matches. */
-export function selectFrontEnd(frontEnds: readonly JsonObject[], name: string | undefined) {
+export function selectFrontEnd(frontEnds: readonly StatefulSet[], name: string | undefined) {
   const named =
     name === undefined ? frontEnds : frontEnds.filter((object) => getName(object) === name);
   const [found, ...others] = named;

@@ -4,16 +4,16 @@ import { credentialsMount } from "../../../components/configuration";
 import { CodedError } from "../../../components/util";
 import { commandName } from "../args/parser";
 import { ApiError, type KubeApi, type ObjectRef } from "../kubernetes/client";
-import { getNamespace, getSecretValue } from "../kubernetes/objects";
+import type { StatefulSet } from "../kubernetes/kinds";
+import { getNamespace, getPodSpec, getSecretValue } from "../kubernetes/objects";
 import { getErrorMessage } from "../util/errors";
-import { type JsonObject, getObjects, getString } from "../util/json";
 
 /** Reads oneadmin's password from the credentials Secret that the front-end's pods mount. */
-export async function readAdminPassword(api: KubeApi, statefulSet: JsonObject): Promise<string> {
+export async function readAdminPassword(api: KubeApi, statefulSet: StatefulSet): Promise<string> {
   const namespace = getNamespace(statefulSet) ?? "default";
-  const volumes = getObjects(statefulSet, "spec", "template", "spec", "volumes");
+  const volumes = getPodSpec(statefulSet).volumes ?? [];
   const credentials = volumes.find(({ name }) => name === credentialsMount.name);
-  const name = getString(credentials, "secret", "secretName") ?? "";
+  const name = credentials?.secret?.secretName ?? "";
   const ref = { apiVersion: "v1", kind: "Secret", name, namespace } as const;
   const secret = await api.find(ref).catch((error: unknown) => {
     if (!(error instanceof ApiError) || error.code !== 403) throw error;

@@ -2,15 +2,15 @@ import { describeOutage, readReplicas, type Replica } from "../../../components/
 import { CodedError } from "../../../components/util";
 import { ApiError, type KubeApi, type ObjectRef } from "../kubernetes/client";
 import { findCommandPod } from "../kubernetes/frontEnd";
+import type { StatefulSet } from "../kubernetes/kinds";
 import { getObjectKey, getReplicas } from "../kubernetes/objects";
 import { listFrontEndStatefulSets, type DesiredState } from "../pulumi/desiredState";
 import { toSingleLine } from "../terminal/output";
-import type { JsonObject } from "../util/json";
 
 type Reader = Pick<KubeApi, "find" | "list">;
 
 /** Reads the live state of the replicas of a front-end's StatefulSet. */
-export function readStatefulSetReplicas(api: Reader, statefulSet: JsonObject): Promise<Replica[]> {
+export function readStatefulSetReplicas(api: Reader, statefulSet: StatefulSet): Promise<Replica[]> {
   const replicas = getReplicas(statefulSet);
   return readReplicas(api, { ...getObjectKey(statefulSet), replicas });
 }

@@ -1,8 +1,8 @@
 import { getDataClaimName } from "../../../components/kubernetes";
 import type { KubeApi } from "../kubernetes/client";
 import { getInstanceName } from "../kubernetes/frontEnd";
+import type { KubeObject } from "../kubernetes/kinds";
 import { getName, getNamespace } from "../kubernetes/objects";
-import { type JsonObject, getString } from "../util/json";
 
 // System namespaces that exist in a new cluster.
 const systemNamespace = /^(kube-.*|kubernetes-dashboard|local-path-storage)$/;
@@ -28,8 +28,8 @@ export async function listWorkloadNamespaces(
   const names = objects.flat().map((object) => getNamespace(object) ?? "");
   const others = names.filter((name) => name !== namespace && !systemNamespace.test(name));
   const retained = volumes
-    .filter((volume) => getString(volume, "spec", "persistentVolumeReclaimPolicy") === "Retain")
-    .flatMap((volume) => getString(volume, "spec", "claimRef", "namespace") ?? [])
+    .filter((volume) => volume.spec?.persistentVolumeReclaimPolicy === "Retain")
+    .flatMap((volume) => volume.spec?.claimRef?.namespace || [])
     .filter((name) => !others.includes(name))
     .map((name) => `a retained volume of ${name}`);
   return [...new Set([...others, ...retained])].sort();
@@ -50,7 +50,7 @@ export async function listUnrelatedWorkloads(
 }
 
 /** Returns true if an object belongs to a front-end, by label or, for PVCs without labels, by name. */
-function belongsTo(object: JsonObject, frontEnd: string): boolean {
+function belongsTo(object: KubeObject, frontEnd: string): boolean {
   const prefixes = [frontEnd, `${frontEnd}-database`].map((name) =>
     getDataClaimName(name).slice(0, -1),
   );

@@ -1,14 +1,14 @@
-import { type KubeContext, formatKubeContext } from "../../../components/kubeClient";
+import { findContext, type KubeContext, formatKubeContext } from "../../../components/kubeClient";
 import { shell } from "../../../components/util";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import type { KubeApi } from "../kubernetes/client";
+import type { Node } from "../kubernetes/kinds";
 import { findLocalNode } from "../kubernetes/nodes";
 import { getName } from "../kubernetes/objects";
 import type { ProcessRunner } from "../pulumi/cli/subprocess";
 import type { CommandContext } from "../pulumi/commandContext";
 import { getErrorMessage } from "../util/errors";
 import { findExecutable } from "../util/executables";
-import { type JsonObject, getObjects, getString, getStrings } from "../util/json";
 import { withHeartbeat, succeeds } from "../util/timeouts";
 import { buildImage } from "./docker";
 
@@ -36,7 +36,7 @@ export interface Delivery {
 export function planDelivery(
   image: string,
   target: Target,
-  nodes: readonly JsonObject[],
+  nodes: readonly Node[],
 ): Delivery | undefined {
   // The kind nodes of Docker Desktop pull from its engine through a built-in registry mirror.
   if (isDockerDesktop(target, nodes)) return { load: [], pin: [] };
@@ -44,11 +44,10 @@ export function planDelivery(
   if (local?.tool === "k3d") return planK3dDelivery(image, local.cluster, nodes);
   if (local !== undefined) return { load: loaders[local.tool](image, local.cluster), pin: [] };
   if (nodes.length !== 1) return undefined;
-  const getNodeInfo = (key: string): string => getString(nodes[0], "status", "nodeInfo", key) ?? "";
+  const { containerRuntimeVersion = "", kubeletVersion = "" } = nodes[0]?.status?.nodeInfo ?? {};
   // Rancher Desktop and `k3s --docker` run pods on the engine that builds.
-  if (getNodeInfo("containerRuntimeVersion").startsWith("docker://")) return { load: [], pin: [] };
-  const isLocalK3s =
-    getNodeInfo("kubeletVersion").includes("+k3s") && findLocalNode(nodes) !== undefined;
+  if (containerRuntimeVersion.startsWith("docker://")) return { load: [], pin: [] };
+  const isLocalK3s = kubeletVersion.includes("+k3s") && findLocalNode(nodes) !== undefined;
   return isLocalK3s ? planK3sDelivery(image) : undefined;
 }
 
@@ -56,7 +55,7 @@ export function planDelivery(
 export function getLoadCommand(
   image: string,
   target: Target,
-  nodes: readonly JsonObject[],
+  nodes: readonly Node[],
 ): readonly string[] | undefined {
   return planDelivery(image, target, nodes)?.load;
 }
@@ -73,7 +72,7 @@ function planK3sDelivery(image: string): Delivery {
 
 // By default, `k3d image import` only logs a node's failure and exits with 0. Pinning on each node detects that. The direct mode
 // reports failures, but is less reliable, so it is used only when the nodes can't be listed.
-function planK3dDelivery(image: string, cluster: string, nodes: readonly JsonObject[]): Delivery {
+function planK3dDelivery(image: string, cluster: string, nodes: readonly Node[]): Delivery {
   const mode = nodes.length === 0 ? ["--mode", "direct"] : [];
   return {
     load: [...loaders.k3d(image, cluster), ...mode],
@@ -88,7 +87,7 @@ function buildPinCommand(image: string): string[] {
   return ["ctr", "-n", "k8s.io", "images", "label", name, "io.cri-containerd.pinned=pinned"];
 }
 
-function isDockerDesktop({ context }: Target, nodes: readonly JsonObject[]): boolean {
+function isDockerDesktop({ context }: Target, nodes: readonly Node[]): boolean {
   if (context === "kind-desktop") return false;
   return (
     context === "docker-desktop" || nodes.some((node) => getName(node) === "desktop-control-plane")
@@ -97,25 +96,19 @@ function isDockerDesktop({ context }: Target, nodes: readonly JsonObject[]): boo
 
 function findLocalCluster(
   { kubeconfig, context }: Target,
-  [node]: readonly JsonObject[],
+  [node]: readonly Node[],
 ): { tool: LocalClusterTool; cluster: string } | undefined {
   const [, tool, cluster = ""] = /^(kind|k3d)-(.+)$/.exec(context) ?? [];
   if (tool === "kind" || tool === "k3d") return { tool, cluster };
   if (isMinikube(kubeconfig, context)) return { tool: "minikube", cluster: context };
   // Also detect kind by the node's provider ID, because the user may have renamed the kubeconfig context.
-  const [, kind] =
-    /^kind:\/\/\w+\/([^/]+)\//.exec(getString(node, "spec", "providerID") ?? "") ?? [];
+  const [, kind] = /^kind:\/\/\w+\/([^/]+)\//.exec(node?.spec?.providerID ?? "") ?? [];
   return kind === undefined ? undefined : { tool: "kind", cluster: kind };
 }
 
 // A minikube profile can have any name, but minikube adds an extension to its kubeconfig contexts.
-function isMinikube(kubeconfig: JsonObject | undefined, context: string): boolean {
-  const entry = getObjects(kubeconfig, "contexts").find(
-    (candidate) => candidate["name"] === context,
-  );
-  return getObjects(entry, "context", "extensions").some(
-    (extension) => getString(extension, "extension", "provider") === "minikube.sigs.k8s.io",
-  );
+function isMinikube(kubeconfig: Target["kubeconfig"], context: string): boolean {
+  return findContext(kubeconfig, context)?.providers.includes("minikube.sigs.k8s.io") === true;
 }
 
 /** Builds an image unless the local Docker engine has it, and delivers it to the cluster. */
@@ -181,8 +174,8 @@ export async function deliverImages(
   }
 }
 
-function isImageOnNode(node: JsonObject, name: string): boolean {
-  const names = getObjects(node, "status", "images").flatMap((image) => getStrings(image, "names"));
+function isImageOnNode(node: Node, name: string): boolean {
+  const names = (node.status?.images ?? []).flatMap((image) => image.names ?? []);
   return names.some((stored) => stored === name || stored.endsWith(`/${name}`));
 }
 

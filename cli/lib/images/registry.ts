@@ -1,11 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import * as v from "valibot";
 import { splitNameAndTag } from "../../../components/image";
 import { ProcessRunner } from "../pulumi/cli/subprocess";
 import { getRequestErrorMessage } from "../util/errors";
-import { getString, type JsonObject, tryParseJson } from "../util/json";
+import { tryParseJson } from "../util/json";
 import { readJsonResponse } from "../util/limits";
+import { matchShape, maybe, maybeString, recordOf } from "../util/shape";
 
 export interface ImageReference {
   readonly host: string;
@@ -32,6 +34,8 @@ export interface RegistryResponse {
   /** True if the response came from the macOS AirPlay Receiver, which listens on port 5000. */
   readonly isAirPlay?: boolean;
 }
+
+const tokenShape = v.object({ token: maybeString, access_token: maybeString });
 
 /** A client for the OCI distribution API. */
 export class RegistryClient {
@@ -97,8 +101,8 @@ export class RegistryClient {
     const headers = new Headers(basic === undefined ? {} : { authorization: basic });
     const response = await fetch(url, { headers, signal: AbortSignal.timeout(15_000) });
     if (!response.ok) return undefined;
-    const body = (await readJsonResponse(response)) as JsonObject;
-    return `Bearer ${getString(body, "token") ?? getString(body, "access_token") ?? ""}`;
+    const body = matchShape(tokenShape, await readJsonResponse(response));
+    return `Bearer ${body?.token ?? body?.access_token ?? ""}`;
   }
 }
 
@@ -131,6 +135,14 @@ export interface RegistryCredentials {
   readonly password: string;
 }
 
+const dockerConfigShape = v.object({
+  credHelpers: recordOf(maybeString),
+  credsStore: maybeString,
+  auths: recordOf(maybe(v.object({ auth: maybeString }))),
+});
+
+const helperOutputShape = v.object({ Username: maybeString, Secret: maybeString });
+
 /** Reads the credentials that `docker login` stored for a registry. Returns undefined if there are none. */
 export async function readRegistryCredentials(
   host: string,
@@ -138,12 +150,13 @@ export async function readRegistryCredentials(
 ): Promise<RegistryCredentials | undefined> {
   const directory = env["DOCKER_CONFIG"] ?? join(env["HOME"] ?? homedir(), ".docker");
   const file = join(directory, "config.json");
-  const config = existsSync(file) ? tryParseJson(readFileSync(file, "utf8")) : {};
+  if (!existsSync(file)) return undefined;
+  const config = matchShape(dockerConfigShape, tryParseJson(readFileSync(file, "utf8")));
   // Docker stores the Docker Hub credentials under this legacy URL.
   const key = host === "docker.io" ? "https://index.docker.io/v1/" : host;
-  const helper = getString(config, "credHelpers", key) ?? getString(config, "credsStore");
+  const helper = config?.credHelpers[key] ?? config?.credsStore;
   if (helper !== undefined) return runCredentialHelper(`docker-credential-${helper}`, key, env);
-  const encoded = getString(config, "auths", key, "auth");
+  const encoded = config?.auths[key]?.auth;
   if (encoded === undefined) return undefined;
   const [username = "", ...password] = Buffer.from(encoded, "base64").toString().split(":");
   return { username, password: password.join(":") };
@@ -156,7 +169,8 @@ async function runCredentialHelper(
 ): Promise<RegistryCredentials | undefined> {
   const runner = new ProcessRunner({ env }, AbortSignal.timeout(15_000));
   const result = await runner.capture(command, ["get"], key).catch(() => undefined);
-  const stored = result?.code === 0 ? tryParseJson(result.stdout) : {};
-  const [username, password] = [getString(stored, "Username"), getString(stored, "Secret")];
+  if (result?.code !== 0) return undefined;
+  const { Username: username, Secret: password } =
+    matchShape(helperOutputShape, tryParseJson(result.stdout)) ?? {};
   return username && password ? { username, password } : undefined;
 }

@@ -7,12 +7,13 @@ import {
   type Channels,
   openChannels,
   type KubeContext,
+  parseStatus,
   readResponse,
   RestClient,
 } from "../../../components/kubeClient";
 import { commandName } from "../args/parser";
 import { getErrorMessage } from "../util/errors";
-import { asObject, type JsonObject, getObjects, getString, getValue } from "../util/json";
+import { asObject, type JsonObject } from "../util/json";
 import { limits } from "../util/limits";
 import type { Kinds, KubeObject } from "./kinds";
 import { getName, getNamespace } from "./objects";
@@ -48,6 +49,9 @@ export interface ResourceAccess {
   readonly namespace: string | undefined;
 }
 
+export function toObjectRef<Kind extends string>(
+  object: KubeObject & { kind?: Kind },
+): ObjectRef<Kind>;
 export function toObjectRef(object: KubeObject): ObjectRef {
   return {
     apiVersion: object.apiVersion ?? "",
@@ -64,6 +68,11 @@ export interface ApiResource {
   readonly namespaced: boolean;
 }
 
+/** The discovery document of an API version. A subresource has a slash in its name. */
+interface ApiResourceList {
+  readonly resources?: readonly (ApiResource & { readonly kind: string })[] | null;
+}
+
 type Query = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
 
 /** Field manager for objects that CLI commands apply. */
@@ -74,7 +83,7 @@ export class KubeApi {
   private constructor(
     private readonly client: RestClient,
     /** The resources of each API version. */
-    private readonly discovery = new Map<string, Promise<JsonObject | undefined>>(),
+    private readonly discovery = new Map<string, Promise<ApiResourceList | undefined>>(),
   ) {}
 
   static async open(context: KubeContext): Promise<KubeApi> {
@@ -88,8 +97,10 @@ export class KubeApi {
 
   /** Returns the server version, such as "v1.34.1". */
   async version(): Promise<string> {
-    const version = getString(await withRequestTimeout(this.send("GET", "/version")), "gitVersion");
-    if (version === undefined) throw new ApiError(0, "the server isn't a Kubernetes API server");
+    const { gitVersion: version } = await withRequestTimeout(
+      this.send<{ gitVersion?: string }>("GET", "/version"),
+    );
+    if (!version) throw new ApiError(0, "the server isn't a Kubernetes API server");
     return version;
   }
 
@@ -119,16 +130,16 @@ export class KubeApi {
   }
 
   /** Returns the result of a server-side apply by `manager`, without persisting it. */
-  dryRunApply(object: JsonObject, manager: string): Promise<JsonObject> {
+  dryRunApply<T extends KubeObject>(object: T, manager: string): Promise<T> {
     return this.patch(object, { fieldManager: manager, dryRun: "All" });
   }
 
   /** Returns the result of creating an object, without persisting it. */
-  dryRunCreate(object: JsonObject): Promise<JsonObject> {
+  dryRunCreate<T extends KubeObject>(object: T): Promise<T> {
     return this.post(object, { dryRun: "All" });
   }
 
-  create(object: JsonObject): Promise<JsonObject> {
+  create(object: JsonObject): Promise<KubeObject> {
     return this.post(object, {});
   }
 
@@ -146,19 +157,19 @@ export class KubeApi {
   /** Returns the discovery information for a kind, or undefined if the server doesn't serve the kind. */
   async resource(apiVersion: string, kind: string): Promise<ApiResource | undefined> {
     const pending =
-      this.discovery.get(apiVersion) ?? ignoreNotFound(this.send("GET", getGroupPath(apiVersion)));
+      this.discovery.get(apiVersion) ??
+      ignoreNotFound(this.send<ApiResourceList>("GET", getGroupPath(apiVersion)));
     this.discovery.set(apiVersion, pending);
-    let resource: JsonObject | undefined;
+    let resource: ApiResource | undefined;
     try {
-      resource = getObjects(await pending, "resources").find(
-        (entry) => entry["kind"] === kind && getString(entry, "name")?.includes("/") === false,
+      resource = (await pending)?.resources?.find(
+        (entry) => entry.kind === kind && !entry.name.includes("/"),
       );
     } finally {
       // Cache neither a failure nor a missing kind, which an update may install.
       if (resource === undefined) this.discovery.delete(apiVersion);
     }
-    const name = getString(resource, "name");
-    return name === undefined ? undefined : { name, namespaced: resource?.["namespaced"] === true };
+    return resource && { name: resource.name, namespaced: resource.namespaced };
   }
 
   /** Returns true if the current user is authorized to perform the operation. */
@@ -168,12 +179,12 @@ export class KubeApi {
       kind: "SelfSubjectAccessReview",
       spec: { resourceAttributes: { verb, group, resource, name, namespace } },
     };
-    const response = await this.send(
+    const response = await this.send<{ status?: { allowed?: boolean } }>(
       "POST",
       "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
       review,
     );
-    return getValue(response, "status", "allowed") === true;
+    return response.status?.allowed === true;
   }
 
   /** Runs a short command in a container and returns its stdout. Throws on failure or timeout. */
@@ -213,12 +224,9 @@ export class KubeApi {
     const query = { container, command, tty, stdin: Boolean(stdin), stdout: true, stderr: !tty };
     const status = await attachCommand(await this.openChannels(pod, "exec", query), streams);
     if (status === undefined) throw new ConnectionLostError();
-    if (status["status"] === "Success") return 0;
-    const cause = getObjects(status, "details", "causes").find(
-      ({ reason }) => reason === "ExitCode",
-    );
-    if (cause !== undefined) return Number(cause["message"]);
-    throw new ApiError(0, getString(status, "message") ?? "the command failed");
+    if (status.isSuccess) return 0;
+    if (status.exitCode !== undefined) return status.exitCode;
+    throw new ApiError(0, status.message ?? "the command failed");
   }
 
   /** Returns a container's log, or an empty string if the container hasn't started. */
@@ -250,16 +258,16 @@ export class KubeApi {
       404: `the front-end's pod doesn't exist. Run ${commandName} status to see why.`,
     };
     const fallback = `the server didn't open a WebSocket (HTTP status ${status})`;
-    throw new ApiError(0, explanations[status] ?? getString(body, "message") ?? fallback);
+    throw new ApiError(0, explanations[status] ?? parseStatus(body).message ?? fallback);
   }
 
-  private async post(object: JsonObject, query: Query): Promise<JsonObject> {
+  private async post<T extends KubeObject>(object: T, query: Query): Promise<T> {
     const ref = toObjectRef(object);
     const path = await this.getCollectionPath(ref, ref.namespace ?? "default");
     return this.send("POST", path + formatQuery(query), object);
   }
 
-  private async patch(object: JsonObject, query: Query): Promise<JsonObject> {
+  private async patch<T extends KubeObject>(object: T, query: Query): Promise<T> {
     const path = (await this.getPath(toObjectRef(object))) + formatQuery({ ...query, force: true });
     return this.send("PATCH", path, object, "application/apply-patch+yaml");
   }
@@ -285,7 +293,7 @@ export class KubeApi {
   }
 
   /** Sends a request. The response isn't checked, because the API server validates objects against their schema. */
-  private async send<Body = JsonObject>(
+  private async send<Body>(
     method: string,
     path: string,
     body?: object,

@@ -1,6 +1,6 @@
 import { findClusterEntry, readProviderKubeconfig } from "../../../components/kubeClient";
 import { CodedError } from "../../../components/util";
-import { asObject, getString, type Json, type JsonObject } from "../util/json";
+import { asObject, type Json, type JsonObject } from "../util/json";
 import type { KubeApi } from "./client";
 
 /** Pulumi type token of the Kubernetes provider. */
@@ -21,7 +21,7 @@ export function findProviderCluster(inputs: JsonObject, cwd: string): Json | und
 /** Returns the UID of the `kube-system` namespace, which serves as the cluster ID. */
 export async function getClusterId(api: Pick<KubeApi, "find">): Promise<string> {
   const namespace = await api.find({ apiVersion: "v1", kind: "Namespace", name: "kube-system" });
-  const uid = getString(namespace, "metadata", "uid");
+  const uid = namespace?.metadata?.uid;
   if (uid !== undefined) return uid;
   throw new CodedError("ClusterIdUnreadable", "The current user can't read namespace kube-system.");
 }

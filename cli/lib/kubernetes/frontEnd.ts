@@ -3,27 +3,29 @@ import { rankCommandPods } from "../../../components/replicas";
 import { listClaimRescueCommands } from "../../../components/updateGuards";
 import { CodedError } from "../../../components/util";
 import { commandName } from "../args/parser";
-import { getObjects, getString, type JsonObject } from "../util/json";
+import { listKnownItems } from "../pulumi/componentValues";
 import { withTimeoutFallback } from "../util/timeouts";
 import type { ObjectRef, KubeApi } from "./client";
+import type { KubeObject, PersistentVolumeClaim, Service, StatefulSet } from "./kinds";
 import {
   getKind,
   getLabel,
   getName,
   getNamespace,
   getObjectKey,
+  getPodSpec,
   getReplicas,
   hasLabels,
   isTerminating,
 } from "./objects";
 
 /** Returns the name of the front-end that an object belongs to, from its instance label. */
-export function getInstanceName(object: JsonObject): string | undefined {
+export function getInstanceName(object: KubeObject): string | undefined {
   return getLabel(object, "app.kubernetes.io/instance");
 }
 
 /** Returns true for a front-end's StatefulSet, but not for the StatefulSet of its bundled database. */
-export function isFrontEnd(object: JsonObject): boolean {
+export function isFrontEnd(object: KubeObject): object is StatefulSet & { kind: "StatefulSet" } {
   const isOpenNebula = getLabel(object, "app.kubernetes.io/name") === "opennebula";
   return (
     getKind(object) === "StatefulSet" && isOpenNebula && getName(object) === getInstanceName(object)
@@ -31,17 +33,17 @@ export function isFrontEnd(object: JsonObject): boolean {
 }
 
 /** Returns the OpenNebula version and the container image of a front-end's StatefulSet. */
-export function getDeployedRelease(statefulSet: JsonObject | undefined) {
-  const containers = getObjects(statefulSet, "spec", "template", "spec", "containers");
+export function getDeployedRelease(statefulSet: StatefulSet | undefined) {
+  const containers = listKnownItems(getPodSpec(statefulSet).containers);
   const oned = containers.find(({ name }) => name === "oned");
   const version = getLabel(statefulSet, "app.kubernetes.io/version");
-  return { version, image: getString(oned, "image") };
+  return { version, image: oned?.image };
 }
 
 /** Returns the hostnames or IP addresses that the load balancer assigned to a Service. */
-export function getLoadBalancerAddresses(service: JsonObject): string[] {
-  return getObjects(service, "status", "loadBalancer", "ingress").flatMap(
-    (ingress) => getString(ingress, "hostname") ?? getString(ingress, "ip") ?? [],
+export function getLoadBalancerAddresses(service: Service): string[] {
+  return (service.status?.loadBalancer?.ingress ?? []).flatMap(
+    (ingress) => ingress.hostname || ingress.ip || [],
   );
 }
 
@@ -56,15 +58,15 @@ const probeTimeoutSeconds = 7;
  */
 export async function findCommandPod(
   api: Pick<KubeApi, "list" | "exec">,
-  statefulSet: JsonObject,
-): Promise<ObjectRef> {
+  statefulSet: StatefulSet,
+): Promise<ObjectRef<"Pod">> {
   const { name, namespace } = getObjectKey(statefulSet);
-  const first = { apiVersion: "v1", kind: "Pod", name: getPodName(name), namespace };
+  const first = { apiVersion: "v1", kind: "Pod", name: getPodName(name), namespace } as const;
   if (getReplicas(statefulSet) < 2) return first;
   const candidates = rankCommandPods(await api.list("v1", "Pod", namespace), { name });
   const [best, ...others] = candidates.map((pod) => ({ ...first, name: pod.name }));
   if (best === undefined) return first;
-  const probe = (pod: ObjectRef) => api.exec(pod, "raft", ["true"]).then(() => pod);
+  const probe = (pod: ObjectRef<"Pod">) => api.exec(pod, "raft", ["true"]).then(() => pod);
   const bestProbe = probe(best);
   // If probing the preferred pod fails quickly (e.g. forbidden), still use it, so that the command shows the error.
   const settled = Promise.allSettled([bestProbe]);
@@ -84,7 +86,7 @@ export async function findCommandPod(
 }
 
 /** Returns true if the pod is labeled as the leader. A single replica always is. */
-export function isLeaderPod(pod: JsonObject): boolean {
+export function isLeaderPod(pod: KubeObject): boolean {
   return hasLabels(pod, leaderLabel);
 }
 
@@ -92,8 +94,8 @@ export function isLeaderPod(pod: JsonObject): boolean {
  * Returns the steps that save the data of a terminating PVC, or undefined if the PVC isn't terminating. Kubernetes
  * defers the deletion while a pod uses the PVC, so the data is lost only at the next restart.
  */
-export function describeTerminatingPvc(pvc: JsonObject | undefined): string | undefined {
-  const volume = getString(pvc, "spec", "volumeName");
+export function describeTerminatingPvc(pvc: PersistentVolumeClaim | undefined): string | undefined {
+  const volume = pvc?.spec?.volumeName;
   if (pvc === undefined || volume === undefined || !isTerminating(pvc)) return undefined;
   const [name = "", namespace = ""] = [getName(pvc), getNamespace(pvc)];
   const frontEnd = getInstanceName(pvc) ?? "";

@@ -1,3 +1,5 @@
+// In a rendered manifest, a placeholder string replaces each unknown or secret value, even a list or a map. Iterate over those
+// with `listKnownItems`, `listKnownStrings` and `getKnownObject`.
 import type { input } from "@pulumi/kubernetes/types";
 import type { Plain } from "../../../components/kubernetes";
 
@@ -35,19 +37,37 @@ export type Role = Plain<input.rbac.v1.Role>;
 export type RoleBinding = Plain<input.rbac.v1.RoleBinding>;
 export type StorageClass = Plain<input.storage.v1.StorageClass>;
 
+// Custom resources have no published types, so these declare the fields that the CLI reads.
+type CustomResource<Spec> = KubeObject & Plain<{ spec: Spec; status: { conditions: Condition[] } }>;
+export type Certificate = CustomResource<{
+  secretName: string;
+  dnsNames: string[];
+  issuerRef: { name: string; kind: string; group: string };
+}>;
+export type Issuer = CustomResource<{ acme: unknown }>;
+export type Gateway = CustomResource<{ listeners: { name: string }[] }>;
+export type HttpRoute = CustomResource<{ parentRefs: GatewayReference[] }>;
+export type GatewayReference = Plain<{ name: string; namespace: string; sectionName: string }>;
+
 export type Container = Plain<input.core.v1.Container>;
 export type ContainerStatus = Plain<input.core.v1.ContainerStatus>;
 export type EnvVar = Plain<input.core.v1.EnvVar>;
+export type NodeSelector = Plain<input.core.v1.NodeSelector>;
+export type PodAffinityTerm = Plain<input.core.v1.PodAffinityTerm>;
 export type PodSpec = Plain<input.core.v1.PodSpec>;
 export type PodTemplateSpec = Plain<input.core.v1.PodTemplateSpec>;
 export type Volume = Plain<input.core.v1.Volume>;
 export type VolumeMount = Plain<input.core.v1.VolumeMount>;
 export type Condition = Plain<input.meta.v1.Condition>;
 export type LabelSelector = Plain<input.meta.v1.LabelSelector>;
+export type LabelSelectorRequirement = Plain<input.meta.v1.LabelSelectorRequirement>;
 export type ObjectMeta = Plain<input.meta.v1.ObjectMeta>;
+export type OwnerReference = Plain<input.meta.v1.OwnerReference>;
+export type NetworkPolicyPort = Plain<input.networking.v1.NetworkPolicyPort>;
 
 /** The type of each kind that the CLI reads. */
 export interface Kinds {
+  Certificate: Certificate;
   ClusterRole: ClusterRole;
   ConfigMap: ConfigMap;
   CronJob: CronJob;
@@ -55,6 +75,8 @@ export interface Kinds {
   Deployment: Deployment;
   EndpointSlice: EndpointSlice;
   Event: Event;
+  Gateway: Gateway;
+  HTTPRoute: HttpRoute;
   Ingress: Ingress;
   IngressClass: IngressClass;
   Job: Job;

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { hostname, networkInterfaces } from "node:os";
-import { getObjects, getString, type JsonObject } from "../util/json";
+import type { Node } from "./kinds";
 import { getName } from "./objects";
 
 /** What identifies a Linux host when its IP address changes. */
@@ -14,11 +14,12 @@ interface HostIdentity {
  * machine ID also counts. Cloned VMs can share a machine ID, so the node's name must then match the hostname.
  */
 export function findLocalNode(
-  nodes: readonly JsonObject[],
+  nodes: readonly Node[],
   identity: HostIdentity = readIdentity(),
-): JsonObject | undefined {
-  const isSameHost = (node: JsonObject): boolean =>
-    getString(node, "status", "nodeInfo", "machineID") === identity.machineId &&
+): Node | undefined {
+  const isSameHost = (node: Node): boolean =>
+    identity.machineId !== "" &&
+    node.status?.nodeInfo?.machineID === identity.machineId &&
     getName(node) === identity.hostname.toLowerCase();
   return nodes.find(isSameHost) ?? findNodeByLocalAddress(nodes);
 }
@@ -37,13 +38,13 @@ function readIdentity(): HostIdentity {
 }
 
 /** Returns a node's InternalIP address, if it has one. */
-export function getNodeAddress(node: JsonObject): string | undefined {
-  const found = getObjects(node, "status", "addresses").find(({ type }) => type === "InternalIP");
-  return getString(found, "address");
+export function getNodeAddress(node: Node): string | undefined {
+  const found = node.status?.addresses?.find(({ type }) => type === "InternalIP");
+  return found?.address;
 }
 
 /** Returns the node whose InternalIP address is assigned to this host, if any. */
-function findNodeByLocalAddress(nodes: readonly JsonObject[]): JsonObject | undefined {
+function findNodeByLocalAddress(nodes: readonly Node[]): Node | undefined {
   const localAddresses = Object.values(networkInterfaces()).flatMap((all = []) =>
     all.flatMap(({ address, internal }) => (internal ? [] : [address])),
   );

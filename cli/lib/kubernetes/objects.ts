@@ -1,4 +1,4 @@
-import type { Condition, KubeObject, Secret, StatefulSet } from "./kinds";
+import type { Condition, Deployment, Job, KubeObject, PodSpec, Secret, StatefulSet } from "./kinds";
 
 export function getKind(object: KubeObject): string {
   return object.kind ?? "";
@@ -18,9 +18,19 @@ export function getObjectKey(object: KubeObject): { name: string; namespace: str
 }
 
 /** Returns the number of replicas that a workload requests. */
-export function getReplicas(workload: StatefulSet | undefined): number {
+export function getReplicas(workload: Deployment | StatefulSet | undefined): number {
   // In a rendered manifest, a value that is unknown until deployment is a placeholder string.
   return Number(workload?.spec?.replicas ?? 1);
+}
+
+/** Returns the spec of a workload's pod template. */
+export function getPodSpec(workload: Deployment | Job | StatefulSet | undefined): PodSpec {
+  return workload?.spec?.template?.spec ?? {};
+}
+
+/** Returns a list of strings in a rendered manifest, or an empty list if a placeholder replaces the whole list. */
+export function listKnownStrings(list: string[] | undefined): string[] {
+  return Array.isArray(list) ? list : [];
 }
 
 /** Returns the decoded value of a key in a Secret, or undefined if the key is missing or empty. */

@@ -1,43 +1,47 @@
 import { readImageJson } from "../../../components/util";
-import { type Json, type JsonObject, getObjects, getString, getValue } from "../util/json";
+import type { Container, ContainerStatus, Node, Pod } from "./kinds";
 import { findStatusCondition } from "./objects";
 
+/** Lists a live pod's containers, and then its init containers. */
+export function listAllContainers({ spec }: Pod): Container[] {
+  return [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
+}
+
 /** Returns the statuses of a pod's init containers and containers, in start order. */
-export function getContainerStatuses(pod: JsonObject | undefined): JsonObject[] {
-  const initContainers = getObjects(pod, "status", "initContainerStatuses");
-  return [...initContainers, ...getObjects(pod, "status", "containerStatuses")];
+export function getContainerStatuses(pod: Pod | undefined): ContainerStatus[] {
+  const initContainers = pod?.status?.initContainerStatuses ?? [];
+  return [...initContainers, ...(pod?.status?.containerStatuses ?? [])];
 }
 
 /**
  * Whether a container's latest run has failed and is still its current state. The kubelet then serves that run as the
  * current log, and has usually deleted the previous one.
  */
-export function hasJustCrashed(status: JsonObject | undefined): boolean {
-  return (getValue(status, "state", "terminated", "exitCode") ?? 0) !== 0;
+export function hasJustCrashed(status: ContainerStatus | undefined): boolean {
+  return (status?.state?.terminated?.exitCode ?? 0) !== 0;
 }
 
-export function isContainerRunning(pod: JsonObject, container: string): boolean {
-  const found = getContainerStatuses(pod).find((status) => status["name"] === container);
-  return getValue(found, "state", "running") !== undefined;
+export function isContainerRunning(pod: Pod, container: string): boolean {
+  const found = getContainerStatuses(pod).find((status) => status.name === container);
+  return found?.state?.running !== undefined;
 }
 
 /** Returns how often the kubelet has restarted a container. */
-export function getRestartCount(pod: JsonObject, container: string | undefined): number {
-  const found = getContainerStatuses(pod).find((status) => status["name"] === container);
-  return Number(found?.["restartCount"] ?? 0);
+export function getRestartCount(pod: Pod, container: string | undefined): number {
+  const found = getContainerStatuses(pod).find((status) => status.name === container);
+  return found?.restartCount ?? 0;
 }
 
 /** Returns true if the `Ready` condition of a pod or node is true. */
-export function isReady(pod: JsonObject): boolean {
-  return findStatusCondition(pod, "Ready")?.["status"] === "True";
+export function isReady(object: Node | Pod): boolean {
+  return findStatusCondition(object, "Ready")?.status === "True";
 }
 
 /** Returns a container's start time in epoch milliseconds, or undefined if it hasn't started. */
-export function getContainerStartTime(pod: JsonObject, container: string): number | undefined {
+export function getContainerStartTime(pod: Pod, container: string): number | undefined {
   const status = getContainerStatuses(pod).find(({ name }) => name === container);
-  const getTime = (state: string) => getString(status, "state", state, "startedAt");
-  const time = getTime("running") ?? getTime("terminated");
-  return time === undefined ? undefined : Date.parse(time);
+  const time = status?.state?.running?.startedAt ?? status?.state?.terminated?.startedAt;
+  return time ? Date.parse(time) : undefined;
 }
 
 /** Why a pod isn't ready. */
@@ -75,13 +79,13 @@ interface UnreadyRule {
 const rules = readImageJson("library/start/unready.json") as readonly UnreadyRule[];
 
 /** Returns the most severe reason why a pod isn't ready, or undefined if the pod is ready. */
-export function diagnosePod(pod: JsonObject | undefined): PodProblem | undefined {
+export function diagnosePod(pod: Pod | undefined): PodProblem | undefined {
   if (pod !== undefined && isReady(pod)) return undefined;
-  const unready = getContainerStatuses(pod).filter((status) => status["ready"] !== true);
-  const initContainers = getObjects(pod, "status", "initContainerStatuses");
-  const findMatch = (state: UnreadyRule["state"]): JsonObject | undefined =>
+  const unready = getContainerStatuses(pod).filter((status) => status.ready !== true);
+  const initContainers = pod?.status?.initContainerStatuses ?? [];
+  const findMatch = (state: UnreadyRule["state"]): ContainerStatus | undefined =>
     unready.find((status) => {
-      const isCritical = initContainers.includes(status) || status["name"] === "oned";
+      const isCritical = initContainers.includes(status) || status.name === "oned";
       return rules.some((rule) => rule.state === state && matchesRule(rule, status, isCritical));
     });
   const failed = findMatch("failed");
@@ -89,11 +93,11 @@ export function diagnosePod(pod: JsonObject | undefined): PodProblem | undefined
   const stuck = findMatch("stuck");
   if (stuck) {
     const text = `${getWaitingField(stuck, "reason")}: ${getWaitingField(stuck, "message") || "the node reports no details"}`;
-    return { state: "stuck", container: getContainerName(stuck), text };
+    return { state: "stuck", container: stuck.name, text };
   }
   const scheduled = findStatusCondition(pod, "PodScheduled");
-  if (scheduled?.["status"] === "False") {
-    const message = getString(scheduled, "message") ?? getString(scheduled, "reason") ?? "";
+  if (scheduled?.status === "False") {
+    const message = scheduled.message || scheduled.reason || "";
     return { state: "unplaced", text: `unschedulable: ${message}` };
   }
   const retrying = unready.find((status) => getExitCode(status) !== 0);
@@ -106,34 +110,30 @@ export function getStartBlocker(problem: PodProblem | undefined): string | undef
   return problem?.state === "stuck" || problem?.state === "unplaced" ? problem.text : undefined;
 }
 
-const getContainerName = (container: JsonObject): string => getString(container, "name") ?? "";
+const getWaitingField = (container: ContainerStatus, key: "message" | "reason"): string =>
+  container.state?.waiting?.[key] ?? "";
 
-const getWaitingField = (container: JsonObject, key: string): string =>
-  getString(container, "state", "waiting", key) ?? "";
-
-function getLastTermination(container: JsonObject): Json | undefined {
-  return (
-    getValue(container, "state", "terminated") ?? getValue(container, "lastState", "terminated")
-  );
+function getLastTermination(container: ContainerStatus) {
+  return container.state?.terminated ?? container.lastState?.terminated;
 }
 
-const getExitCode = (container: JsonObject): number =>
-  Number(getValue(getLastTermination(container), "exitCode") ?? 0);
+const getExitCode = (container: ContainerStatus): number =>
+  getLastTermination(container)?.exitCode ?? 0;
 
-function matchesRule(rule: UnreadyRule, container: JsonObject, isCritical: boolean): boolean {
+function matchesRule(rule: UnreadyRule, container: ContainerStatus, isCritical: boolean): boolean {
   const [code, reason] = [getExitCode(container), getWaitingField(container, "reason")];
   return (
     (rule.first !== true || isCritical) &&
     (rule.codes ?? [code]).includes(code) &&
     rule.passing?.includes(code) !== true &&
-    Number(container["restartCount"] ?? 0) >= (rule.restarts ?? 0) &&
+    (container.restartCount ?? 0) >= (rule.restarts ?? 0) &&
     (rule.waiting ?? [reason]).includes(reason) &&
     rule.busy?.some((text) => getWaitingField(container, "message").includes(text)) !== true
   );
 }
 
-function describeStarting(containers: readonly JsonObject[]): string {
-  const names = containers.map(getContainerName);
+function describeStarting(containers: readonly ContainerStatus[]): string {
+  const names = containers.map(({ name }) => name);
   if (names.length === 0) return "the pod was just created";
   const waiting = containers.map((status) => getWaitingField(status, "message")).find(Boolean);
   if (waiting !== undefined) return waiting;
@@ -141,12 +141,12 @@ function describeStarting(containers: readonly JsonObject[]): string {
 }
 
 /** Describes a container's exit by the last line of its termination message, which may be the whole log. */
-function describeExit(container: JsonObject): { container: string; text: string } {
-  const name = getContainerName(container);
-  if (getString(getLastTermination(container), "reason") === "OOMKilled") {
+function describeExit(container: ContainerStatus): { container: string; text: string } {
+  const { name } = container;
+  if (getLastTermination(container)?.reason === "OOMKilled") {
     return { container: name, text: `${name} ran out of memory (OOMKilled)` };
   }
-  const lines = getString(getLastTermination(container), "message")?.trim().split("\n") ?? [];
+  const lines = getLastTermination(container)?.message?.trim().split("\n") ?? [];
   // Images of earlier releases report only oned's log, whose last line doesn't name a driver timeout as the cause.
   if (lines.some((line) => line.includes("Driver initialization time out"))) {
     const text =

@@ -1,7 +1,6 @@
 import { setTimeout } from "node:timers/promises";
-import type { ApiResponse } from "../../../components/kubeClient";
+import { type ApiResponse, parseStatus } from "../../../components/kubeClient";
 import { CodedError } from "../../../components/util";
-import { getString } from "../util/json";
 import { limits } from "../util/limits";
 
 /** A failed API request. `code` is the HTTP status, or 0 if there is none, as after a connection error. */
@@ -28,7 +27,7 @@ export function ignoreLostConnection(error: unknown): undefined {
 
 /** Converts an error response of the API server to an error. */
 export function toApiError({ status, body }: ApiResponse): ApiError {
-  const message = getString(body, "message") ?? getString(body)?.trim();
+  const message = typeof body === "string" && body !== "" ? body.trim() : parseStatus(body).message;
   return new ApiError(status, message ?? `HTTP status ${status}`);
 }
 

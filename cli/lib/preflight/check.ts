@@ -1,8 +1,8 @@
 import type { KubeApi } from "../kubernetes/client";
-import { getName, findStatusCondition } from "../kubernetes/objects";
+import type { Gateway, Issuer, KubeObject, StatefulSet } from "../kubernetes/kinds";
+import { findStatusCondition, getName, getPodSpec } from "../kubernetes/objects";
 import type { DesiredState } from "../pulumi/desiredState";
 import { toSingleLine } from "../terminal/output";
-import { type JsonObject, getObject, getString, getValue } from "../util/json";
 
 /** A stack's desired state, and a client for its cluster. */
 export interface PreflightContext {
@@ -10,17 +10,21 @@ export interface PreflightContext {
   readonly stack: DesiredState;
 }
 
-export function usesHostNetwork(statefulSet: JsonObject): boolean {
-  return getValue(statefulSet, "spec", "template", "spec", "hostNetwork") === true;
+export function usesHostNetwork(statefulSet: StatefulSet): boolean {
+  return getPodSpec(statefulSet).hostNetwork === true;
 }
 
 const classApis = { StorageClass: "storage.k8s.io/v1", IngressClass: "networking.k8s.io/v1" };
 
 /** Finds the named StorageClass or IngressClass, or else the default one. `existing` lists all names. */
-export async function findClass(api: KubeApi, kind: keyof typeof classApis, name?: string) {
+export async function findClass<Kind extends keyof typeof classApis>(
+  api: KubeApi,
+  kind: Kind,
+  name?: string,
+) {
   const classes = await api.list(classApis[kind], kind);
-  const isDefault = (candidate: JsonObject): boolean =>
-    Object.entries(getObject(candidate, "metadata", "annotations")).some(
+  const isDefault = (candidate: KubeObject): boolean =>
+    Object.entries(candidate.metadata?.annotations ?? {}).some(
       ([key, value]) => key.endsWith("kubernetes.io/is-default-class") && value === "true",
     );
   const chosen = classes.find((candidate) =>
@@ -30,11 +34,10 @@ export async function findClass(api: KubeApi, kind: keyof typeof classApis, name
 }
 
 /** Returns whether an object's condition is true, and the condition's message in parentheses. */
-export function readCondition(object: JsonObject, type: string) {
+export function readCondition(object: Gateway | Issuer, type: string) {
   const condition = findStatusCondition(object, type);
-  const text = getString(condition, "message");
-  const message = text === undefined ? "" : ` (${text})`;
-  return { isTrue: condition?.["status"] === "True", message };
+  const message = condition?.message ? ` (${condition.message})` : "";
+  return { isTrue: condition?.status === "True", message };
 }
 
 export interface PreflightFinding {

@@ -1,9 +1,11 @@
 import { homedir } from "node:os";
+import * as v from "valibot";
 import { shell } from "../../../components/util";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { isNotOnPath, ProcessRunner } from "../pulumi/cli/subprocess";
 import { getErrorMessage } from "../util/errors";
-import { isObject, getObject, getString, getValue } from "../util/json";
+import { isObject } from "../util/json";
+import { checkShape, maybe, maybeString, recordOf, type Shape, stringOrEmpty } from "../util/shape";
 import { pass, fail, type PreflightFinding } from "./check";
 
 export interface DockerCheck {
@@ -11,6 +13,14 @@ export interface DockerCheck {
   /** The registries that Docker accesses without TLS. */
   readonly insecure: readonly string[];
 }
+
+const serverShape = v.object({ Version: stringOrEmpty, Os: stringOrEmpty, Arch: stringOrEmpty });
+const infoShape = v.object({
+  RegistryConfig: maybe(
+    v.object({ IndexConfigs: recordOf(v.object({ Secure: maybe(v.boolean()) })) }),
+  ),
+});
+const endpointShape = v.object({ Host: maybeString });
 
 /** Checks the Docker engine that Pulumi's Docker provider connects to. */
 export async function checkDocker(
@@ -22,14 +32,11 @@ export async function checkDocker(
   }
   try {
     const { host, server } = await findEngine(env);
-    const info = await queryDocker(host, "info", "{{json .}}");
-    const registries = getObject(info, "RegistryConfig", "IndexConfigs");
-    const platform = `${getString(server, "Os") ?? ""}/${getString(server, "Arch") ?? ""}`;
+    const info = await queryDocker(host, "info", "{{json .}}", infoShape);
+    const registries = info.RegistryConfig?.IndexConfigs ?? {};
     return {
-      finding: pass(`Engine ${getString(server, "Version") ?? ""} for ${platform}.`),
-      insecure: Object.keys(registries).filter(
-        (name) => getValue(registries, name, "Secure") === false,
-      ),
+      finding: pass(`Engine ${server.Version} for ${server.Os}/${server.Arch}.`),
+      insecure: Object.keys(registries).filter((name) => registries[name]?.Secure === false),
     };
   } catch (error) {
     return { finding: fail(getErrorMessage(error)), insecure: [] };
@@ -49,7 +56,7 @@ async function findEngine(env: NodeJS.ProcessEnv) {
   const reasons: string[] = [];
   for (const host of hosts) {
     try {
-      return { host, server: await queryDocker(host, "version", "{{json .Server}}") };
+      return { host, server: await queryDocker(host, "version", "{{json .Server}}", serverShape) };
     } catch (error) {
       reasons.push(getErrorMessage(error));
     }
@@ -65,15 +72,25 @@ async function findEngine(env: NodeJS.ProcessEnv) {
 /** Returns the engine address of the current Docker context, or undefined if that engine doesn't respond. */
 async function getContextHost(env: NodeJS.ProcessEnv): Promise<string | undefined> {
   try {
-    await queryDocker(env, "version", "{{json .Server}}");
-    const endpoint = await queryDocker(env, "context inspect", "{{json .Endpoints.docker}}");
-    return getString(endpoint, "Host");
+    await queryDocker(env, "version", "{{json .Server}}", serverShape);
+    const endpoint = await queryDocker(
+      env,
+      "context inspect",
+      "{{json .Endpoints.docker}}",
+      endpointShape,
+    );
+    return endpoint.Host;
   } catch {
     return undefined;
   }
 }
 
-async function queryDocker(env: NodeJS.ProcessEnv, command: string, format: string) {
+async function queryDocker<T>(
+  env: NodeJS.ProcessEnv,
+  command: string,
+  format: string,
+  shape: Shape<T>,
+): Promise<T> {
   const args = [...command.split(" "), "--format", format];
   const runner = new ProcessRunner({ env }, AbortSignal.timeout(15_000));
   const { code, stdout, stderr } = await runner.capture("docker", args).catch((error: unknown) => {
@@ -81,7 +98,7 @@ async function queryDocker(env: NodeJS.ProcessEnv, command: string, format: stri
     return { code: 1, stdout: "", stderr: getErrorMessage(error) };
   });
   const result: unknown = code === 0 && JSON.parse(stdout);
-  if (isObject(result)) return result;
+  if (isObject(result)) return checkShape(shape, result, `the output of \`docker ${command}\``);
   const reason = stderr.trim().split("\n").at(-1)?.replace(/\.$/, "");
   throw new Error(`no Docker engine responds${reason ? ` (${reason})` : ""}`);
 }

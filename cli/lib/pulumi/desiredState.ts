@@ -6,6 +6,7 @@ import { hasPlaceholder } from "../evaluate/resources/outputs";
 import { getProviderUrn, type Registration } from "../evaluate/resources/registration";
 import { maskSecrets, revealSecrets } from "../evaluate/resources/secrets";
 import { isFrontEnd } from "../kubernetes/frontEnd";
+import type { Kinds, StatefulSet } from "../kubernetes/kinds";
 import { getKind, getName } from "../kubernetes/objects";
 import { type JsonObject, mapObject } from "../util/json";
 import {
@@ -122,6 +123,14 @@ function findExplicitProvider(resources: readonly Registration[]): ExplicitProvi
   return { urn: provider.urn, settings: hasPlaceholder(settings) ? undefined : settings };
 }
 
+export function listDesiredObjects<Kind extends keyof Kinds>(
+  stack: Pick<DesiredState, "resources">,
+  kind: Kind,
+): Kinds[Kind][];
+export function listDesiredObjects(
+  stack: Pick<DesiredState, "resources">,
+  kind: string,
+): JsonObject[];
 export function listDesiredObjects(
   { resources }: Pick<DesiredState, "resources">,
   kind: string,
@@ -129,7 +138,7 @@ export function listDesiredObjects(
   return resources.flatMap(({ object }) => (object && getKind(object) === kind ? [object] : []));
 }
 
-export function listFrontEndStatefulSets(stack: DesiredState): JsonObject[] {
+export function listFrontEndStatefulSets(stack: DesiredState): StatefulSet[] {
   return listDesiredObjects(stack, "StatefulSet").filter(isFrontEnd);
 }
 

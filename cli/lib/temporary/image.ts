@@ -6,11 +6,11 @@ import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { type Delivery, planDelivery, provideImage } from "../images/delivery";
 import { findDockerProblem } from "../images/docker";
 import { normalizeProxyVariables, readProxy } from "../images/proxy";
+import type { Node } from "../kubernetes/kinds";
 import { listArchitectures } from "../preflight/cluster/scheduling";
 import { ProcessRunner } from "../pulumi/cli/subprocess";
 import type { CommandContext } from "../pulumi/commandContext";
 import { UsageError } from "../util/errors";
-import type { JsonObject } from "../util/json";
 import { withFrontEndImageBuild } from "./simulation";
 
 /** The image of a front-end, and the nodes that can run it. */
@@ -22,7 +22,7 @@ type ProvidedImage = ImageArgs & { readonly reference: string };
 /** The cluster that will run an image. */
 export interface ImageTarget {
   readonly login: KubeContext;
-  readonly nodes: readonly JsonObject[];
+  readonly nodes: readonly Node[];
   /** A registry that both the local machine and the cluster can reach. */
   readonly registry: string | undefined;
 }

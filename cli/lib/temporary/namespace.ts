@@ -1,5 +1,6 @@
 import type { ObjectRef, KubeApi } from "../kubernetes/client";
-import { type JsonObject, getString, getObject } from "../util/json";
+import type { PersistentVolumeClaim } from "../kubernetes/kinds";
+import { getAnnotation } from "../kubernetes/objects";
 import { pollUntil, succeeds } from "../util/timeouts";
 
 const reclaimPolicy = "persistentVolumeReclaimPolicy";
@@ -17,18 +18,20 @@ export async function deleteCloneNamespace(api: KubeApi, namespace: ObjectRef): 
 }
 
 /** Sets the reclaim policy of a PVC's volume to `Delete`. Returns the volume's name if the volume will remain. */
-async function releaseVolume(api: KubeApi, pvc: JsonObject): Promise<string | undefined> {
-  const name = getString(pvc, "spec", "volumeName") ?? "";
-  const ref = { apiVersion: "v1", kind: "PersistentVolume", name };
+async function releaseVolume(
+  api: KubeApi,
+  pvc: PersistentVolumeClaim,
+): Promise<string | undefined> {
+  const name = pvc.spec?.volumeName ?? "";
+  const ref = { apiVersion: "v1", kind: "PersistentVolume", name } as const;
   const volume = name === "" ? undefined : await api.find(ref).catch(() => undefined);
-  if (volume === undefined || getString(volume, "spec", reclaimPolicy) !== "Retain") {
+  if (volume === undefined || volume.spec?.[reclaimPolicy] !== "Retain") {
     return undefined;
   }
   // Leave statically provisioned volumes alone: an administrator may want to reuse them.
-  const annotations = getObject(volume, "metadata", "annotations");
-  const provisioner = getString(annotations, "pv.kubernetes.io/provisioned-by");
-  const uid = getString(volume, "spec", "claimRef", "uid");
-  if (provisioner === undefined || uid !== getString(pvc, "metadata", "uid")) return name;
+  const provisioner = getAnnotation(volume, "pv.kubernetes.io/provisioned-by");
+  const uid = volume.spec?.claimRef?.uid;
+  if (provisioner === undefined || uid !== pvc.metadata?.uid) return name;
   const { apiVersion, kind } = ref;
   const patch = { apiVersion, kind, metadata: { name }, spec: { [reclaimPolicy]: "Delete" } };
   return (await succeeds(api.apply(patch))) ? undefined : name;

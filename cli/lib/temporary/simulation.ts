@@ -7,8 +7,9 @@ import { packageRoot } from "../../../components/util";
 import type { OpenNebulaArgs } from "../../../index";
 import { type ProgramRunner, evaluateProgram, type Evaluation } from "../evaluate/evaluation";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
-import { getKind } from "../kubernetes/objects";
-import { type JsonObject, getObject, getObjects, getString } from "../util/json";
+import { isKind, type KubeObject, type PodSpec, type StatefulSet } from "../kubernetes/kinds";
+import { getKind, getPodSpec } from "../kubernetes/objects";
+import type { FrontEndInputs } from "../pulumi/componentValues";
 import { writeProject } from "./project";
 
 const project = "opennebula-simulation";
@@ -28,16 +29,16 @@ export async function renderEphemeralSimulation(
   name: string,
   args: OpenNebulaArgs,
   evaluate?: ProgramRunner,
-): Promise<JsonObject[]> {
+): Promise<KubeObject[]> {
   return (await renderSimulation(name, args, evaluate)).map(useEmptyDirVolumes);
 }
 
 /** Renders the objects of a front-end with simulated hypervisors and persistent volumes, in apply order. */
 export function renderSimulation(
   name: string,
-  args: object,
+  args: OpenNebulaArgs | FrontEndInputs,
   evaluate?: ProgramRunner,
-): Promise<JsonObject[]> {
+): Promise<KubeObject[]> {
   return withEvaluation(name, args, evaluate, ({ files }) => {
     const objects = files.map(({ manifest }) => manifest.content);
     return objects
@@ -61,7 +62,7 @@ export function withFrontEndImageBuild<T>(
 /** Evaluates a front-end in a temporary project, which is deleted after `use` returns. */
 async function withEvaluation<T>(
   name: string,
-  args: object,
+  args: OpenNebulaArgs | FrontEndInputs,
   evaluate: ProgramRunner | undefined,
   use: (evaluation: Evaluation) => T | Promise<T>,
 ): Promise<T> {
@@ -84,30 +85,30 @@ export function generateSshKeys(): { readonly sshPrivateKey: string; readonly ss
   };
 }
 
-function enableSimulation(object: JsonObject): JsonObject {
-  if (getKind(object) !== "StatefulSet") return object;
-  const pod = getObject(object, "spec", "template", "spec");
-  const initContainers = getObjects(pod, "initContainers").map((container): JsonObject => {
-    if (getString(container, "name") !== "prepare") return container;
+function enableSimulation(object: KubeObject): KubeObject {
+  if (!isKind(object, "StatefulSet")) return object;
+  const pod = getPodSpec(object);
+  const initContainers = (pod.initContainers ?? []).map((container) => {
+    if (container.name !== "prepare") return container;
     const simulation = { name: "OPENNEBULA_SIMULATION", value: "yes" };
-    return { ...container, env: [...getObjects(container, "env"), simulation] };
+    return { ...container, env: [...(container.env ?? []), simulation] };
   });
   return withPodSpec(object, { ...pod, initContainers });
 }
 
 /** Replaces a StatefulSet's persistent volumes with `emptyDir` volumes. */
-function useEmptyDirVolumes(object: JsonObject): JsonObject {
-  if (getKind(object) !== "StatefulSet") return object;
-  const { volumeClaimTemplates: _, ...spec } = getObject(object, "spec");
-  const pod = getObject(spec, "template", "spec");
-  const volumes = getObjects(pod, "volumes").map((volume): JsonObject =>
-    "persistentVolumeClaim" in volume ? { name: volume["name"] ?? "", emptyDir: {} } : volume,
+function useEmptyDirVolumes(object: KubeObject): KubeObject {
+  if (!isKind(object, "StatefulSet")) return object;
+  const { volumeClaimTemplates: _, ...spec } = object.spec ?? {};
+  const pod = getPodSpec(object);
+  const volumes = (pod.volumes ?? []).map((volume) =>
+    volume.persistentVolumeClaim ? { name: volume.name, emptyDir: {} } : volume,
   );
   return withPodSpec({ ...object, spec }, { ...pod, volumes });
 }
 
-export function withPodSpec(statefulSet: JsonObject, pod: JsonObject): JsonObject {
-  const spec = getObject(statefulSet, "spec");
-  const template = { ...getObject(spec, "template"), spec: pod };
+export function withPodSpec(statefulSet: StatefulSet, pod: PodSpec): StatefulSet {
+  const { spec } = statefulSet;
+  const template = { ...spec?.template, spec: pod };
   return { ...statefulSet, spec: { ...spec, template } };
 }

@@ -1,9 +1,17 @@
 import { isPolicyRejection } from "../../../../components/kubernetes";
 import { ApiError, type KubeApi } from "../../kubernetes/client";
+import type {
+  KubeObject,
+  OwnerReference,
+  Pod,
+  PodTemplateSpec,
+  StatefulSet,
+} from "../../kubernetes/kinds";
 import { getName, getNamespace } from "../../kubernetes/objects";
+import { listAllContainers } from "../../kubernetes/pods";
+import { getKnownObject } from "../../pulumi/componentValues";
 import { listDesiredObjects, type DesiredState } from "../../pulumi/desiredState";
 import { getErrorMessage } from "../../util/errors";
-import { getObject, getObjects, getString, type JsonObject } from "../../util/json";
 import { fail, pass, type PreflightFinding, usesHostNetwork, warn } from "../check";
 
 /** A finding about a pod's admission. `PolicyRejection` marks a rejection that the update can't resolve. */
@@ -15,9 +23,9 @@ interface AdmissionFinding extends PreflightFinding {
 export async function checkPodAdmission(
   api: KubeApi,
   namespace: string,
-  statefulSet: JsonObject,
+  statefulSet: StatefulSet,
 ): Promise<AdmissionFinding> {
-  const pod = getObject(statefulSet, "spec", "template");
+  const pod = statefulSet.spec?.template ?? {};
   try {
     const admitted = await dryRunAs("StatefulSet", api, namespace, pod, statefulSet);
     const accepted = pass(`Namespace ${namespace} accepts the pod (dry run).`);
@@ -47,7 +55,7 @@ export async function findRejectedPods(api: KubeApi, stack: DesiredState): Promi
 export async function checkBarePodAdmission(
   api: KubeApi,
   namespace: string,
-  pods: readonly JsonObject[],
+  pods: readonly Pod[],
 ): Promise<PreflightFinding[]> {
   const findings = pods.map(async (pod) => {
     if ((await findBarePodRejection(api, namespace, pod)) === undefined) return [];
@@ -58,7 +66,7 @@ export async function checkBarePodAdmission(
 }
 
 /** Returns why admission policies reject a pod without a controller, or undefined if they accept it. */
-function findBarePodRejection(api: KubeApi, namespace: string, pod: JsonObject) {
+function findBarePodRejection(api: KubeApi, namespace: string, pod: PodTemplateSpec) {
   return getPolicyRejection(api.dryRunCreate(buildPod(pod, namespace)));
 }
 
@@ -99,15 +107,15 @@ async function dryRunAs(
   kind: "Job" | "StatefulSet",
   api: KubeApi,
   namespace: string,
-  pod: JsonObject,
-  workload: JsonObject = {},
-): Promise<JsonObject> {
+  pod: PodTemplateSpec,
+  workload: KubeObject = {},
+): Promise<Pod> {
   const owner = {
     apiVersion: kind === "Job" ? "batch/v1" : "apps/v1",
     kind,
     controller: true,
     name: getName(workload) ?? "opennebula",
-    uid: getString(workload, "metadata", "uid") ?? "00000000-0000-4000-8000-000000000000",
+    uid: workload.metadata?.uid || "00000000-0000-4000-8000-000000000000",
   };
   const owned = buildPod(pod, namespace, owner);
   // Admission policies and OpenShift SCCs check the permissions of the requester.
@@ -118,11 +126,11 @@ async function dryRunAs(
   });
 }
 
-function buildPod(pod: JsonObject, namespace: string, owner?: JsonObject): JsonObject {
-  const { name: _, ...rest } = getObject(pod, "metadata");
-  const generateName = `${getString(owner, "name") ?? getName(pod) ?? "opennebula"}-doctor-`;
+function buildPod(pod: PodTemplateSpec, namespace: string, owner?: OwnerReference): Pod {
+  const { name: _, ...rest } = getKnownObject(pod.metadata) ?? {};
+  const generateName = `${owner?.name ?? getName(pod) ?? "opennebula"}-doctor-`;
   const metadata = { ...rest, namespace, generateName, ...(owner && { ownerReferences: [owner] }) };
-  return { apiVersion: "v1", kind: "Pod", spec: getObject(pod, "spec"), metadata };
+  return { apiVersion: "v1", kind: "Pod", spec: pod.spec ?? {}, metadata };
 }
 
 /** Service meshes, which inject NAME-init and NAME-proxy containers, and the input that opts a pod out. */
@@ -132,11 +140,9 @@ const meshes = [
 ];
 
 // Warns about a service mesh sidecar, whose protocol detection stalls server-first protocols like SSH and MySQL.
-function checkMeshProxy(namespace: string, pod: JsonObject): PreflightFinding | undefined {
-  const containers = ["containers", "initContainers"].flatMap((key) =>
-    getObjects(pod, "spec", key),
-  );
-  const mesh = meshes.find(({ name }) => containers.some((c) => c["name"] === `${name}-proxy`));
+function checkMeshProxy(namespace: string, pod: PodTemplateSpec): PreflightFinding | undefined {
+  const containers = listAllContainers(pod);
+  const mesh = meshes.find(({ name }) => containers.some((c) => c.name === `${name}-proxy`));
   if (mesh === undefined) return undefined;
   return warn(
     `Namespace ${namespace} injects the ${mesh.name}-proxy sidecar, which may block SSH from hypervisors. Set \`${mesh.optOut}\`.`,
@@ -163,7 +169,7 @@ function describeSccRejection(namespace: string, pod: string, hostNetwork: boole
 export async function checkSccAccess(
   api: KubeApi,
   namespace: string,
-  statefulSet: JsonObject,
+  statefulSet: StatefulSet,
 ): Promise<string | undefined> {
   const sccResource = await api.resource(`${group}/v1`, "SecurityContextConstraints");
   if (sccResource === undefined) return undefined;

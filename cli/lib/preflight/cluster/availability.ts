@@ -7,11 +7,11 @@ import {
 } from "../../../../components/replicas";
 import { describeBundledDatabase, findReplicas } from "../../frontend/replicas";
 import { ApiError } from "../../kubernetes/client";
-import { getName, getNamespace, getReplicas } from "../../kubernetes/objects";
+import type { Node, StatefulSet } from "../../kubernetes/kinds";
+import { getLabel, getName, getNamespace, getReplicas } from "../../kubernetes/objects";
 import { isReady } from "../../kubernetes/pods";
 import { listFrontEndStatefulSets, listDesiredObjects } from "../../pulumi/desiredState";
 import { formatShortList } from "../../util/format";
-import { type JsonObject, getObject, getObjects, getString } from "../../util/json";
 import { fail, pass, type PreflightContext, type PreflightFinding, warn } from "../check";
 import { matchesNodeSelection, toleratesTaints } from "./scheduling";
 
@@ -56,13 +56,13 @@ function checkLiveReplicas(replicas: readonly Replica[]): PreflightFinding[] {
 }
 
 function checkNodes(
-  statefulSet: JsonObject,
+  statefulSet: StatefulSet,
   count: number,
-  all: readonly JsonObject[],
+  all: readonly Node[],
   replicas: readonly Replica[],
 ): PreflightFinding[] {
   const name = getName(statefulSet) ?? "";
-  const pod = getObject(statefulSet, "spec", "template");
+  const pod = statefulSet.spec?.template ?? {};
   const nodes = all.filter(
     (node) => matchesNodeSelection(pod, node) && toleratesTaints(pod, omitTransientTaints(node)),
   );
@@ -82,7 +82,7 @@ function describeShortage(name: string, replicas: number, nodes: number): string
 }
 
 function describeSpareNodes(
-  nodes: readonly JsonObject[],
+  nodes: readonly Node[],
   replicas: readonly Replica[],
 ): string | undefined {
   const used = new Set(replicas.map(({ node }) => node));
@@ -94,12 +94,10 @@ function describeSpareNodes(
 
 function describeUnusedZones(
   name: string,
-  nodes: readonly JsonObject[],
+  nodes: readonly Node[],
   replicas: readonly Replica[],
 ): string | undefined {
-  const zones = new Set(
-    nodes.flatMap((node) => getString(node, "metadata", "labels", zoneLabel) ?? []),
-  );
+  const zones = new Set(nodes.flatMap((node) => getLabel(node, zoneLabel) ?? []));
   const [zone, ...others] = new Set(replicas.map((replica) => replica.zone));
   const isOneZone = replicas.length > 1 && others.length === 0;
   if (!isOneZone || zone === undefined || zones.size < 3) return undefined;
@@ -107,9 +105,9 @@ function describeUnusedZones(
 }
 
 /** Removes the taints of a node that is cordoned, NotReady or under pressure. */
-function omitTransientTaints(node: JsonObject): JsonObject {
-  const taints = getObjects(node, "spec", "taints").filter(
-    (taint) => getString(taint, "key")?.startsWith("node.kubernetes.io/") !== true,
+function omitTransientTaints(node: Node): Node {
+  const taints = (node.spec?.taints ?? []).filter(
+    (taint) => taint.key?.startsWith("node.kubernetes.io/") !== true,
   );
   return { ...node, spec: { taints } };
 }

@@ -1,22 +1,24 @@
 import { type KubeApi, toObjectRef } from "../../kubernetes/client";
 import {
+  type Deployment,
+  isKind,
+  type Node,
+  type NodeSelector,
+  type Pod,
+  type StatefulSet,
+} from "../../kubernetes/kinds";
+import {
   getKind,
   getName,
   getNamespace,
+  getPodSpec,
   getReplicas,
   hasLabels,
   isTerminating,
 } from "../../kubernetes/objects";
+import { getKnownObject, listKnownItems } from "../../pulumi/componentValues";
 import { listDesiredObjects } from "../../pulumi/desiredState";
 import { formatList, formatMebibytes } from "../../util/format";
-import {
-  getObject,
-  getObjects,
-  getString,
-  getValue,
-  type Json,
-  type JsonObject,
-} from "../../util/json";
 import { pass, type PreflightContext, type PreflightFinding, warn } from "../check";
 import {
   matchesPodAffinity,
@@ -29,11 +31,13 @@ import {
   toleratesTaints,
 } from "./scheduling";
 
+type Workload = Deployment | StatefulSet;
+
 /** A node, its free allocatable resources, and the pods that stay on it. */
 interface NodeSlot {
-  readonly node: JsonObject;
+  readonly node: Node;
   readonly free: ResourceAmounts;
-  readonly pods: readonly JsonObject[];
+  readonly pods: readonly Pod[];
 }
 
 export async function checkCapacity({ api, stack }: PreflightContext): Promise<PreflightFinding[]> {
@@ -49,17 +53,17 @@ export async function findUnschedulablePod(
   api: KubeApi,
   stack: PreflightContext["stack"],
 ): Promise<string | undefined> {
-  const workloads = ["StatefulSet", "Deployment"].flatMap((kind) =>
-    listDesiredObjects(stack, kind),
-  );
+  const workloads = [
+    ...listDesiredObjects(stack, "StatefulSet"),
+    ...listDesiredObjects(stack, "Deployment"),
+  ];
   const [nodes, all] = await Promise.all([api.list("v1", "Node"), api.list("v1", "Pod")]);
   if (workloads.length === 0 || nodes.length === 0) return undefined;
-  const isNew = (workload: JsonObject): boolean => !all.some((pod) => ownsPod(workload, pod));
+  const isNew = (workload: Workload): boolean => !all.some((pod) => ownsPod(workload, pod));
   const mismatch = checkArchitecture(workloads.filter(isNew), nodes);
   if (mismatch !== undefined) return mismatch;
   const pods = all.filter((pod) => getNodeName(pod) !== undefined);
-  const isOwned = (pod: JsonObject): boolean =>
-    workloads.some((workload) => ownsPod(workload, pod));
+  const isOwned = (pod: Pod): boolean => workloads.some((workload) => ownsPod(workload, pod));
   const staying = pods.filter((pod) => isLongRunning(pod) && !isOwned(pod));
   let slots = listSlots(nodes, staying);
   const waiting: DesiredPod[] = [];
@@ -82,37 +86,38 @@ export async function findUnschedulablePod(
 }
 
 /** Returns a message if no node has the image's CPU architecture. */
-function checkArchitecture(workloads: JsonObject[], nodes: JsonObject[]): string | undefined {
+function checkArchitecture(workloads: Workload[], nodes: Node[]): string | undefined {
   const available = listArchitectures(nodes);
-  const path = ["spec", "template", "spec", "nodeSelector", "kubernetes.io/arch"];
-  const desired = workloads.flatMap((workload) => getString(workload, ...path) ?? []);
+  const desired = workloads.flatMap(
+    (workload) => getPodSpec(workload).nodeSelector?.["kubernetes.io/arch"] || [],
+  );
   const missing = desired.find((architecture) => !available.includes(architecture));
   if (missing === undefined || available[0] === undefined) return undefined;
   return `The pods require ${missing} nodes, but the nodes are ${formatList(available)}. For an image that you build, set \`image.build.platform\` to linux/${available[0]}. The published image also runs on arm64 if \`scheduling.nodeSelector\` sets kubernetes.io/arch.`;
 }
 
 /** Returns false for terminating, finished and Job pods, whose resources are freed soon. */
-function isLongRunning(pod: JsonObject): boolean {
-  const isDone = ["Succeeded", "Failed"].includes(getString(pod, "status", "phase") ?? "");
-  const owners = getObjects(pod, "metadata", "ownerReferences");
+function isLongRunning(pod: Pod): boolean {
+  const isDone = ["Succeeded", "Failed"].includes(pod.status?.phase ?? "");
+  const owners = pod.metadata?.ownerReferences ?? [];
   return !isTerminating(pod) && !isDone && !owners.some(({ kind }) => kind === "Job");
 }
 
-function getNodeName(pod: JsonObject): string | undefined {
-  return getString(pod, "spec", "nodeName");
+function getNodeName(pod: Pod): string | undefined {
+  return pod.spec?.nodeName;
 }
 
-function listSlots(nodes: readonly JsonObject[], pods: readonly JsonObject[]): NodeSlot[] {
-  const byNode = new Map(nodes.map((node) => [getName(node), [] as JsonObject[]]));
+function listSlots(nodes: readonly Node[], pods: readonly Pod[]): NodeSlot[] {
+  const byNode = new Map<string | undefined, Pod[]>(nodes.map((node) => [getName(node), []]));
   for (const pod of pods) byNode.get(getNodeName(pod))?.push(pod);
   return nodes.map((node) => createSlot(node, byNode.get(getName(node)) ?? []));
 }
 
-function createSlot(node: JsonObject, pods: readonly JsonObject[]): NodeSlot {
+function createSlot(node: Node, pods: readonly Pod[]): NodeSlot {
   return { node, free: getFreeResources(node, pods), pods };
 }
 
-function keepsNode({ pod }: DesiredPod, live: JsonObject, { free }: NodeSlot): boolean {
+function keepsNode({ pod }: DesiredPod, live: Pod, { free }: NodeSlot): boolean {
   const requests = getPodRequests(pod);
   return [getPodRequests(live), free].some((limit) => listExceeded(requests, limit).length === 0);
 }
@@ -187,50 +192,49 @@ function formatAmount(name: string, amounts: ResourceAmounts): string {
 
 /** A pod that a stack's workload will create. */
 export interface DesiredPod {
-  readonly pod: JsonObject;
+  readonly pod: Pod;
   /** The node affinity of each of the pod's volumes. */
-  readonly volumeAffinities: readonly (Json | undefined)[];
+  readonly volumeAffinities: readonly (NodeSelector | undefined)[];
 }
 
 /** Lists the pods that a StatefulSet or Deployment will create. */
-async function listDesiredPods(api: KubeApi, workload: JsonObject): Promise<DesiredPod[]> {
+async function listDesiredPods(api: KubeApi, workload: Workload): Promise<DesiredPod[]> {
   const count = getReplicas(workload);
-  const template = getObject(workload, "spec", "template");
+  const template = workload.spec?.template ?? {};
   const namespace = getNamespace(workload) ?? "default";
   const all = Array.from({ length: count }, async (_, index): Promise<DesiredPod> => {
     const isStatefulSet = getKind(workload) === "StatefulSet";
     const name = `${getName(workload) ?? ""}${isStatefulSet ? `-${index}` : ""}`;
-    const metadata = { ...getObject(template, "metadata"), name, namespace };
-    const pod = { metadata, spec: getObject(template, "spec") };
+    const metadata = { ...getKnownObject(template.metadata), name, namespace };
+    const pod = { metadata, spec: template.spec ?? {} };
     const affinities = listPvcNames(workload, name).map((pvc) => readAffinity(api, pvc, workload));
     return { pod, volumeAffinities: await Promise.all(affinities) };
   });
   return Promise.all(all);
 }
 
-function listPvcNames(workload: JsonObject, pod: string): string[] {
-  const templated = getObjects(workload, "spec", "volumeClaimTemplates").map(
-    (pvc) => `${getName(pvc) ?? ""}-${pod}`,
-  );
-  const mounted = getObjects(workload, "spec", "template", "spec", "volumes").flatMap(
-    (volume) => getString(volume, "persistentVolumeClaim", "claimName") ?? [],
+function listPvcNames(workload: Workload, pod: string): string[] {
+  const templates = isKind(workload, "StatefulSet") ? workload.spec?.volumeClaimTemplates : [];
+  const templated = listKnownItems(templates).map((pvc) => `${getName(pvc) ?? ""}-${pod}`);
+  const mounted = listKnownItems(getPodSpec(workload).volumes).flatMap(
+    (volume) => volume.persistentVolumeClaim?.claimName || [],
   );
   return [...templated, ...mounted];
 }
 
 /** Returns the node affinity of a PVC's volume; undefined if the volume has none, or the PVC is unbound. */
-async function readAffinity(api: KubeApi, name: string, workload: JsonObject) {
+async function readAffinity(api: KubeApi, name: string, workload: Workload) {
   const kind = "PersistentVolumeClaim";
   const pvc = await api.find({ ...toObjectRef(workload), apiVersion: "v1", kind, name });
-  const volume = getString(pvc, "spec", "volumeName");
+  const volume = pvc?.spec?.volumeName;
   if (volume === undefined) return undefined;
   const found = await api.find({ apiVersion: "v1", kind: "PersistentVolume", name: volume });
-  return getValue(found, "spec", "nodeAffinity", "required");
+  return found?.spec?.nodeAffinity?.required;
 }
 
 /** Returns true if a workload's selector matches a live pod. */
-function ownsPod(workload: JsonObject, pod: JsonObject): boolean {
-  const labels = getObject(workload, "spec", "selector", "matchLabels");
+function ownsPod(workload: Workload, pod: Pod): boolean {
+  const labels = getKnownObject(workload.spec?.selector?.matchLabels) ?? {};
   const isSameNamespace = (getNamespace(workload) ?? "default") === getNamespace(pod);
   return isSameNamespace && Object.keys(labels).length > 0 && hasLabels(pod, labels);
 }

@@ -1,9 +1,9 @@
 import { getPodSecurityLevel } from "../../../../components/kubernetes";
 import type { KubeApi } from "../../kubernetes/client";
+import type { StatefulSet } from "../../kubernetes/kinds";
 import { getKind, getName, getNamespace } from "../../kubernetes/objects";
 import { type DesiredState, listDesiredObjects } from "../../pulumi/desiredState";
 import { getErrorMessage } from "../../util/errors";
-import { type JsonObject, getObject } from "../../util/json";
 import {
   fail,
   pass,
@@ -23,13 +23,13 @@ export async function checkNamespaces(context: PreflightContext): Promise<Prefli
 
 async function checkNamespace(
   context: PreflightContext,
-  statefulSet: JsonObject,
+  statefulSet: StatefulSet,
 ): Promise<PreflightFinding[]> {
   const { api, stack } = context;
   const name = getNamespace(statefulSet) ?? "default";
   const live = await api.find({ apiVersion: "v1", kind: "Namespace", name });
   if (live !== undefined) {
-    const labels = getObject(live, "metadata", "labels") as Record<string, string>;
+    const labels = live.metadata?.labels ?? {};
     const level = getPodSecurityLevel({ labels });
     const pods = listDesiredObjects(stack, "Pod").filter(
       (pod) => (getNamespace(pod) ?? "default") === name,
@@ -50,7 +50,7 @@ async function checkNamespace(
   ];
 }
 
-function checkPodSecurity(name: string, level: string, statefulSet: JsonObject): PreflightFinding {
+function checkPodSecurity(name: string, level: string, statefulSet: StatefulSet): PreflightFinding {
   const hostNetwork = usesHostNetwork(statefulSet);
   const enforced = `Namespace ${name} enforces Pod Security "${level}"`;
   const label = "pod-security.kubernetes.io/enforce";

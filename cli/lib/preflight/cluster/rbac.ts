@@ -1,8 +1,9 @@
 import type { KubeApi, ResourceAccess } from "../../kubernetes/client";
-import { getName, getNamespace } from "../../kubernetes/objects";
+import { isKind } from "../../kubernetes/kinds";
+import { getName, getNamespace, listKnownStrings } from "../../kubernetes/objects";
+import { listKnownItems } from "../../pulumi/componentValues";
 import type { DesiredResource, DesiredState } from "../../pulumi/desiredState";
 import { formatList } from "../../util/format";
-import { getObjects, getString, getStrings } from "../../util/json";
 import { fail, pass, type PreflightContext, type PreflightFinding, warn } from "../check";
 
 const hint = "Ask the cluster administrator for a role with these permissions";
@@ -138,14 +139,14 @@ function listResourcePermissions(
 
 export function listGrantedPermissions({ resources }: DesiredState): ResourceAccess[] {
   const roles = resources.flatMap(({ object }) =>
-    object && /^(Cluster)?Role$/.test(getString(object, "kind") ?? "") ? [object] : [],
+    isKind(object, "Role") || isKind(object, "ClusterRole") ? [object] : [],
   );
   return roles.flatMap((role) =>
-    getObjects(role, "rules").flatMap((rule) => {
-      const names = getStrings(rule, "resourceNames");
-      return getStrings(rule, "apiGroups").flatMap((group) =>
-        getStrings(rule, "resources").flatMap((resource) =>
-          getStrings(rule, "verbs").flatMap((verb) =>
+    listKnownItems(role.rules).flatMap((rule) => {
+      const names = listKnownStrings(rule.resourceNames);
+      return listKnownStrings(rule.apiGroups).flatMap((group) =>
+        listKnownStrings(rule.resources).flatMap((resource) =>
+          listKnownStrings(rule.verbs).flatMap((verb) =>
             (names.length === 0 ? [undefined] : names).map((name) => ({
               verb,
               group,

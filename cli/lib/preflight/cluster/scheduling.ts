@@ -1,92 +1,100 @@
 import { parseQuantity } from "../../../../components/validation";
-import { hasLabels, getName, getNamespace } from "../../kubernetes/objects";
+import type {
+  LabelSelector,
+  LabelSelectorRequirement,
+  Node,
+  NodeSelector,
+  Pod,
+  PodAffinityTerm,
+  PodTemplateSpec,
+} from "../../kubernetes/kinds";
 import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  getString,
-  getStrings,
-  getValue,
-} from "../../util/json";
+  getLabel,
+  getName,
+  getNamespace,
+  hasLabels,
+  listKnownStrings,
+} from "../../kubernetes/objects";
+import { getKnownObject, listKnownItems } from "../../pulumi/componentValues";
 
 /** Resource quantities by name: CPU in cores, memory in bytes, and other resources as counts. */
 export type ResourceAmounts = Readonly<Record<string, number>>;
 
-type Selector = JsonObject[string] | undefined;
+type Labels = Readonly<Record<string, string>>;
 
 const required = "requiredDuringSchedulingIgnoredDuringExecution";
 
 /** Returns a pod's effective requests: its containers plus sidecars, or its largest init step if that is higher. */
-export function getPodRequests(pod: JsonObject): ResourceAmounts {
+export function getPodRequests(pod: PodTemplateSpec): ResourceAmounts {
   let [sidecars, largest]: [ResourceAmounts, ResourceAmounts] = [{}, {}];
-  for (const container of getObjects(pod, "spec", "initContainers")) {
-    const step = sum(sidecars, readAmounts(container, "resources", "requests"));
-    if (container["restartPolicy"] === "Always") sidecars = step;
+  for (const container of listKnownItems(pod.spec?.initContainers)) {
+    const step = sum(sidecars, parseAmounts(container.resources?.requests));
+    if (container.restartPolicy === "Always") sidecars = step;
     largest = combine(largest, step, Math.max);
   }
-  const running = getObjects(pod, "spec", "containers")
-    .map((container) => readAmounts(container, "resources", "requests"))
+  const running = listKnownItems(pod.spec?.containers)
+    .map((container) => parseAmounts(container.resources?.requests))
     .reduce(sum, sidecars);
   const containers = combine(running, largest, Math.max);
-  return { ...sum(containers, readAmounts(pod, "spec", "overhead")), pods: 1 };
+  return { ...sum(containers, parseAmounts(pod.spec?.overhead)), pods: 1 };
 }
 
 /** Returns a node's allocatable resources minus its pods' requests. */
-export function getFreeResources(node: JsonObject, pods: readonly JsonObject[]): ResourceAmounts {
+export function getFreeResources(node: Node, pods: readonly Pod[]): ResourceAmounts {
   const used = pods.map(getPodRequests).reduce(sum, {});
-  return combine(readAmounts(node, "status", "allocatable"), used, (a, b) => a - b);
+  return combine(parseAmounts(node.status?.allocatable), used, (a, b) => a - b);
 }
 
 /** Lists the nodes' CPU architectures, such as "amd64". */
-export function listArchitectures(nodes: readonly JsonObject[]): string[] {
-  const names = nodes.flatMap(
-    (node) => getString(node, "status", "nodeInfo", "architecture") ?? [],
-  );
+export function listArchitectures(nodes: readonly Node[]): string[] {
+  const names = nodes.flatMap((node) => node.status?.nodeInfo?.architecture || []);
   return [...new Set(names)];
 }
 
 /** Returns true if a pod tolerates all of a node's NoSchedule and NoExecute taints. */
-export function toleratesTaints(pod: JsonObject, node: JsonObject): boolean {
-  const tolerations = getObjects(pod, "spec", "tolerations");
-  const taints = getObjects(node, "spec", "taints").filter(
+export function toleratesTaints(pod: PodTemplateSpec, node: Node): boolean {
+  const tolerations = listKnownItems(pod.spec?.tolerations);
+  const taints = (node.spec?.taints ?? []).filter(
     ({ effect }) => effect === "NoSchedule" || effect === "NoExecute",
   );
   return taints.every((taint) =>
     tolerations.some(
       ({ key = "", operator, value = "", effect = "" }) =>
-        (key === "" || key === taint["key"]) &&
-        (effect === "" || effect === taint["effect"]) &&
-        (operator === "Exists" || value === (taint["value"] ?? "")),
+        (key === "" || key === taint.key) &&
+        (effect === "" || effect === taint.effect) &&
+        (operator === "Exists" || value === (taint.value ?? "")),
     ),
   );
 }
 
 /** Returns true if a node satisfies a pod's `nodeSelector` and required node affinity. */
-export function matchesNodeSelection(pod: JsonObject, node: JsonObject): boolean {
-  const affinity = getValue(pod, "spec", "affinity", "nodeAffinity", required);
+export function matchesNodeSelection(pod: PodTemplateSpec, node: Node): boolean {
+  const affinity = pod.spec?.affinity?.nodeAffinity?.[required];
   return (
-    hasLabels(node, getObject(pod, "spec", "nodeSelector")) && matchesNodeTerms(affinity, node)
+    hasLabels(node, getKnownObject(pod.spec?.nodeSelector) ?? {}) &&
+    matchesNodeTerms(affinity, node)
   );
 }
 
-export function matchesNodeTerms(selector: Selector, node: JsonObject): boolean {
-  const terms = getObjects(selector, "nodeSelectorTerms");
-  const labels = getObject(node, "metadata", "labels");
+export function matchesNodeTerms(selector: NodeSelector | undefined, node: Node): boolean {
+  const terms = listKnownItems(selector?.nodeSelectorTerms);
+  const labels = node.metadata?.labels ?? {};
   const fields = { "metadata.name": getName(node) ?? "" };
-  const matches = (term: JsonObject): boolean =>
-    matchesAll(term["matchExpressions"], labels) && matchesAll(term["matchFields"], fields);
-  return terms.length === 0 || terms.some(matches);
+  if (terms.length === 0) return true;
+  return terms.some(
+    (term) => matchesAll(term.matchExpressions, labels) && matchesAll(term.matchFields, fields),
+  );
 }
 
-function matchesAll(expressions: Selector, labels: JsonObject): boolean {
-  return getObjects(expressions).every((expression) => matchesExpression(expression, labels));
+function matchesAll(expressions: LabelSelectorRequirement[] | undefined, labels: Labels): boolean {
+  return listKnownItems(expressions).every((expression) => matchesExpression(expression, labels));
 }
 
-function matchesExpression(expression: JsonObject, labels: JsonObject): boolean {
-  const values = getStrings(expression, "values");
-  const value = labels[getString(expression, "key") ?? ""];
+function matchesExpression(expression: LabelSelectorRequirement, labels: Labels): boolean {
+  const values = listKnownStrings(expression.values);
+  const value = labels[expression.key ?? ""];
   const isListed = typeof value === "string" && values.includes(value);
-  switch (expression["operator"]) {
+  switch (expression.operator) {
     case "In":
       return isListed;
     case "NotIn":
@@ -106,47 +114,51 @@ function matchesExpression(expression: JsonObject, labels: JsonObject): boolean 
 
 /** Returns true if a node satisfies a pod's affinity and anti-affinity. The rules of the other pods are ignored. */
 export function matchesPodAffinity(
-  pod: JsonObject,
-  node: JsonObject,
-  nodes: readonly { readonly node: JsonObject; readonly pods: readonly JsonObject[] }[],
+  pod: PodTemplateSpec,
+  node: Node,
+  nodes: readonly { readonly node: Node; readonly pods: readonly Pod[] }[],
 ): boolean {
-  const affinity = getValue(pod, "spec", "affinity");
-  const isNear = (term: JsonObject): boolean => {
-    const key = getString(term, "topologyKey") ?? "";
-    const getDomain = (other: JsonObject) => getString(other, "metadata", "labels", key);
+  const affinity = pod.spec?.affinity;
+  const isNear = (term: PodAffinityTerm): boolean => {
+    const key = term.topologyKey ?? "";
+    const getDomain = (other: Node) => getLabel(other, key);
     const domain = getDomain(node);
     const near =
       domain === undefined ? [] : nodes.filter((other) => getDomain(other.node) === domain);
     return near.some(({ pods }) => pods.some((other) => matchesTerm(pod, term, other)));
   };
   return (
-    !getObjects(affinity, "podAntiAffinity", required).some(isNear) &&
+    !listKnownItems(affinity?.podAntiAffinity?.[required]).some(isNear) &&
     // Like the scheduler, accept a pod whose affinity matches only itself, because it is the first of its group.
-    getObjects(affinity, "podAffinity", required).every(
+    listKnownItems(affinity?.podAffinity?.[required]).every(
       (term) => isNear(term) || matchesTerm(pod, term, pod),
     )
   );
 }
 
-function matchesTerm(pod: JsonObject, term: JsonObject, other: JsonObject): boolean {
-  const namespaces = getStrings(term, "namespaces");
+function matchesTerm(pod: PodTemplateSpec, term: PodAffinityTerm, other: Pod): boolean {
+  const namespaces = listKnownStrings(term.namespaces);
   const isInNamespace =
     namespaces.length === 0
       ? getNamespace(pod) === getNamespace(other)
       : namespaces.includes(getNamespace(other) ?? "default");
-  return isInNamespace && matchesLabelSelector(getValue(term, "labelSelector"), other);
+  return isInNamespace && matchesLabelSelector(term.labelSelector, other);
 }
 
-export function matchesLabelSelector(selector: Selector, pod: JsonObject): boolean {
-  const labels = getObject(pod, "metadata", "labels");
-  const expressions = getValue(selector, "matchExpressions");
-  return hasLabels(pod, getObject(selector, "matchLabels")) && matchesAll(expressions, labels);
+export function matchesLabelSelector(
+  selector: LabelSelector | undefined,
+  pod: PodTemplateSpec,
+): boolean {
+  const labels = getKnownObject(pod.metadata?.labels) ?? {};
+  const expressions = selector?.matchExpressions;
+  return (
+    hasLabels(pod, getKnownObject(selector?.matchLabels) ?? {}) && matchesAll(expressions, labels)
+  );
 }
 
-function readAmounts(value: JsonObject, ...path: string[]): ResourceAmounts {
-  const found = Object.entries(getObject(value, ...path)).map(
-    ([name, amount]) =>
-      [name, parseQuantity(typeof amount === "object" ? "" : String(amount))] as const,
+function parseAmounts(quantities: Record<string, string | number> | undefined): ResourceAmounts {
+  const found = Object.entries(getKnownObject(quantities) ?? {}).map(
+    ([name, amount]) => [name, parseQuantity(String(amount))] as const,
   );
   return Object.fromEntries(found);
 }

@@ -1,9 +1,10 @@
 import { claimSuffix } from "../../../../components/storage";
 import { type ObjectRef, toObjectRef, type KubeApi } from "../../kubernetes/client";
 import { describeTerminatingPvc } from "../../kubernetes/frontEnd";
-import { getName, getNamespace } from "../../kubernetes/objects";
+import type { PersistentVolumeClaim, StorageClass } from "../../kubernetes/kinds";
+import { getName, getNamespace, getPodSpec } from "../../kubernetes/objects";
+import { type InputPath, listKnownItems } from "../../pulumi/componentValues";
 import { listDesiredObjects } from "../../pulumi/desiredState";
-import { type JsonObject, getObject, getObjects, getString } from "../../util/json";
 import {
   fail,
   findClass,
@@ -16,7 +17,7 @@ import {
 const backupVolume = "backup.repository.volume";
 
 // The input that configures each PVC other than the data PVC, by the suffix of the PVC's name.
-const properties: readonly (readonly [ending: string, property: string])[] = [
+const properties: readonly (readonly [ending: string, property: InputPath])[] = [
   [claimSuffix.datastores, "storage.datastores"],
   ["-backup", backupVolume],
   ["-database-0", "database.bundled"],
@@ -27,12 +28,12 @@ export async function checkStorage({ api, stack }: PreflightContext): Promise<Pr
   const pvcs = listDesiredObjects(stack, "PersistentVolumeClaim");
   const names = pvcs.map(getName);
   const mounted = listDesiredObjects(stack, "StatefulSet").flatMap((statefulSet) =>
-    getObjects(statefulSet, "spec", "template", "spec", "volumes").flatMap((volume) => {
-      const name = getString(volume, "persistentVolumeClaim", "claimName");
-      if (name === undefined || names.includes(name)) return [];
-      const property = volume["name"] === "datastores" ? "storage.datastores" : "storage";
+    listKnownItems(getPodSpec(statefulSet).volumes).flatMap((volume) => {
+      const name = volume.persistentVolumeClaim?.claimName;
+      if (!name || names.includes(name)) return [];
+      const property = volume.name === "datastores" ? "storage.datastores" : "storage";
       const kind = "PersistentVolumeClaim";
-      const pvc = { apiVersion: "v1", kind, name, namespace: getNamespace(statefulSet) };
+      const pvc = { apiVersion: "v1", kind, name, namespace: getNamespace(statefulSet) } as const;
       return [checkPvcExists(api, pvc, property)];
     }),
   );
@@ -41,8 +42,8 @@ export async function checkStorage({ api, stack }: PreflightContext): Promise<Pr
 
 async function checkPvcExists(
   api: KubeApi,
-  pvc: ObjectRef,
-  property: string,
+  pvc: ObjectRef<"PersistentVolumeClaim">,
+  property: InputPath,
 ): Promise<PreflightFinding> {
   const { name, namespace = "" } = pvc;
   const live = await api.find(pvc);
@@ -52,11 +53,14 @@ async function checkPvcExists(
   );
 }
 
-function reportExistingPvc(name: string, pvc: JsonObject): PreflightFinding {
-  return pass(`PVC ${name} exists (${getString(pvc, "status", "phase") ?? "Pending"}).`);
+function reportExistingPvc(name: string, pvc: PersistentVolumeClaim): PreflightFinding {
+  return pass(`PVC ${name} exists (${pvc.status?.phase || "Pending"}).`);
 }
 
-async function checkStorageClass(api: KubeApi, pvc: JsonObject): Promise<PreflightFinding> {
+async function checkStorageClass(
+  api: KubeApi,
+  pvc: PersistentVolumeClaim,
+): Promise<PreflightFinding> {
   const reference = toObjectRef(pvc);
   const { name } = reference;
   const property = properties.find(([suffix]) => name.endsWith(suffix))?.[1] ?? "storage";
@@ -67,8 +71,7 @@ async function checkStorageClass(api: KubeApi, pvc: JsonObject): Promise<Preflig
     );
   }
   // An existing PVC keeps its StorageClass when the default changes. An empty name means no StorageClass.
-  const { storageClassName } = getObject(live ?? pvc, "spec");
-  const className = typeof storageClassName === "string" ? storageClassName : undefined;
+  const className = (live ?? pvc).spec?.storageClassName;
   const { chosen, existing } = await findClass(api, "StorageClass", className);
   if (chosen !== undefined) return checkClassSettings(name, property, chosen);
   if (live !== undefined) return reportExistingPvc(name, live);
@@ -81,18 +84,18 @@ async function checkStorageClass(api: KubeApi, pvc: JsonObject): Promise<Preflig
 
 function checkClassSettings(
   pvc: string,
-  property: string,
-  storageClass: JsonObject,
+  property: InputPath,
+  storageClass: StorageClass,
 ): PreflightFinding {
   const name = getName(storageClass) ?? "";
-  if (property === backupVolume && storageClass["reclaimPolicy"] === "Delete") {
+  if (property === backupVolume && storageClass.reclaimPolicy === "Delete") {
     return warn(
       `The backups on PVC ${pvc} are lost if the namespace is deleted, because StorageClass ${name} has the reclaim policy Delete. Set backup.repository to a location outside the cluster, such as a bucket, or set ${backupVolume}.storageClass to a class with Retain.`,
     );
   }
   const text = `PVC ${pvc} uses StorageClass ${name}`;
   const hint = `Choose a ${property}.size that leaves space for growth.`;
-  return storageClass["allowVolumeExpansion"] === true
+  return storageClass.allowVolumeExpansion === true
     ? pass(`${text}, which allows volume expansion.`)
     : warn(`${text}, which doesn't set allowVolumeExpansion. ${hint}`);
 }

@@ -1,16 +1,17 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { ApiError, type KubeApi } from "../../kubernetes/client";
-import { getName, getNamespace, getSecretValue } from "../../kubernetes/objects";
+import type { Certificate, Ingress, Issuer, Secret, StatefulSet } from "../../kubernetes/kinds";
+import {
+  getAnnotation,
+  getName,
+  getNamespace,
+  getPodSpec,
+  getSecretValue,
+  listKnownStrings,
+} from "../../kubernetes/objects";
+import { type InputPath, listKnownItems } from "../../pulumi/componentValues";
 import { listDesiredObjects } from "../../pulumi/desiredState";
 import { tryOrUndefined } from "../../util/errors";
-import {
-  getObject,
-  getObjects,
-  getString,
-  getStrings,
-  getValue,
-  type JsonObject,
-} from "../../util/json";
 import {
   fail,
   pass,
@@ -28,7 +29,7 @@ interface TlsSecretRef {
   readonly name: string;
   readonly namespace: string;
   /** The input that names the Secret. */
-  readonly property: string;
+  readonly property: InputPath;
   /** The hostnames that the certificate must cover, if the referencing object lists any. */
   readonly hosts: readonly string[];
 }
@@ -38,9 +39,7 @@ export async function checkCertificates(context: PreflightContext): Promise<Pref
   const { api, stack } = context;
   const generated = [
     ...listDesiredObjects(stack, "Secret").map(getName),
-    ...listDesiredObjects(stack, "Certificate").map((object) =>
-      getString(object, "spec", "secretName"),
-    ),
+    ...listDesiredObjects(stack, "Certificate").map((object) => object.spec?.secretName),
   ];
   const supplied = [
     ...listDesiredObjects(stack, "StatefulSet").flatMap(listPodSecrets),
@@ -49,25 +48,25 @@ export async function checkCertificates(context: PreflightContext): Promise<Pref
   return Promise.all(supplied.map((secret) => checkSecret(api, secret)));
 }
 
-function listPodSecrets(statefulSet: JsonObject): TlsSecretRef[] {
+function listPodSecrets(statefulSet: StatefulSet): TlsSecretRef[] {
   const namespace = getNamespace(statefulSet) ?? "default";
-  const volumes = getObjects(statefulSet, "spec", "template", "spec", "volumes");
+  const volumes = listKnownItems(getPodSpec(statefulSet).volumes);
   return volumes.flatMap((volume) => {
-    const name = getString(volume, "secret", "secretName");
-    if (volume["name"] !== "certificate" || name === undefined) return [];
+    const name = volume.secret?.secretName;
+    if (volume.name !== "certificate" || !name) return [];
     return [{ name, namespace, property: "tls.certificateSecret", hosts: [] }];
   });
 }
 
-function listIngressSecrets(ingress: JsonObject): TlsSecretRef[] {
-  const annotations = Object.keys(getObject(ingress, "metadata", "annotations"));
+function listIngressSecrets(ingress: Ingress): TlsSecretRef[] {
+  const annotations = Object.keys(ingress.metadata?.annotations ?? {});
   // Skip an Ingress with a cert-manager issuer annotation, because cert-manager creates its Secret.
   if (annotations.some((key) => /^cert-manager\.io\/(cluster-)?issuer$/.test(key))) return [];
   const namespace = getNamespace(ingress) ?? "default";
-  return getObjects(ingress, "spec", "tls").flatMap((tls) => {
-    const name = getString(tls, "secretName");
-    const hosts = getStrings(tls, "hosts");
-    return name === undefined ? [] : [{ name, namespace, property: "ingress.tlsSecret", hosts }];
+  return listKnownItems(ingress.spec?.tls).flatMap((tls) => {
+    const name = tls.secretName;
+    const hosts = listKnownStrings(tls.hosts);
+    return name ? [{ name, namespace, property: "ingress.tlsSecret", hosts }] : [];
   });
 }
 
@@ -86,11 +85,7 @@ async function checkSecret(api: KubeApi, secret: TlsSecretRef): Promise<Prefligh
   );
 }
 
-function checkKeyPair(
-  title: string,
-  secret: JsonObject,
-  reference: TlsSecretRef,
-): PreflightFinding {
+function checkKeyPair(title: string, secret: Secret, reference: TlsSecretRef): PreflightFinding {
   const { property, hosts } = reference;
   const decode = (key: string): string => getSecretValue(secret, key) ?? "";
   const certificate = tryOrUndefined(() => new X509Certificate(decode("tls.crt")));
@@ -129,7 +124,7 @@ interface IssuerRef {
   readonly group: string;
   readonly namespace: string | undefined;
   /** The input that names the issuer. */
-  readonly property: string;
+  readonly property: InputPath;
   /** True if the certificate includes cluster-internal names. */
   readonly signsInternal: boolean;
 }
@@ -144,26 +139,25 @@ export async function checkIssuers({ api, stack }: PreflightContext): Promise<Pr
   return Promise.all([...distinct.values()].map((issuer) => checkIssuer(api, issuer)));
 }
 
-function getCertificateIssuer(certificate: JsonObject): IssuerRef {
-  const issuer = getObject(certificate, "spec", "issuerRef");
+function getCertificateIssuer(certificate: Certificate): IssuerRef {
+  const issuer = certificate.spec?.issuerRef;
   return {
-    name: getString(issuer, "name") ?? "",
-    kind: getString(issuer, "kind") ?? "Issuer",
-    group: getString(issuer, "group") ?? certManager,
+    name: issuer?.name ?? "",
+    kind: issuer?.kind || "Issuer",
+    group: issuer?.group || certManager,
     namespace: getNamespace(certificate),
     property: "tls.issuer",
-    signsInternal: getStrings(certificate, "spec", "dnsNames").includes("localhost"),
+    signsInternal: listKnownStrings(certificate.spec?.dnsNames).includes("localhost"),
   };
 }
 
-function listIngressIssuers(ingress: JsonObject): IssuerRef[] {
-  const getAnnotation = (key: string): string | undefined =>
-    getString(ingress, "metadata", "annotations", `${certManager}/${key}`);
-  const clusterIssuer = getAnnotation("cluster-issuer");
-  const name = clusterIssuer ?? getAnnotation("issuer");
+function listIngressIssuers(ingress: Ingress): IssuerRef[] {
+  const getSetting = (key: string) => getAnnotation(ingress, `${certManager}/${key}`);
+  const clusterIssuer = getSetting("cluster-issuer");
+  const name = clusterIssuer ?? getSetting("issuer");
   if (name === undefined) return [];
-  const kind = clusterIssuer ? "ClusterIssuer" : (getAnnotation("issuer-kind") ?? "Issuer");
-  const group = getAnnotation("issuer-group") ?? certManager;
+  const kind = clusterIssuer ? "ClusterIssuer" : (getSetting("issuer-kind") ?? "Issuer");
+  const group = getSetting("issuer-group") ?? certManager;
   const namespace = getNamespace(ingress);
   return [{ name, kind, group, namespace, property: "ingress.issuer", signsInternal: false }];
 }
@@ -177,9 +171,9 @@ async function checkIssuer(api: KubeApi, issuer: IssuerRef): Promise<PreflightFi
   if (group !== certManager) return pass(`Skipped external issuer ${kind} ${name} (${group}).`);
   const namespace = kind === "ClusterIssuer" ? undefined : issuer.namespace;
   const title = `${kind} ${name}${namespace === undefined ? "" : ` in namespace ${namespace}`}`;
-  const found = await api.find({ apiVersion, kind, name, namespace });
+  const found: Issuer | undefined = await api.find({ apiVersion, kind, name, namespace });
   if (!found) return fail(`${title} was not found. Create it, or correct ${property}.`);
-  if (signsInternal && getValue(found, "spec", "acme") !== undefined) {
+  if (signsInternal && found.spec?.acme !== undefined) {
     return fail(
       `${title} uses a public CA (ACME), which can't sign cluster-internal names. Set tls.publicNames: true.`,
     );

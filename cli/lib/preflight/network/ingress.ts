@@ -1,7 +1,8 @@
 import type { KubeApi } from "../../kubernetes/client";
+import type { GatewayReference, HttpRoute, Ingress } from "../../kubernetes/kinds";
 import { getName, getNamespace } from "../../kubernetes/objects";
+import { listKnownItems } from "../../pulumi/componentValues";
 import { listDesiredObjects } from "../../pulumi/desiredState";
-import { type JsonObject, getObjects, getString } from "../../util/json";
 import {
   fail,
   findClass,
@@ -19,13 +20,13 @@ export function checkIngress({ api, stack }: PreflightContext): Promise<Prefligh
   return Promise.all([
     ...listDesiredObjects(stack, "Ingress").map((ingress) => checkIngressClass(api, ingress)),
     ...listDesiredObjects(stack, "HTTPRoute").flatMap((route) =>
-      getObjects(route, "spec", "parentRefs").map((parent) => checkGateway(api, route, parent)),
+      listKnownItems(route.spec?.parentRefs).map((parent) => checkGateway(api, route, parent)),
     ),
   ]);
 }
 
-async function checkIngressClass(api: KubeApi, ingress: JsonObject): Promise<PreflightFinding> {
-  const className = getString(ingress, "spec", "ingressClassName");
+async function checkIngressClass(api: KubeApi, ingress: Ingress): Promise<PreflightFinding> {
+  const className = ingress.spec?.ingressClassName || undefined;
   const { chosen, existing } = await findClass(api, "IngressClass", className);
   if (chosen !== undefined) return pass(`IngressClass ${getName(chosen) ?? ""} exists.`);
   return fail(
@@ -37,22 +38,22 @@ async function checkIngressClass(api: KubeApi, ingress: JsonObject): Promise<Pre
 
 async function checkGateway(
   api: KubeApi,
-  route: JsonObject,
-  parent: JsonObject,
+  route: HttpRoute,
+  parent: GatewayReference,
 ): Promise<PreflightFinding> {
   if ((await api.resource(gatewayApi, "Gateway")) === undefined) {
     return fail(`The cluster doesn't serve Gateway (${gatewayApi}). Install the Gateway API.`);
   }
-  const name = getString(parent, "name") ?? "";
-  const namespace = getString(parent, "namespace") ?? getNamespace(route);
+  const { name } = parent;
+  const namespace = parent.namespace || getNamespace(route);
   const gateway = `Gateway ${name} in namespace ${namespace ?? ""}`;
   const found = await api.find({ apiVersion: gatewayApi, kind: "Gateway", name, namespace });
   if (found === undefined) {
     return fail(`${gateway} was not found. Create it, or correct gateway.name and namespace.`);
   }
-  const section = getString(parent, "sectionName");
-  const listeners = getObjects(found, "spec", "listeners").map((item) => getString(item, "name"));
-  if (section !== undefined && !listeners.includes(section)) {
+  const section = parent.sectionName;
+  const listeners = (found.spec?.listeners ?? []).map((item) => item.name);
+  if (section && !listeners.includes(section)) {
     return fail(
       `${gateway} has no listener ${section} (available: ${listeners.join(", ") || "none"}). Correct gateway.sectionName.`,
     );

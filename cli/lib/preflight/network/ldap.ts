@@ -1,22 +1,29 @@
+import * as v from "valibot";
 import { getPodName } from "../../../../components/kubernetes";
 import { buildInlineRubyCommand } from "../../frontend/entrypoint";
 import { findCommandPod } from "../../kubernetes/frontEnd";
 import { getName } from "../../kubernetes/objects";
 import { listFrontEndStatefulSets } from "../../pulumi/desiredState";
 import { getErrorMessage } from "../../util/errors";
+import { maybe, maybeString, parseShape } from "../../util/shape";
 import { fail, pass, type PreflightContext, type PreflightFinding, warn } from "../check";
 
 /** The result of connecting to an LDAP server, as printed by the image's doctor/login.rb. */
-export interface LdapTestResult {
+export type LdapTestResult = v.InferOutput<typeof resultShape>;
+
+// A custom ldap_auth.conf may omit a setting, or give it either type.
+const setting = maybe(v.union([v.string(), v.number()]));
+
+const resultShape = v.object({
   /** The server's name in ldap_auth.conf. */
-  readonly name: string;
-  readonly host: string;
-  readonly port: number;
-  readonly base: string;
+  name: setting,
+  host: setting,
+  port: setting,
+  base: setting,
   /** The step that failed, if any. */
-  readonly failed?: "connection" | "certificate" | "login" | "base";
-  readonly reason?: string;
-}
+  failed: maybe(v.picklist(["connection", "certificate", "login", "base"])),
+  reason: maybeString,
+});
 
 /** Tests the LDAP servers from inside each front-end's pod. */
 export async function checkLdap({ api, stack }: PreflightContext): Promise<PreflightFinding[]> {
@@ -41,7 +48,7 @@ export function parseLdapResults(pod: string, output: string): PreflightFinding[
   if (lines.length === 0) {
     return [warn(`Pod ${pod} has no LDAP server. Set login.ldap and run \`up\`.`)];
   }
-  return lines.map((line) => toFinding(JSON.parse(line) as LdapTestResult));
+  return lines.map((line) => toFinding(parseShape(resultShape, line, "the LDAP test's result")));
 }
 
 function toFinding(result: LdapTestResult): PreflightFinding {

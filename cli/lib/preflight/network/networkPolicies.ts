@@ -1,7 +1,14 @@
 import type { KubeApi } from "../../kubernetes/client";
-import { getName, getNamespace } from "../../kubernetes/objects";
+import type {
+  Job,
+  KubeObject,
+  NetworkPolicy,
+  NetworkPolicyPort,
+  StatefulSet,
+} from "../../kubernetes/kinds";
+import { getName, getNamespace, listKnownStrings } from "../../kubernetes/objects";
+import { listKnownItems } from "../../pulumi/componentValues";
 import { listDesiredObjects, type DesiredState } from "../../pulumi/desiredState";
-import { type JsonObject, getObject, getObjects, getStrings, getValue } from "../../util/json";
 import {
   fail,
   pass,
@@ -32,12 +39,12 @@ export async function findBlockedTraffic(api: KubeApi, stack: DesiredState): Pro
   );
   const problems = frontEnds.map(async (frontEnd) => {
     const namespace = getNamespace(frontEnd) ?? "default";
-    const isInNamespace = (object: JsonObject): boolean =>
+    const isInNamespace = (object: KubeObject): boolean =>
       (getNamespace(object) ?? "default") === namespace;
     const desired = listDesiredObjects(stack, "NetworkPolicy").filter(isInNamespace);
     const live = await api.list("networking.k8s.io/v1", "NetworkPolicy", namespace);
     const foreign = live.filter((policy) => !desired.map(getName).includes(getName(policy)));
-    const findPolicy = (direction: Direction, workloads: readonly JsonObject[]) =>
+    const findPolicy = (direction: Direction, workloads: readonly (Job | StatefulSet)[]) =>
       workloads.map((item) => findIsolatingPolicy(direction, item, foreign, desired)).find(Boolean);
     const jobs = listDesiredObjects(stack, "Job").filter(isInNamespace);
     const ingress = findPolicy("Ingress", [frontEnd]);
@@ -55,28 +62,31 @@ export async function findBlockedTraffic(api: KubeApi, stack: DesiredState): Pro
 /** Returns a foreign policy that isolates a workload's pods in one direction, unless any policy allows some traffic. */
 function findIsolatingPolicy(
   direction: Direction,
-  workload: JsonObject,
-  foreign: readonly JsonObject[],
-  desired: readonly JsonObject[],
+  workload: Job | StatefulSet,
+  foreign: readonly NetworkPolicy[],
+  desired: readonly NetworkPolicy[],
 ): string | undefined {
-  const pod = getObject(workload, "spec", "template");
-  const applies = (policy: JsonObject): boolean =>
+  const pod = workload.spec?.template ?? {};
+  const applies = (policy: NetworkPolicy): boolean =>
     getPolicyTypes(policy).includes(direction) &&
-    matchesLabelSelector(getValue(policy, "spec", "podSelector"), pod);
-  const allowsTraffic = (policy: JsonObject): boolean =>
-    getObjects(policy, "spec", direction.toLowerCase()).some((rule) => !isDnsRule(rule));
+    matchesLabelSelector(policy.spec?.podSelector, pod);
+  const allowsTraffic = ({ spec }: NetworkPolicy): boolean => {
+    const rules =
+      direction === "Ingress" ? listKnownItems(spec?.ingress) : listKnownItems(spec?.egress);
+    return rules.some((rule) => !isDnsRule(rule));
+  };
   const isAllowed = [...foreign, ...desired].filter(applies).some(allowsTraffic);
   return isAllowed ? undefined : getName(foreign.find(applies) ?? {});
 }
 
 /** Returns true if a rule allows only DNS, as many default-deny setups do. */
-function isDnsRule(rule: JsonObject): boolean {
-  const ports = getObjects(rule, "ports").map(({ port }) => JSON.stringify(port ?? ""));
+function isDnsRule(rule: { ports?: NetworkPolicyPort[] }): boolean {
+  const ports = listKnownItems(rule.ports).map(({ port }) => JSON.stringify(port ?? ""));
   return ports.length > 0 && ports.every((port) => /^"?(53|5353|dns(-tcp)?)"?$/.test(port));
 }
 
-function getPolicyTypes(policy: JsonObject): readonly string[] {
-  const types = getStrings(policy, "spec", "policyTypes");
-  const hasEgress = getValue(policy, "spec", "egress") !== undefined;
+function getPolicyTypes(policy: NetworkPolicy): readonly string[] {
+  const types = listKnownStrings(policy.spec?.policyTypes);
+  const hasEgress = policy.spec?.egress !== undefined;
   return types.length > 0 ? types : ["Ingress", ...(hasEgress ? ["Egress"] : [])];
 }

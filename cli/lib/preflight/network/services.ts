@@ -1,7 +1,8 @@
 import { getLoadBalancerAddresses } from "../../kubernetes/frontEnd";
-import { getName } from "../../kubernetes/objects";
+import type { Service } from "../../kubernetes/kinds";
+import { getName, listKnownStrings } from "../../kubernetes/objects";
+import { listKnownItems } from "../../pulumi/componentValues";
 import { listDesiredObjects } from "../../pulumi/desiredState";
-import { getObjects, getString, getStrings, type JsonObject } from "../../util/json";
 import {
   pass,
   type PreflightContext,
@@ -24,7 +25,7 @@ export async function checkLoadBalancer(context: PreflightContext): Promise<Pref
   return [...(mixed === "" ? [] : [pass(hint)]), await services];
 }
 
-function checkAddresses(services: readonly JsonObject[]): PreflightFinding {
+function checkAddresses(services: readonly Service[]): PreflightFinding {
   const count = services.filter((service) => getLoadBalancerAddresses(service).length > 0).length;
   if (count > 0) {
     return pass(`${count} of ${services.length} LoadBalancer Services have an address.`);
@@ -36,12 +37,12 @@ function checkAddresses(services: readonly JsonObject[]): PreflightFinding {
   );
 }
 
-export function isLoadBalancer(service: JsonObject): boolean {
-  return getString(service, "spec", "type") === "LoadBalancer";
+export function isLoadBalancer(service: Service): boolean {
+  return service.spec?.type === "LoadBalancer";
 }
 
-function hasBothProtocols(service: JsonObject): boolean {
-  const protocols = getObjects(service, "spec", "ports").map((port) => port["protocol"] ?? "TCP");
+function hasBothProtocols(service: Service): boolean {
+  const protocols = listKnownItems(service.spec?.ports).map((port) => port.protocol ?? "TCP");
   return new Set(protocols).size > 1;
 }
 
@@ -55,13 +56,13 @@ export function checkSysctl({ stack }: Pick<PreflightContext, "stack">): Preflig
 /** Warns if a Service's port 22 shadows the SSH server of a node with the same IP address. */
 export async function checkSshPort({ api, stack }: PreflightContext): Promise<PreflightFinding[]> {
   const services = listDesiredObjects(stack, "Service").filter((service) =>
-    getObjects(service, "spec", "ports").some((port) => port["port"] === 22),
+    listKnownItems(service.spec?.ports).some((port) => port.port === 22),
   );
   const hasLoadBalancer = services.some(isLoadBalancer);
-  const external = services.flatMap((service) => getStrings(service, "spec", "externalIPs"));
+  const external = services.flatMap((service) => listKnownStrings(service.spec?.externalIPs));
   if (!hasLoadBalancer && external.length === 0) return [];
   const nodeAddresses = (await api.list("v1", "Node")).flatMap((node) =>
-    getObjects(node, "status", "addresses").map((address) => getString(address, "address")),
+    (node.status?.addresses ?? []).map((address) => address.address),
   );
   // Use the load balancer addresses of existing Services to predict the address that this Service will get.
   const assigned = hasLoadBalancer

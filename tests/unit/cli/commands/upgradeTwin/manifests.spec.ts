@@ -8,7 +8,11 @@ import {
 import type { UpgradeTarget } from "../../../../../cli/commands/upgradeTwin/targets";
 import { isFrontEnd } from "../../../../../cli/lib/kubernetes/frontEnd";
 import { getKind } from "../../../../../cli/lib/kubernetes/objects";
-import { generateSshKeys, renderSimulation } from "../../../../../cli/lib/temporary/simulation";
+import {
+  generateSshKeys,
+  renderSimulation,
+  withPodSpec,
+} from "../../../../../cli/lib/temporary/simulation";
 import {
   type JsonObject,
   getObject,
@@ -104,6 +108,13 @@ describe("clone manifests", () => {
     expect(JSON.stringify(all)).to.contain("PASSWORD('a-password-2')");
     expect(volumes).to.include.members(mounts);
     expect(new Set(volumes).size).to.equal(volumes.length);
+  });
+
+  it("can't be built from a front-end without its prepare container", () => {
+    const frontEnd = withPodSpec(all.find(isFrontEnd) ?? {}, { initContainers: [] });
+    expect(() => buildCloneManifests([frontEnd], options)).to.throw(
+      "init container prepare is missing",
+    );
   });
 
   it("request minimal CPU and the default storage size", () => {
