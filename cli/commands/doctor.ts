@@ -38,7 +38,7 @@ import {
 } from "../lib/pulumi/options";
 import type { Backend } from "../lib/pulumi/state/backend";
 import { getErrorMessage } from "../lib/util/errors";
-import { formatJson, getString } from "../lib/util/json";
+import { formatJson } from "../lib/util/json";
 
 const spec = {
   name: "doctor",
@@ -107,8 +107,8 @@ async function getDockerEnvironment(
   execOptions: ExecOptions,
 ): Promise<NodeJS.ProcessEnv> {
   const found = await backend.catch(() => undefined);
-  const { env, values } = found?.configuration ?? { env: execOptions.env, values: {} };
-  const host = getString(values, "docker:host", "value");
+  const env = found?.configuration?.env ?? execOptions.env;
+  const host = found?.configuration?.values["docker:host"]?.value;
   return host === undefined ? env : { ...env, DOCKER_HOST: host };
 }
 

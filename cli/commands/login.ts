@@ -10,6 +10,7 @@ import type { StatefulSet } from "../lib/kubernetes/kinds";
 import { getName } from "../lib/kubernetes/objects";
 import { isReady } from "../lib/kubernetes/pods";
 import type { CommandContext } from "../lib/pulumi/commandContext";
+import { getPlainString, getRecordedOutputs } from "../lib/pulumi/componentValues";
 import {
   type ClusterConnection,
   findStackBackend,
@@ -23,16 +24,10 @@ import {
   stackOption,
   type StackOptions,
 } from "../lib/pulumi/options";
+import { getDeclaredObject, type StateResource } from "../lib/pulumi/state/deployment";
 import { unwrapString } from "../lib/pulumi/state/state";
 import { formatShortList } from "../lib/util/format";
-import {
-  asObject,
-  formatJson,
-  getObjects,
-  getString,
-  getValue,
-  type JsonObject,
-} from "../lib/util/json";
+import { formatJson } from "../lib/util/json";
 import { withTimeoutFallback } from "../lib/util/timeouts";
 
 const spec = {
@@ -87,12 +82,12 @@ async function readLoginsFromState(
 ): Promise<StackLogins | undefined> {
   const backend = await findStackBackend(options, context).catch(() => undefined);
   const state = await backend?.exportState("--show-secrets").catch(() => undefined);
-  const resources = getObjects(state, "deployment", "resources");
-  const frontEnds = resources.filter((resource) => resource["type"] === componentType);
+  const resources = state?.deployment.resources ?? [];
+  const frontEnds = resources.filter(({ type }) => type === componentType);
   const logins = frontEnds.flatMap((resource) => parseLogin(resource) ?? []);
   if (logins.length === 0 || logins.length < frontEnds.length) return undefined;
-  const reference = resources.find(({ inputs }) => isFrontEnd(asObject(inputs)))?.["provider"];
-  const urn = getProviderUrn({ provider: getString(reference) ?? "" });
+  const statefulSet = resources.find((resource) => isFrontEnd(getDeclaredObject(resource)));
+  const urn = getProviderUrn({ provider: statefulSet?.provider ?? "" });
   const explicitProvider = /^$|::default[^:]*$/.test(urn)
     ? undefined
     : { urn, settings: undefined };
@@ -105,22 +100,21 @@ async function readLoginsFromState(
   };
 }
 
-function parseLogin(component: JsonObject): SunstoneLogin | undefined {
-  const outputs = getValue(component, "outputs");
-  const endpoints = getValue(outputs, "endpoints");
-  const password = unwrapString(getValue(outputs, "oneadminPassword"));
+function parseLogin(component: StateResource): SunstoneLogin | undefined {
+  const { endpoints, oneadminPassword } = getRecordedOutputs(component);
+  const password = unwrapString(oneadminPassword);
   if (endpoints === undefined || password === undefined) return undefined;
-  const address = getString(endpoints, "fireedge") ?? sunstoneDisabled;
+  const address = getPlainString(endpoints.fireedge) ?? sunstoneDisabled;
   return { frontEnd: getComponentName(component), address, user: "oneadmin", password };
 }
 
-function getComponentName(component: JsonObject): string {
-  return getString(component, "urn")?.split("::").at(-1) ?? "";
+function getComponentName(component: StateResource): string {
+  return component.urn.split("::").at(-1) ?? "";
 }
 
-function toStatefulSetRef(component: JsonObject): ObjectRef<"StatefulSet"> {
+function toStatefulSetRef(component: StateResource): ObjectRef<"StatefulSet"> {
   const name = getComponentName(component);
-  const namespace = getString(component, "outputs", "namespace");
+  const namespace = getPlainString(getRecordedOutputs(component).namespace);
   return { apiVersion: "apps/v1", kind: "StatefulSet", name, namespace };
 }
 

@@ -4,6 +4,7 @@ import { findPulumiManager, listApplyManagers } from "../../lib/adopt/ownership"
 import { hasPlaceholder } from "../../lib/evaluate/resources/outputs";
 import { parseImageReference } from "../../lib/images/registry";
 import { type KubeApi, ApiError } from "../../lib/kubernetes/client";
+import type { KubeObject } from "../../lib/kubernetes/kinds";
 import { getKind, getName } from "../../lib/kubernetes/objects";
 import { applyIgnoreChanges, diffFields, type FieldChange } from "../../lib/plan/compare/fields";
 import { formatFieldChange } from "../../lib/plan/format";
@@ -51,7 +52,7 @@ export async function detectDrift(
   return [...changed, ...extra];
 }
 
-function formatTitle(object: JsonObject): string {
+function formatTitle(object: KubeObject): string {
   return `${getKind(object)} ${getName(object) ?? ""}`;
 }
 
@@ -98,7 +99,7 @@ async function listChanges(api: KubeApi, declared: JsonObject, live: JsonObject)
 const statusManager = "opennebula-status";
 
 /** Returns the manager that applied the object. Only a dry run as that manager shows fields that would be removed. */
-function findFieldManager(live: JsonObject): string {
+function findFieldManager(live: KubeObject): string {
   // Skip the field managers named "opennebula-…", with which Jobs store their results in objects.
   const other = listApplyManagers(live).find((name) => !name.startsWith("opennebula-"));
   return findPulumiManager(live) ?? other ?? statusManager;

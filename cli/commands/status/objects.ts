@@ -7,7 +7,7 @@ import {
   getLoadBalancerAddresses,
   isLeaderPod,
 } from "../../lib/kubernetes/frontEnd";
-import { isKind, type Pod, type Service, type StatefulSet } from "../../lib/kubernetes/kinds";
+import type { Pod, Service, StatefulSet } from "../../lib/kubernetes/kinds";
 import { getName, getNamespace, getPodSpec, isTerminating } from "../../lib/kubernetes/objects";
 import { getContainerStatuses, diagnosePod } from "../../lib/kubernetes/pods";
 import type { ObjectPair } from "../../lib/pulumi/liveStack";
@@ -97,10 +97,8 @@ export interface TerminatingPvcs {
 }
 
 export function findTerminatingPvcs(pairs: readonly Pick<ObjectPair, "live">[]): TerminatingPvcs {
-  const names = pairs.flatMap(({ live }) =>
-    isKind(live, "PersistentVolumeClaim") && describeTerminatingPvc(live) !== undefined
-      ? [getName(live) ?? ""]
-      : [],
+  const names = pairs.flatMap(({ live = {} }) =>
+    describeTerminatingPvc(live) === undefined ? [] : [getName(live) ?? ""],
   );
   return names.length > 0 ? { leavingClaims: names } : {};
 }

@@ -4,8 +4,8 @@ import { getInstanceName, isLeaderPod } from "../kubernetes/frontEnd";
 import type { Pod } from "../kubernetes/kinds";
 import { getObjectKey, isTerminating, getName } from "../kubernetes/objects";
 import { isReady } from "../kubernetes/pods";
+import type { StateResource } from "../pulumi/state/deployment";
 import { listStateFrontEnds } from "../pulumi/state/state";
-import type { JsonObject } from "../util/json";
 
 /** The effect of an update on a front-end's availability. */
 export interface Downtime {
@@ -23,7 +23,7 @@ export interface Downtime {
  */
 export async function monitorDowntime(
   api: KubeApi,
-  resources: readonly JsonObject[],
+  resources: readonly Pick<StateResource, "inputs">[],
 ): Promise<() => Promise<Downtime[]>> {
   const controller = new AbortController();
   const started = listStateFrontEnds(resources).map(async (statefulSet) => {

@@ -6,7 +6,7 @@ import { commandName } from "../args/parser";
 import { listKnownItems } from "../pulumi/componentValues";
 import { withTimeoutFallback } from "../util/timeouts";
 import type { ObjectRef, KubeApi } from "./client";
-import type { KubeObject, PersistentVolumeClaim, Service, StatefulSet } from "./kinds";
+import { isKind, type KubeObject, type Service, type StatefulSet } from "./kinds";
 import {
   getKind,
   getLabel,
@@ -94,9 +94,10 @@ export function isLeaderPod(pod: KubeObject): boolean {
  * Returns the steps that save the data of a terminating PVC, or undefined if the PVC isn't terminating. Kubernetes
  * defers the deletion while a pod uses the PVC, so the data is lost only at the next restart.
  */
-export function describeTerminatingPvc(pvc: PersistentVolumeClaim | undefined): string | undefined {
-  const volume = pvc?.spec?.volumeName;
-  if (pvc === undefined || volume === undefined || !isTerminating(pvc)) return undefined;
+export function describeTerminatingPvc(pvc: KubeObject | undefined): string | undefined {
+  if (!isKind(pvc, "PersistentVolumeClaim")) return undefined;
+  const volume = pvc.spec?.volumeName;
+  if (volume === undefined || !isTerminating(pvc)) return undefined;
   const [name = "", namespace = ""] = [getName(pvc), getNamespace(pvc)];
   const frontEnd = getInstanceName(pvc) ?? "";
   const commands = [

@@ -72,7 +72,7 @@ export async function checkQuotas({ api, stack }: PreflightContext): Promise<Pre
 
 /** Dry-runs the stack's Services and PVCs against ResourceQuotas and LimitRanges, which a preview doesn't check. */
 export async function findQuotaViolations(api: KubeApi, stack: DesiredState): Promise<string[]> {
-  const objects = ["Service", "PersistentVolumeClaim"].flatMap((kind) =>
+  const objects = (["Service", "PersistentVolumeClaim"] as const).flatMap((kind) =>
     listDesiredObjects(stack, kind),
   );
   const violations = objects.map(async (object) => {
