@@ -132,7 +132,7 @@ async function backUpFrontEnd(
       getKind(pair.declared) === "ConfigMap" && pair.resource.name === `${name}-backup-result`,
   )?.live;
   const readLastBackup = async (): Promise<LastBackup> => {
-    const found = resultMap && (await api.find(toObjectRef(resultMap)));
+    const found = resultMap && (await api.find({ ...toObjectRef(resultMap), kind: "ConfigMap" }));
     return parseBackupResult(found) ?? {};
   };
   await checkNodes(api, name, namespace, log);

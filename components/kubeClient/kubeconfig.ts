@@ -125,9 +125,9 @@ function parseExec(exec: JsonObject): ExecConfig | undefined {
   if (!("command" in exec)) return undefined;
   const env: NodeJS.ProcessEnv = {};
   for (const { name, value } of getObjects(exec, "env")) {
+    if (typeof name !== "string") continue;
     // YAML reads an unquoted value as a number or a boolean.
-    if (typeof name === "string")
-      env[name] = typeof value === "string" ? value : JSON.stringify(value);
+    env[name] = typeof value === "string" ? value : JSON.stringify(value);
   }
   return {
     ...pickStrings(exec, execKeys),

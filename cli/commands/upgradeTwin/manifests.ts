@@ -21,7 +21,7 @@ import {
   listKnownItems,
 } from "../../lib/pulumi/componentValues";
 import { withPodSpec } from "../../lib/temporary/simulation";
-import { pick } from "../../lib/util/json";
+import { type JsonObject, pick } from "../../lib/util/json";
 import { type CustomFile, editsSecretFile } from "./drivers";
 import type { ImageRelease, UpgradeTarget } from "./targets";
 
@@ -291,7 +291,7 @@ function buildCommonArgs(
   const pullPolicy = args.image?.pullPolicy;
   const bundled = getKnownObject(args.database?.bundled) ?? {};
   return {
-    ...pick(args, inheritedKeys),
+    ...pick<JsonObject, string>(args, inheritedKeys),
     version,
     ...identity,
     image: { reference: image, pullSecrets: [...pullSecrets], ...(pullPolicy && { pullPolicy }) },

@@ -99,9 +99,9 @@ function buildComponentState(
   objects: Objects,
 ): ResourceValues {
   const stateInputs = mapObject(inputs, toStateSecrets);
-  const statefulSet = [...objects.values()].find(
-    (object) => isFrontEnd(object) && getName(object) === name,
-  );
+  const statefulSet = [...objects.values()]
+    .filter(isFrontEnd)
+    .find((object) => getName(object) === name);
   if (type !== componentType) return { inputs: stateInputs, outputs: {} };
   const { version, image } = getDeployedRelease(statefulSet);
   const running: RecordedInputs = version ? { version } : {};

@@ -139,7 +139,7 @@ export class KubeApi {
     return this.post(object, { dryRun: "All" });
   }
 
-  create(object: JsonObject): Promise<KubeObject> {
+  create<T extends KubeObject>(object: T): Promise<T> {
     return this.post(object, {});
   }
 

@@ -18,7 +18,9 @@ export function getObjectKey(object: KubeObject): { name: string; namespace: str
 }
 
 /** Returns the number of replicas that a workload requests. */
-export function getReplicas(workload: Deployment | StatefulSet | undefined): number {
+export function getReplicas(
+  workload: (KubeObject & { spec?: { replicas?: number | string } }) | undefined,
+): number {
   // In a rendered manifest, a value that is unknown until deployment is a placeholder string.
   return Number(workload?.spec?.replicas ?? 1);
 }

@@ -98,7 +98,7 @@ async function queryDocker<T>(
     return { code: 1, stdout: "", stderr: getErrorMessage(error) };
   });
   const result: unknown = code === 0 && JSON.parse(stdout);
-  if (isObject(result)) return checkShape(shape, result, `the output of \`docker ${command}\``);
+  if (isObject(result)) return checkShape(shape, result, "the Docker engine's response");
   const reason = stderr.trim().split("\n").at(-1)?.replace(/\.$/, "");
   throw new Error(`no Docker engine responds${reason ? ` (${reason})` : ""}`);
 }

@@ -44,7 +44,7 @@ export async function isSiteRestoreRunning(
   api: Pick<KubeApi, "find">,
   ref: ObjectRef,
 ): Promise<boolean> {
-  const job = await api.find(ref);
+  const job = await api.find({ ...ref, kind: "Job" });
   if (job === undefined || getJobStatus(job).state !== "running") return false;
   return (await api.find(toSecretRef(ref))) !== undefined;
 }

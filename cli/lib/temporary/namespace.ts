@@ -30,7 +30,7 @@ async function releaseVolume(
   }
   // Leave statically provisioned volumes alone: an administrator may want to reuse them.
   const provisioner = getAnnotation(volume, "pv.kubernetes.io/provisioned-by");
-  const uid = volume.spec?.claimRef?.uid;
+  const uid = volume.spec.claimRef?.uid;
   if (provisioner === undefined || uid !== pvc.metadata?.uid) return name;
   const { apiVersion, kind } = ref;
   const patch = { apiVersion, kind, metadata: { name }, spec: { [reclaimPolicy]: "Delete" } };

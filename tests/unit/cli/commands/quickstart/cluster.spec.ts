@@ -72,7 +72,9 @@ describe("quickstart's cluster and stack settings", () => {
 
   it("finds its node after DHCP has changed the address, but not the node of a clone", () => {
     const node = buildNode("192.0.2.77");
-    const nodes = [{ ...node, status: { ...node.status, nodeInfo: { machineID: "abc" } } }];
+    const nodes = [
+      { metadata: node.metadata, status: { ...node.status, nodeInfo: { machineID: "abc" } } },
+    ];
     expect(findLocalNode(nodes, { machineId: "abc", hostname: "One" })).to.equal(nodes[0]);
     expect(findLocalNode(nodes, { machineId: "abc", hostname: "clone" })).to.equal(undefined);
     expect(findLocalNode(nodes, { machineId: "", hostname: "one" })).to.equal(undefined);

@@ -139,6 +139,6 @@ describe("clone manifests", () => {
     const current = buildCurrentArgs(target, running, identity);
     expect(current).to.deep.include({ version: "7.2.0", timeZone: "Europe/Berlin" });
     expect(current).not.to.have.any.keys("settings", "hypervisors", "recovery", "backup");
-    expect(current["storage"]).to.deep.equal({ retain: false, storageClass: "fast" });
+    expect(current.storage).to.deep.equal({ retain: false, storageClass: "fast" });
   });
 });
