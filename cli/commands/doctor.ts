@@ -27,7 +27,6 @@ import { checkLoadBalancer, checkSshPort, checkSysctl } from "../lib/preflight/n
 import { checkPulumiCli, checkStateBackend } from "../lib/preflight/pulumi";
 import type { ExecOptions } from "../lib/pulumi/cli/runner";
 import type { CommandContext } from "../lib/pulumi/commandContext";
-import { listKnownItems } from "../lib/pulumi/componentValues";
 import { findStackBackend, openCluster } from "../lib/pulumi/connection";
 import { listDesiredObjects, type DesiredState } from "../lib/pulumi/desiredState";
 import {
@@ -39,6 +38,7 @@ import {
 import type { Backend } from "../lib/pulumi/state/backend";
 import { getErrorMessage } from "../lib/util/errors";
 import { formatJson } from "../lib/util/json";
+import { listKnownItems } from "../lib/util/serialized";
 
 const spec = {
   name: "doctor",

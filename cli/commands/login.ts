@@ -10,7 +10,7 @@ import type { StatefulSet } from "../lib/kubernetes/kinds";
 import { getName } from "../lib/kubernetes/objects";
 import { isReady } from "../lib/kubernetes/pods";
 import type { CommandContext } from "../lib/pulumi/commandContext";
-import { getPlainString, getRecordedOutputs } from "../lib/pulumi/componentValues";
+import { getRecordedOutputs } from "../lib/pulumi/componentValues";
 import {
   type ClusterConnection,
   findStackBackend,
@@ -28,6 +28,7 @@ import { getDeclaredObject, type StateResource } from "../lib/pulumi/state/deplo
 import { unwrapString } from "../lib/pulumi/state/state";
 import { formatShortList } from "../lib/util/format";
 import { formatJson } from "../lib/util/json";
+import { getPlainString } from "../lib/util/serialized";
 import { withTimeoutFallback } from "../lib/util/timeouts";
 
 const spec = {

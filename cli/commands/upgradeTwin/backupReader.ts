@@ -28,11 +28,12 @@ import {
 } from "../../lib/kubernetes/objects";
 import { getStartBlocker, diagnosePod, isContainerRunning } from "../../lib/kubernetes/pods";
 import { TextSink } from "../../lib/kubernetes/streams";
-import { type FrontEndInputs, listKnownItems } from "../../lib/pulumi/componentValues";
+import type { FrontEndInputs } from "../../lib/pulumi/componentValues";
 import type { StackOptions } from "../../lib/pulumi/options";
 import { evaluateWithSecrets } from "../../lib/pulumi/secrets";
 import type { Backend } from "../../lib/pulumi/state/backend";
 import type { InterruptibleSession } from "../../lib/temporary/interrupts";
+import { listKnownItems } from "../../lib/util/serialized";
 import { checkShape, numeric, stringOrEmpty } from "../../lib/util/shape";
 import { backupReaderLabel, requireContainer } from "./manifests";
 import { waitForPod } from "./pod";

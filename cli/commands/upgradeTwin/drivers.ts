@@ -1,11 +1,8 @@
 import { createHash } from "node:crypto";
 import { fileRoots, type RemotesFile } from "../../../components/remotes";
 import type { KubeApi } from "../../lib/kubernetes/client";
-import {
-  type FrontEndInputs,
-  listKnownItems,
-  type SerializedFields,
-} from "../../lib/pulumi/componentValues";
+import type { FrontEndInputs } from "../../lib/pulumi/componentValues";
+import { listKnownItems, type SerializedFields } from "../../lib/util/serialized";
 import type { UpgradeTarget } from "./targets";
 
 /** An entry of `remotes` or `configFiles`. */

@@ -15,13 +15,10 @@ import {
   type Volume,
 } from "../../lib/kubernetes/kinds";
 import { getKind, getLabel, getPodSpec } from "../../lib/kubernetes/objects";
-import {
-  type FrontEndInputs,
-  getKnownObject,
-  listKnownItems,
-} from "../../lib/pulumi/componentValues";
+import type { FrontEndInputs } from "../../lib/pulumi/componentValues";
 import { withPodSpec } from "../../lib/temporary/simulation";
 import { type JsonObject, pick } from "../../lib/util/json";
+import { getKnownObject, listKnownItems } from "../../lib/util/serialized";
 import { type CustomFile, editsSecretFile } from "./drivers";
 import type { ImageRelease, UpgradeTarget } from "./targets";
 

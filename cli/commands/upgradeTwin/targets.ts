@@ -3,10 +3,11 @@ import type { KubeApi } from "../../lib/kubernetes/client";
 import { getInstanceName, isFrontEnd, getDeployedRelease } from "../../lib/kubernetes/frontEnd";
 import type { CronJob, StatefulSet } from "../../lib/kubernetes/kinds";
 import { getObjectKey, getPodSpec } from "../../lib/kubernetes/objects";
-import { type FrontEndInputs, listKnownItems } from "../../lib/pulumi/componentValues";
+import type { FrontEndInputs } from "../../lib/pulumi/componentValues";
 import type { DesiredState } from "../../lib/pulumi/desiredState";
 import { readLiveStack, type ObjectPair } from "../../lib/pulumi/liveStack";
 import { UsageError } from "../../lib/util/errors";
+import { listKnownItems } from "../../lib/util/serialized";
 
 /** An OpenNebula version and the container image that provides it. */
 export interface ImageRelease {

@@ -3,7 +3,7 @@ import { rankCommandPods } from "../../../components/replicas";
 import { listClaimRescueCommands } from "../../../components/updateGuards";
 import { CodedError } from "../../../components/util";
 import { commandName } from "../args/parser";
-import { listKnownItems } from "../pulumi/componentValues";
+import { listKnownItems } from "../util/serialized";
 import { withTimeoutFallback } from "../util/timeouts";
 import type { ObjectRef, KubeApi } from "./client";
 import { isKind, type KubeObject, type Service, type StatefulSet } from "./kinds";

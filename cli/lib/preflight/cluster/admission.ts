@@ -9,9 +9,9 @@ import type {
 } from "../../kubernetes/kinds";
 import { getName, getNamespace } from "../../kubernetes/objects";
 import { listAllContainers } from "../../kubernetes/pods";
-import { getKnownObject } from "../../pulumi/componentValues";
 import { listDesiredObjects, type DesiredState } from "../../pulumi/desiredState";
 import { getErrorMessage } from "../../util/errors";
+import { getKnownObject } from "../../util/serialized";
 import { fail, pass, type PreflightFinding, usesHostNetwork, warn } from "../check";
 
 /** A finding about a pod's admission. `PolicyRejection` marks a rejection that the update can't resolve. */

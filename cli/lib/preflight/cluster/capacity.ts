@@ -16,9 +16,9 @@ import {
   hasLabels,
   isTerminating,
 } from "../../kubernetes/objects";
-import { getKnownObject, listKnownItems } from "../../pulumi/componentValues";
 import { listDesiredObjects } from "../../pulumi/desiredState";
 import { formatList, formatMebibytes } from "../../util/format";
+import { getKnownObject, listKnownItems } from "../../util/serialized";
 import { pass, type PreflightContext, type PreflightFinding, warn } from "../check";
 import {
   matchesPodAffinity,

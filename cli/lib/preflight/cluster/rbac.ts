@@ -1,9 +1,9 @@
 import type { KubeApi, ResourceAccess } from "../../kubernetes/client";
 import { isKind } from "../../kubernetes/kinds";
 import { getName, getNamespace, listKnownStrings } from "../../kubernetes/objects";
-import { listKnownItems } from "../../pulumi/componentValues";
 import type { DesiredResource, DesiredState } from "../../pulumi/desiredState";
 import { formatList } from "../../util/format";
+import { listKnownItems } from "../../util/serialized";
 import { fail, pass, type PreflightContext, type PreflightFinding, warn } from "../check";
 
 const hint = "Ask the cluster administrator for a role with these permissions";

@@ -15,7 +15,7 @@ import {
   hasLabels,
   listKnownStrings,
 } from "../../kubernetes/objects";
-import { getKnownObject, listKnownItems } from "../../pulumi/componentValues";
+import { getKnownObject, listKnownItems } from "../../util/serialized";
 
 /** Resource quantities by name: CPU in cores, memory in bytes, and other resources as counts. */
 export type ResourceAmounts = Readonly<Record<string, number>>;

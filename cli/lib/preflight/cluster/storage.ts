@@ -3,8 +3,9 @@ import { type ObjectRef, toObjectRef, type KubeApi } from "../../kubernetes/clie
 import { describeTerminatingPvc } from "../../kubernetes/frontEnd";
 import type { PersistentVolumeClaim, StorageClass } from "../../kubernetes/kinds";
 import { getName, getNamespace, getPodSpec } from "../../kubernetes/objects";
-import { type InputPath, listKnownItems } from "../../pulumi/componentValues";
+import type { InputPath } from "../../pulumi/componentValues";
 import { listDesiredObjects } from "../../pulumi/desiredState";
+import { listKnownItems } from "../../util/serialized";
 import {
   fail,
   findClass,

@@ -9,9 +9,10 @@ import {
   getSecretValue,
   listKnownStrings,
 } from "../../kubernetes/objects";
-import { type InputPath, listKnownItems } from "../../pulumi/componentValues";
+import type { InputPath } from "../../pulumi/componentValues";
 import { listDesiredObjects } from "../../pulumi/desiredState";
 import { tryOrUndefined } from "../../util/errors";
+import { listKnownItems } from "../../util/serialized";
 import {
   fail,
   pass,

@@ -1,8 +1,8 @@
 import type { KubeApi } from "../../kubernetes/client";
 import type { GatewayReference, HttpRoute, Ingress } from "../../kubernetes/kinds";
 import { getName, getNamespace } from "../../kubernetes/objects";
-import { listKnownItems } from "../../pulumi/componentValues";
 import { listDesiredObjects } from "../../pulumi/desiredState";
+import { listKnownItems } from "../../util/serialized";
 import {
   fail,
   findClass,

@@ -7,8 +7,8 @@ import type {
   StatefulSet,
 } from "../../kubernetes/kinds";
 import { getName, getNamespace, listKnownStrings } from "../../kubernetes/objects";
-import { listKnownItems } from "../../pulumi/componentValues";
 import { listDesiredObjects, type DesiredState } from "../../pulumi/desiredState";
+import { listKnownItems } from "../../util/serialized";
 import {
   fail,
   pass,

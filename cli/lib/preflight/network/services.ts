@@ -1,8 +1,8 @@
 import { getLoadBalancerAddresses } from "../../kubernetes/frontEnd";
 import type { Service } from "../../kubernetes/kinds";
 import { getName, listKnownStrings } from "../../kubernetes/objects";
-import { listKnownItems } from "../../pulumi/componentValues";
 import { listDesiredObjects } from "../../pulumi/desiredState";
+import { listKnownItems } from "../../util/serialized";
 import {
   pass,
   type PreflightContext,
