@@ -11,7 +11,7 @@ import {
 import { describeNodeOutages, findReplicas } from "../lib/frontend/replicas";
 import { toObjectRef, type KubeApi } from "../lib/kubernetes/client";
 import { getInstanceName, isFrontEnd } from "../lib/kubernetes/frontEnd";
-import { getKind, getName, getNamespace } from "../lib/kubernetes/objects";
+import { getKind, getName, getNamespace, getReplicas } from "../lib/kubernetes/objects";
 import type { Log } from "../lib/kubernetes/streams";
 import type { CommandResult, CommandContext } from "../lib/pulumi/commandContext";
 import { openStack } from "../lib/pulumi/connection";
@@ -21,7 +21,7 @@ import { jsonOption, parseStackOptions, stackOption } from "../lib/pulumi/option
 import { toSingleLine } from "../lib/terminal/output";
 import { UsageError } from "../lib/util/errors";
 import { formatMebibytes } from "../lib/util/format";
-import { formatJson, getValue } from "../lib/util/json";
+import { formatJson } from "../lib/util/json";
 
 const spec = {
   name: "backup",
@@ -120,7 +120,7 @@ async function backUpFrontEnd(
     ({ live: object }) => object && isFrontEnd(object) && getInstanceName(object) === name,
   );
   // Fail early if the front-end is scaled to zero, because the Job would wait four minutes for its pod.
-  if (getValue(frontEnd?.live, "spec", "replicas") === 0) {
+  if (getReplicas(frontEnd?.live) === 0) {
     const command = shell`kubectl -n ${namespace} scale statefulset ${name} --replicas=1`;
     throw new CodedError(
       "ScaledToZero",

@@ -1,3 +1,4 @@
+import * as v from "valibot";
 import { shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
 import type { EntrypointRunner } from "../../lib/frontend/entrypoint";
@@ -9,7 +10,7 @@ import {
 } from "../../lib/frontend/findings";
 import { toSingleLine, truncateLines } from "../../lib/terminal/output";
 import { formatCount } from "../../lib/util/format";
-import { type JsonObject, getObjects, getString, getStrings } from "../../lib/util/json";
+import { checkShape, listOf, stringOrEmpty } from "../../lib/util/shape";
 
 /** Maximum number of findings per severity, so that one long list doesn't bury the others. */
 const maxFindings = 50;
@@ -81,11 +82,21 @@ export function getCheckExitCode(
   return hypervisors === 0 && notCompared.length > 0 ? 1 : 0;
 }
 
+const repairOutcomeShape = v.object({
+  repaired: listOf(v.string()),
+  failed: listOf(
+    v.object({
+      id: stringOrEmpty,
+      reason: v.pipe(
+        stringOrEmpty,
+        v.transform((reason) => reason || "no reason given"),
+      ),
+    }),
+  ),
+});
+
 /** The outcome of a repair, by finding ID. */
-export interface RepairOutcome {
-  readonly repaired: string[];
-  readonly failed: { id: string; reason: string }[];
-}
+export type RepairOutcome = v.InferOutput<typeof repairOutcomeShape>;
 
 // IDs are sent in batches, because the length of an exec command is limited.
 const batchSize = 50;
@@ -121,19 +132,15 @@ async function repairAll(
   run: EntrypointRunner,
   confirmed: readonly Finding[],
 ): Promise<RepairOutcome> {
-  const responses: JsonObject[] = [];
+  const outcomes: RepairOutcome[] = [];
   for (let start = 0; start < confirmed.length; start += batchSize) {
     const ids = confirmed.slice(start, start + batchSize).map(({ id }) => id);
-    responses.push(await run(["check", "--repair", ...ids]));
+    const response = await run(["check", "--repair", ...ids]);
+    outcomes.push(checkShape(repairOutcomeShape, response, "the result of `check --repair`"));
   }
   return {
-    repaired: responses.flatMap((response) => getStrings(response, "repaired")),
-    failed: responses.flatMap((response) =>
-      getObjects(response, "failed").map((failure) => ({
-        id: getString(failure, "id") ?? "",
-        reason: getString(failure, "reason") ?? "no reason given",
-      })),
-    ),
+    repaired: outcomes.flatMap(({ repaired }) => repaired),
+    failed: outcomes.flatMap(({ failed }) => failed),
   };
 }
 

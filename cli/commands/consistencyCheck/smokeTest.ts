@@ -1,11 +1,20 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import * as v from "valibot";
 import type { EntrypointRunner } from "../../lib/frontend/entrypoint";
 import type { CheckResult, Finding } from "../../lib/frontend/findings";
 import type { Log } from "../../lib/kubernetes/streams";
 import { escapeMarkdown } from "../../lib/plan/markdown";
 import { toSingleLine, escapeControlCharacters } from "../../lib/terminal/output";
-import { formatJson, getObjects, getString, type JsonObject } from "../../lib/util/json";
+import { formatJson, type JsonObject } from "../../lib/util/json";
+import {
+  checkShape,
+  listOf,
+  maybe,
+  maybeString,
+  numeric,
+  stringOrEmpty,
+} from "../../lib/util/shape";
 
 /** The raw smoke test result, and whether no test failed. */
 export interface SmokeTestOutcome {
@@ -22,7 +31,7 @@ export async function runSmokeTest(
   { log, onOutput }: { log: Log; onOutput: Log },
 ): Promise<SmokeTestOutcome> {
   const response = await run(["proof"], onOutput);
-  const result = parseSmokeTestResult(response);
+  const result = checkShape(smokeTestShape, response, "the result of the smoke test");
   const file = join(directory, `${frontEnd}-works-${result.time.slice(0, 10)}`);
   mkdirSync(directory, { recursive: true });
   writeFileSync(`${file}.md`, renderSmokeTestReport(frontEnd, result, check));
@@ -32,44 +41,35 @@ export async function runSmokeTest(
   return { response, passed: filterTestCases(result, "failed").length === 0 };
 }
 
-/** Outcomes of a test case as the image reports them: passed, failed and skipped. */
-const states = ["proven", "failed", "impossible"] as const;
+const testCaseShape = v.object({
+  /** What was tested, such as a host. Undefined if the whole step was skipped. */
+  subject: maybeString,
+  /** Passed, failed or skipped. An unknown state counts as a failure. */
+  state: v.fallback(v.picklist(["proven", "failed", "impossible"]), "failed"),
+  text: v.fallback(v.string(), ""),
+  seconds: maybe(v.number()),
+});
 
-/** Parses the result of the `proof` entrypoint command, which runs the smoke test. */
-function parseSmokeTestResult(response: JsonObject) {
-  return {
-    time: getString(response, "time") ?? "",
-    /** OpenNebula version. */
-    version: getString(response, "opennebula") ?? "",
-    seconds: Number(response["seconds"] ?? 0),
-    steps: getObjects(response, "steps").map((step) => ({
-      title: getString(step, "title") ?? "",
-      tests: getObjects(step, "results").map(parseTestCase),
-    })),
-  };
-}
+const stepShape = v.object({ title: stringOrEmpty, results: listOf(testCaseShape) });
 
-function parseTestCase(entry: JsonObject) {
-  const { seconds } = entry;
-  const state = states.find((known) => known === entry["state"]) ?? ("failed" as const);
-  return {
-    /** What was tested, such as a host. Undefined if the whole step was skipped. */
-    subject: getString(entry, "subject"),
-    state,
-    text: getString(entry, "text") ?? "",
-    seconds: typeof seconds === "number" ? seconds : undefined,
-  };
-}
+/** The result of the `proof` entrypoint command, which runs the smoke test. */
+const smokeTestShape = v.object({
+  time: stringOrEmpty,
+  /** OpenNebula version. */
+  opennebula: stringOrEmpty,
+  seconds: v.nullish(numeric, 0),
+  steps: listOf(stepShape),
+});
 
-export type SmokeTestResult = ReturnType<typeof parseSmokeTestResult>;
-export type SmokeTestStep = SmokeTestResult["steps"][number];
-export type SmokeTestCase = ReturnType<typeof parseTestCase>;
+type SmokeTestResult = v.InferOutput<typeof smokeTestShape>;
+type SmokeTestStep = v.InferOutput<typeof stepShape>;
+type SmokeTestCase = v.InferOutput<typeof testCaseShape>;
 
 function filterTestCases(
   { steps }: SmokeTestResult,
   state: SmokeTestCase["state"],
 ): readonly SmokeTestCase[] {
-  return steps.flatMap(({ tests }) => tests.filter((test) => test.state === state));
+  return steps.flatMap(({ results }) => results.filter((test) => test.state === state));
 }
 
 const icons = { proven: "✅", failed: "❌", impossible: "➖" } as const;
@@ -79,7 +79,7 @@ function renderSmokeTestReport(
   smokeTest: SmokeTestResult,
   check: CheckResult,
 ): string {
-  const { time, version, seconds, steps } = smokeTest;
+  const { time, opennebula: version, seconds, steps } = smokeTest;
   const when = time.replace("T", " ").replace(/:\d\dZ$/, " UTC");
   const text = [
     `# Smoke test report for ${escapeMarkdown(frontEnd)}`,
@@ -107,9 +107,9 @@ function summarizeSmokeTest(smokeTest: SmokeTestResult, { findings }: CheckResul
   return summary;
 }
 
-function renderStep({ title, tests }: SmokeTestStep): string[] {
+function renderStep({ title, results }: SmokeTestStep): string[] {
   const none = "- ➖ skipped because no VM is running";
-  return ["", `## ${title}`, "", ...(tests.length === 0 ? [none] : tests.map(renderTest))];
+  return ["", `## ${title}`, "", ...(results.length === 0 ? [none] : results.map(renderTest))];
 }
 
 function renderTest({ subject, state, text, seconds }: SmokeTestCase): string {

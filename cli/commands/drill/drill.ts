@@ -1,8 +1,10 @@
+import * as v from "valibot";
 import { CodedError } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
 import type { FrontEndPod } from "../../lib/frontend/replicas";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { getName, isTerminating } from "../../lib/kubernetes/objects";
+import type { FrontEndInputs } from "../../lib/pulumi/componentValues";
 import type { ClusterConnection } from "../../lib/pulumi/connection";
 import { formatPlan, formatProgress } from "../../lib/siteRestore/format";
 import { planSiteRestore, runSiteRestore } from "../../lib/siteRestore/job";
@@ -11,7 +13,7 @@ import { readRestoreSource } from "../../lib/siteRestore/sources";
 import { type InterruptibleSession, raceInterrupt } from "../../lib/temporary/interrupts";
 import { copyPullSecret } from "../../lib/temporary/namespace";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
-import { type JsonObject, getObject, getString, getValue, tryParseJson } from "../../lib/util/json";
+import { listOf, numeric, parseShape, recordOf } from "../../lib/util/shape";
 import { deployDrillFrontEnd } from "./frontEnd";
 import { type DrillNamespace, isDrillRunning, listDrillNamespaces } from "./namespace";
 import { datastoresCommand, getDrillFrontEnd, isolationName, removeDrill } from "./removal";
@@ -22,9 +24,9 @@ export interface Drill {
   readonly site: SecondSite;
   readonly namespace: DrillNamespace;
   /** Component arguments of the second site's stack. */
-  readonly declared: JsonObject;
+  readonly declared: FrontEndInputs;
   /** Component arguments of the drill's front-end. */
-  readonly args: JsonObject;
+  readonly args: FrontEndInputs;
   /** The user's selection of VMs, and limits. */
   readonly request: SiteRestoreRequest;
   /** The prefix of the first site's `vmBackup.copy`, if it differs from that of `restore.repository`. */
@@ -79,13 +81,20 @@ async function removeKilledDrills(
 }
 
 async function copyPullSecrets({ site, namespace, args, cluster: { api } }: Drill): Promise<void> {
-  const names = [getValue(args, "image", "pullSecrets") ?? []].flat();
-  for (const name of names.filter((entry) => typeof entry === "string")) {
+  const names = [args.image?.pullSecrets ?? []].flat();
+  for (const name of names) {
     if (await copyPullSecret(api, name, site.namespace, namespace.name)) continue;
     const message = `The image pull Secret ${name} doesn't exist in namespace ${site.namespace}. A failover needs it too, so create it.`;
     throw new UsageError("NotASecondSite", message);
   }
 }
+
+/** The output of docker/library/drill/datastores.rb. `backupTime` is in epoch seconds. */
+const datastoresShape = v.object({
+  backupTime: numeric,
+  datastores: recordOf(v.string()),
+  buckets: listOf(v.string()),
+});
 
 /** Creates the drill's datastores. Returns the datastore mapping, the time of the front-end's backup, and the first site's buckets. */
 async function prepareDatastores(api: KubeApi, { pod }: FrontEndPod) {
@@ -95,14 +104,8 @@ async function prepareDatastores(api: KubeApi, { pod }: FrontEndPod) {
       const message = `The drill's datastores can't be created: ${getErrorMessage(cause)}`;
       throw new CodedError("DrillFailed", message, { cause });
     });
-  const answer = getObject(tryParseJson(output));
-  const mapping = getObject(answer, "datastores");
-  const entries = Object.keys(mapping).map(
-    (name) => [name, getString(mapping, name) ?? ""] as const,
-  );
-  const backupTime = new Date(Number(answer["backupTime"]) * 1000);
-  const buckets = [answer["buckets"]].flat().filter((bucket) => typeof bucket === "string");
-  return { backupTime, datastores: Object.fromEntries(entries), buckets };
+  const created = parseShape(datastoresShape, output, "the list of the drill's datastores");
+  return { ...created, backupTime: new Date(created.backupTime * 1000) };
 }
 
 async function restoreVms(

@@ -5,9 +5,9 @@ import { join, resolve } from "node:path";
 import type { KubeContext } from "../../../components/kubeClient";
 import { CodedError, packageRoot } from "../../../components/util";
 import { buildCliArguments, ProcessRunner, SubprocessError } from "../../lib/pulumi/cli/subprocess";
+import type { FrontEndInputs } from "../../lib/pulumi/componentValues";
 import type { InterruptibleSession } from "../../lib/temporary/interrupts";
 import { writeProject } from "../../lib/temporary/project";
-import type { JsonObject } from "../../lib/util/json";
 
 const project = "opennebula-drill";
 
@@ -18,7 +18,7 @@ export function getProjectDirectory(namespace: string): string {
 
 /** Deploys the drill's front-end with `up`, as a failover does, but from a temporary project with a throwaway state. */
 export async function deployDrillFrontEnd(
-  frontEnd: { readonly name: string; readonly namespace: string; readonly args: JsonObject },
+  frontEnd: { readonly name: string; readonly namespace: string; readonly args: FrontEndInputs },
   { kubeconfig }: KubeContext,
   parentEnv: NodeJS.ProcessEnv,
   session: InterruptibleSession,
@@ -31,7 +31,11 @@ export async function deployDrillFrontEnd(
     "package.json": { name: project, main: "index.js" },
     ...(kubeconfig && { kubeconfig }),
   };
-  writeProject(cwd, { project, stack: "drill", name, args: { ...args, namespace } }, files);
+  writeProject(
+    cwd,
+    { project, stack: "drill", name, args: { ...args, namespace } satisfies FrontEndInputs },
+    files,
+  );
   const program = join(packageRoot(), "bin/cli/commands/drill/program.js");
   writeFileSync(join(cwd, "index.js"), `require(${JSON.stringify(program)});\n`);
   const modules = resolve(require.resolve("@pulumi/pulumi/package.json"), "../../..");

@@ -1,16 +1,25 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
+import * as v from "valibot";
 import type { KubeApi } from "../../lib/kubernetes/client";
-import { hasLabels } from "../../lib/kubernetes/objects";
+import type { Namespace } from "../../lib/kubernetes/kinds";
+import { getAnnotation, hasLabels } from "../../lib/kubernetes/objects";
 import type { Log } from "../../lib/kubernetes/streams";
 import { isProcessAlive } from "../../lib/pulumi/cli/subprocess";
 import { getErrorMessage } from "../../lib/util/errors";
-import { type JsonObject, getObject, getString, tryParseJson } from "../../lib/util/json";
+import { tryParseJson } from "../../lib/util/json";
+import { matchShape } from "../../lib/util/shape";
 import type { SecondSite } from "./secondSite";
 
 /** The label with the namespace of the front-end that a failover would deploy. */
 export const siteLabel = "opennebula-kubernetes/drill-of";
 const stateAnnotation = "opennebula-kubernetes/drill";
+
+/** The annotation's value. `renewed` is in epoch milliseconds. */
+const stateShape = v.partial(
+  v.object({ host: v.string(), pid: v.number(), renewed: v.number(), hasVms: v.boolean() }),
+);
+type DrillState = v.InferOutput<typeof stateShape>;
 
 /** A drill whose namespace hasn't been renewed for this long was killed. */
 const expirySeconds = 120;
@@ -56,7 +65,7 @@ export class DrillNamespace {
   private apply(): Promise<void> {
     const { name, hasVms } = this;
     const labels = { ...getLabels(this.site), "pod-security.kubernetes.io/enforce": "restricted" };
-    const state = { host: hostname(), pid: process.pid, renewed: Date.now(), hasVms };
+    const state: DrillState = { host: hostname(), pid: process.pid, renewed: Date.now(), hasVms };
     const metadata = { name, labels, annotations: { [stateAnnotation]: JSON.stringify(state) } };
     return this.api.apply({ apiVersion: "v1", kind: "Namespace", metadata });
   }
@@ -72,23 +81,23 @@ export class DrillNamespace {
 export async function listDrillNamespaces(
   api: Pick<KubeApi, "list">,
   site: SecondSite,
-): Promise<JsonObject[]> {
+): Promise<Namespace[]> {
   return (await api.list("v1", "Namespace")).filter((object) => hasLabels(object, getLabels(site)));
 }
 
-function readState(namespace: JsonObject): JsonObject {
-  return getObject(
-    tryParseJson(getString(namespace, "metadata", "annotations", stateAnnotation) ?? ""),
-  );
+/** Returns no fields if the annotation is missing or damaged, so that the drill can still be removed. */
+function readState(namespace: Namespace): DrillState {
+  const state = tryParseJson(getAnnotation(namespace, stateAnnotation) ?? "");
+  return matchShape(stateShape, state) ?? {};
 }
 
-export function mayHaveVms(namespace: JsonObject): boolean {
-  return readState(namespace)["hasVms"] !== false;
+export function mayHaveVms(namespace: Namespace): boolean {
+  return readState(namespace).hasVms !== false;
 }
 
 /** Returns true if the command that created a drill's namespace is still running. */
-export function isDrillRunning(namespace: JsonObject, now = Date.now()): boolean {
+export function isDrillRunning(namespace: Namespace, now = Date.now()): boolean {
   const { host, pid, renewed } = readState(namespace);
-  if (!(now - Number(renewed) < expirySeconds * 1000)) return false;
+  if (renewed === undefined || now - renewed >= expirySeconds * 1000) return false;
   return host !== hostname() || isProcessAlive(Number(pid));
 }

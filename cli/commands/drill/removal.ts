@@ -36,7 +36,7 @@ export function getDrillFrontEnd(name: string, namespace: string): FrontEndPod {
  */
 export async function removeDrill(api: KubeApi, frontEnd: FrontEndPod, log: Log): Promise<void> {
   const { namespace } = frontEnd;
-  const ref = { apiVersion: "v1", kind: "Namespace", name: namespace };
+  const ref = { apiVersion: "v1", kind: "Namespace", name: namespace } as const;
   const findActive = async () => {
     const found = await api.find(ref);
     return found === undefined || isTerminating(found) ? undefined : found;

@@ -1,13 +1,20 @@
+import type { S3Bucket } from "../../../components/repository";
 import { componentType } from "../../../components/util";
 import { revealSecrets } from "../../lib/evaluate/resources/secrets";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { getObjectKey } from "../../lib/kubernetes/objects";
+import {
+  type FrontEndInputs,
+  getKnownObject,
+  getPlainString,
+  type SerializedFields,
+  toFrontEndInputs,
+} from "../../lib/pulumi/componentValues";
 import { type DesiredState, listFrontEndStatefulSets } from "../../lib/pulumi/desiredState";
 import type { StackOptions } from "../../lib/pulumi/options";
 import { evaluateWithSecrets } from "../../lib/pulumi/secrets";
 import type { Backend } from "../../lib/pulumi/state/backend";
 import { UsageError } from "../../lib/util/errors";
-import { asObject, getObject, getString, type JsonObject } from "../../lib/util/json";
 
 /** The name and namespace of the front-end that a failover would deploy. */
 export interface SecondSite {
@@ -33,9 +40,9 @@ export async function isDeployed(api: KubeApi, { name, namespace }: SecondSite):
 export async function readPlaintextArgs(
   options: StackOptions,
   backend: Backend | undefined,
-): Promise<JsonObject> {
+): Promise<FrontEndInputs> {
   const { resources } = await evaluateWithSecrets(options, backend);
-  return asObject(
+  return toFrontEndInputs(
     revealSecrets(resources.find(({ type }) => type === componentType)?.inputs ?? {}),
   );
 }
@@ -43,39 +50,41 @@ export async function readPlaintextArgs(
 // A drill runs no backups, so the following checks find the backup settings that would fail after a real failover.
 
 /** Returns "ENDPOINT/BUCKET/PREFIX" for an `s3` argument, or an empty string. */
-function formatLocation(s3: JsonObject): string {
-  const parts = ["endpoint", "bucket", "prefix"].map((key) => getString(s3, key) ?? "");
-  return parts
-    .map((part) => part.replace(/\/+$/, ""))
+function formatLocation(s3: SerializedFields<S3Bucket> | undefined): string {
+  return [s3?.endpoint, s3?.bucket, s3?.prefix]
+    .map((part) => getPlainString(part)?.replace(/\/+$/, ""))
     .filter(Boolean)
     .join("/");
 }
 
 /** Throws if one of the second site's repositories is in one of the first site's S3 locations. */
-export function rejectFirstSiteBuckets(args: JsonObject, locations: readonly string[]): void {
-  const paths = ["backup", "vmBackup"].flatMap((kind) => [
-    [kind, "repository"],
-    [kind, "copy"],
-  ]);
-  for (const path of paths) {
-    const location = formatLocation(getObject(args, ...path, "s3"));
+export function rejectFirstSiteBuckets(args: FrontEndInputs, locations: readonly string[]): void {
+  const { backup, vmBackup } = args;
+  const repositories = {
+    "backup.repository": backup?.repository,
+    "backup.copy": backup?.copy,
+    "vmBackup.repository": vmBackup?.repository,
+    "vmBackup.copy": vmBackup?.copy,
+  };
+  for (const [path, repository] of Object.entries(repositories)) {
+    const location = formatLocation(repository?.s3);
     if (location === "" || !locations.includes(location)) continue;
     throw new UsageError(
       "NotASecondSite",
-      `\`${path.join(".")}\` is the first site's location ${location}, which is read-only after a failover. Use another bucket or prefix.`,
+      `\`${path}\` is the first site's location ${location}, which is read-only after a failover. Use another bucket or prefix.`,
     );
   }
 }
 
 /** Throws if the second site would write to the repository that it restores from. Returns warnings. */
-export function checkOwnBackups(args: JsonObject): string[] {
-  rejectFirstSiteBuckets(args, [formatLocation(getObject(args, "restore", "repository", "s3"))]);
-  if (!("backup" in args && "vmBackup" in args)) {
+export function checkOwnBackups(args: FrontEndInputs): string[] {
+  rejectFirstSiteBuckets(args, [formatLocation(args.restore?.repository?.s3)]);
+  if (args.backup === undefined || args.vmBackup === undefined) {
     return [
       "The stack lacks `backup` or `vmBackup`, so the second site has no backups after a failover, and can't fail back.",
     ];
   }
-  return "password" in getObject(args, "backup")
+  return getKnownObject(args.backup)?.password !== undefined
     ? []
     : [
         "`backup.password` isn't set. `destroy` deletes a generated password, so a failover after a failback couldn't open this site's repositories.",

@@ -3,9 +3,9 @@ import { getCronJobName } from "../../../components/workload";
 import { buildJobFromCronJob, getJobStatus, waitForOutcome } from "../../lib/frontend/jobs";
 import type { FrontEndPod } from "../../lib/frontend/replicas";
 import { type KubeApi, toObjectRef } from "../../lib/kubernetes/client";
+import type { CronJob, Job } from "../../lib/kubernetes/kinds";
 import { getName } from "../../lib/kubernetes/objects";
 import type { Log } from "../../lib/kubernetes/streams";
-import { getObject, getObjects, type JsonObject } from "../../lib/util/json";
 
 export interface JobContext {
   readonly api: KubeApi;
@@ -24,14 +24,14 @@ export function findCronJob(api: KubeApi, frontEnd: FrontEndPod, suffix: string)
  * their results would otherwise count as the newest. `task` replaces the Job's OPENNEBULA_TASK.
  */
 export async function runCronJob(
-  cronJob: JsonObject,
+  cronJob: CronJob,
   { api, log, pause }: JobContext,
   task?: string,
 ): Promise<void> {
   const { name, namespace = "default" } = toObjectRef(cronJob);
-  const isActive = (job: JsonObject) =>
+  const isActive = (job: Job) =>
     getJobStatus(job).state === "running" &&
-    getObjects(job, "metadata", "ownerReferences").some((owner) => owner["name"] === name);
+    job.metadata?.ownerReferences?.some((owner) => owner.name === name);
   for (const job of (await api.list("batch/v1", "Job", namespace)).filter(isActive)) {
     log(`Waiting for Job ${getName(job) ?? ""}.`);
     await waitForOutcome(api, toObjectRef(job), pause, log);
@@ -50,17 +50,11 @@ export async function runCronJob(
   );
 }
 
-function replaceTask(job: JsonObject, value: string): JsonObject {
-  const spec = getObject(job, "spec");
-  const pod = getObject(spec, "template", "spec");
-  const containers = getObjects(pod, "containers").map((container) => ({
-    ...container,
-    env: getObjects(container, "env").map((each) =>
-      each["name"] === "OPENNEBULA_TASK" ? { ...each, value } : each,
-    ),
-  }));
-  return {
-    ...job,
-    spec: { ...spec, template: { ...getObject(spec, "template"), spec: { ...pod, containers } } },
-  };
+function replaceTask(job: Job, task: string): Job {
+  const copy = structuredClone(job);
+  const containers = copy.spec?.template?.spec?.containers ?? [];
+  for (const variable of containers.flatMap(({ env = [] }) => env)) {
+    if (variable.name === "OPENNEBULA_TASK") variable.value = task;
+  }
+  return copy;
 }

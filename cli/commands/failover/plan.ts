@@ -1,66 +1,49 @@
+import * as v from "valibot";
 import { formatReasons, formatTable } from "../../lib/siteRestore/format";
 import { toSingleLine } from "../../lib/terminal/output";
 import { formatCount } from "../../lib/util/format";
-import { getObjects, getString, type JsonObject } from "../../lib/util/json";
+import { flag, listOf, numeric, stringOrEmpty } from "../../lib/util/shape";
 
 /** What a planned failover does with a VM. See docker/caretaker/failover. */
-export interface FailoverVm {
-  readonly id: number;
-  readonly name: string;
-  readonly priority: number;
-  readonly state: string;
+const vmShape = v.object({
+  id: numeric,
+  name: stringOrEmpty,
+  priority: numeric,
+  state: stringOrEmpty,
   /** True if the second site will start the VM. */
-  readonly running: boolean;
+  running: flag,
   /** True if the VM has opted out of nightly backups. A planned failover still backs it up. */
-  readonly optedOut: boolean;
+  optedOut: flag,
   /** True if only an increment follows the shutdown. */
-  readonly incremental: boolean;
+  incremental: flag,
   /** "move", "none" if the VM already has its last backup, "exclude" or "blocked". */
-  readonly action: string;
-  readonly reason: string | null;
-}
+  action: stringOrEmpty,
+  reason: v.nullish(v.string(), null),
+});
 
 /** Something that the second site won't have. */
-export interface Leftover {
+const leftoverShape = v.object({
   /** The name for `--accept`. */
-  readonly name: string;
-  readonly text: string;
+  name: stringOrEmpty,
+  text: stringOrEmpty,
   /** True if it has data, and the operator hasn't accepted that it stays. */
-  readonly blocking: boolean;
-}
+  blocking: flag,
+});
 
-export interface FailoverPlan {
-  readonly vms: readonly FailoverVm[];
-  readonly leftBehind: readonly Leftover[];
-}
+/** The result of `failover plan`. Images of earlier releases omit `leftBehind`. */
+export const planShape = v.object({
+  vms: listOf(vmShape),
+  leftBehind: v.optional(v.array(leftoverShape)),
+});
 
-export function parsePlan(plan: JsonObject): FailoverPlan {
-  const leftBehind = getObjects(plan, "leftBehind").map((each) => ({
-    name: getString(each, "name") ?? "",
-    text: getString(each, "text") ?? "",
-    blocking: each["blocking"] === true,
-  }));
-  return { vms: parseVms(plan), leftBehind };
-}
+type FailoverVm = v.InferOutput<typeof vmShape>;
+type Leftover = v.InferOutput<typeof leftoverShape>;
+type FailoverPlan = Required<v.InferOutput<typeof planShape>>;
 
 export function isBlocked({ vms, leftBehind }: FailoverPlan): boolean {
   return (
     vms.some(({ action }) => action === "blocked") || leftBehind.some(({ blocking }) => blocking)
   );
-}
-
-function parseVms(plan: JsonObject): FailoverVm[] {
-  return getObjects(plan, "vms").map((vm) => ({
-    id: Number(vm["id"]),
-    name: getString(vm, "name") ?? "",
-    priority: Number(vm["priority"]),
-    state: getString(vm, "state") ?? "",
-    running: vm["running"] === true,
-    optedOut: vm["optedOut"] === true,
-    incremental: vm["incremental"] === true,
-    action: getString(vm, "action") ?? "",
-    reason: getString(vm, "reason") ?? null,
-  }));
 }
 
 export function isMoving({ action }: FailoverVm): boolean {

@@ -1,3 +1,4 @@
+import * as v from "valibot";
 import { commandName } from "../../lib/args/parser";
 import { runEntrypointWithInput } from "../../lib/frontend/entrypoint";
 import type { FrontEndPod } from "../../lib/frontend/replicas";
@@ -6,9 +7,10 @@ import { readCopySource } from "../../lib/siteRestore/sources";
 import { escapeControlCharacters, toSingleLine } from "../../lib/terminal/output";
 import { type Prompter, requireConfirmation } from "../../lib/terminal/prompt";
 import { formatCount } from "../../lib/util/format";
-import { formatJson, getString, type JsonObject } from "../../lib/util/json";
+import { formatJson } from "../../lib/util/json";
+import { checkShape, flag, listOf, maybeString, numeric, type Shape } from "../../lib/util/shape";
 import { findCronJob, type JobContext, runCronJob } from "./jobs";
-import { formatPlan, isBlocked, isMoving, parsePlan } from "./plan";
+import { formatPlan, isBlocked, isMoving, planShape } from "./plan";
 
 export interface FailoverOptions {
   readonly exclude?: readonly string[];
@@ -32,6 +34,25 @@ export interface FailoverContext extends JobContext {
 /** How often the VMs are stopped and backed up, because users can create and start VMs until the VMs are locked. */
 const maxRounds = 3;
 
+// The results of the steps in docker/caretaker/failover/task.rb. `pending` lists the VMs that lack their last backup.
+const messages = listOf(v.string());
+const departureShape = v.object({
+  failures: messages,
+  warnings: messages,
+  pending: listOf(numeric),
+  needsCopy: flag,
+});
+const sealShape = v.object({ pending: listOf(numeric), attempt: maybeString });
+const verificationShape = v.object({ failures: messages });
+const cancellationShape = v.object({ canceled: flag, failures: messages });
+
+/** The result of backing up the VMs. `attempt` is the ID of the failover that has locked them. */
+interface BackupOutcome {
+  readonly failures: readonly string[];
+  readonly warnings: readonly string[];
+  readonly attempt?: string;
+}
+
 /** Runs or cancels a planned failover. The front-end records the progress, so every step can be repeated. */
 export async function runFailover(
   options: FailoverOptions,
@@ -49,37 +70,37 @@ export async function runFailover(
   const accept = options.accept?.length ? options.accept : ["image:all", "snapshots:all"];
   const hasImageBackups = (await findCronJob(api, frontEnd, "backup-datastores")) !== undefined;
   const input = { exclude, accept, hard, hasImageBackups, vmCopy: copies.vmCopy };
-  const answer = await runStep("plan", input, context);
-  const plan = parsePlan(answer);
+  const { vms, leftBehind } = await runStep("plan", planShape, input, context);
+  const plan = { vms, leftBehind: leftBehind ?? [] };
   if (!options.json) prompter.log(formatPlan(plan, site));
   if (isBlocked(plan) || options["dry-run"]) {
     return { text: options.json ? formatJson(plan) : "", code: isBlocked(plan) ? 1 : 0 };
   }
   await confirm("Shut down these VMs?", options, prompter);
   // An image of an earlier release only knows how to stop the VMs and then back them up.
-  const canPrepare = "leftBehind" in answer;
+  const canPrepare = leftBehind !== undefined;
   if (!canPrepare) {
     context.log(
       "The front-end's image is too old to ask the hosts or copy the VMs before they stop.",
     );
   }
   const task = canPrepare ? "run --failover" : undefined;
-  const prepared = canPrepare ? await prepare(input, task, context) : {};
+  const prepared = canPrepare ? await prepare(input, task, context) : undefined;
   const outcome =
-    readList(prepared, "failures").length > 0
+    prepared !== undefined && prepared.failures.length > 0
       ? prepared
       : await takeLastBackups(input, task, context);
-  let failures = readList(outcome, "failures");
+  let failures = outcome.failures;
   if (failures.length === 0) {
     await replicate(context);
     context.log("Verifying the copies.");
-    failures = readList(await runStep("verify", copies, context), "failures");
+    failures = (await runStep("verify", verificationShape, copies, context)).failures;
   }
   const success = `The copies of the front-end and of ${formatCount(plan.vms.filter(isMoving).length, "VM")} are complete. Now restore the second site with ${commandName} up and vm-backup restore --all.`;
   const failure =
     "The failover is incomplete. Fix the cause and run it again, or undo it with --cancel.";
-  const attempt = getString(outcome, "attempt") ?? null;
-  const result = { ...plan, attempt, failures, warnings: readList(outcome, "warnings") };
+  const attempt = outcome.attempt ?? null;
+  const result = { ...plan, attempt, failures, warnings: outcome.warnings };
   return formatResult(result, options, failures.length === 0 ? success : failure);
 }
 
@@ -88,9 +109,9 @@ async function prepare(
   input: object,
   task: string | undefined,
   context: FailoverContext,
-): Promise<JsonObject> {
-  const result = await runStep("prepare", input, context);
-  if (readList(result, "failures").length === 0 && result["needsCopy"] === true) {
+): Promise<BackupOutcome> {
+  const result = await runStep("prepare", departureShape, input, context);
+  if (result.failures.length === 0 && result.needsCopy) {
     context.log("Copying the VMs while they run.");
     await runJob("vm-backup", context, task);
     await replicate(context);
@@ -102,19 +123,18 @@ async function takeLastBackups(
   input: object,
   task: string | undefined,
   context: FailoverContext,
-): Promise<JsonObject> {
-  let result: JsonObject = {};
-  for (let round = 0; round < maxRounds; round++) {
-    const stopped = await runStep("stop", input, context);
-    if (readList(stopped, "failures").length > 0) return stopped;
-    if (readList(stopped, "pending").length > 0) await runJob("vm-backup", context, task);
-    result = { ...stopped, ...(await runStep("seal", {}, context)) };
-    if (readList(result, "pending").length === 0) break;
+): Promise<BackupOutcome> {
+  for (let round = 1; ; round++) {
+    const stopped = await runStep("stop", departureShape, input, context);
+    if (stopped.failures.length > 0) return stopped;
+    if (stopped.pending.length > 0) await runJob("vm-backup", context, task);
+    const { pending, attempt } = await runStep("seal", sealShape, {}, context);
+    if (pending.length > 0 && round < maxRounds) continue;
+    const failures = pending.map(
+      (id) => `VM ${id} has no backup of its present disks. See the log of the vm-backup Job`,
+    );
+    return { failures, warnings: stopped.warnings, attempt };
   }
-  const failures = readList(result, "pending").map(
-    (id) => `VM ${id} has no backup of its present disks. See the log of the vm-backup Job`,
-  );
-  return { ...result, failures };
 }
 
 // The front-end's copy comes last, so a second site that sees the failover also finds the VMs' copies.
@@ -132,9 +152,8 @@ async function cancel(options: FailoverOptions, context: FailoverContext): Promi
     options,
     prompter,
   );
-  const result = await runStep("cancel", { vmCopy, force: options.force }, context);
-  const canceled = result["canceled"] === true;
-  const failures = readList(result, "failures");
+  const input = { vmCopy, force: options.force };
+  const { canceled, failures } = await runStep("cancel", cancellationShape, input, context);
   const success = canceled ? "The failover is canceled." : "There is no failover to cancel.";
   const failure = "The other VMs are released. Fix the cause, and run this command again.";
   return formatResult({ canceled, failures }, options, failures.length === 0 ? success : failure);
@@ -145,23 +164,24 @@ function confirm(question: string, options: FailoverOptions, prompter: Prompter)
   return requireConfirmation(question, hint, { ...options, ...prompter });
 }
 
-async function runStep(step: string, input: object, { api, findFrontEnd, log }: FailoverContext) {
+async function runStep<T>(
+  step: string,
+  shape: Shape<T>,
+  input: object,
+  { api, findFrontEnd, log }: FailoverContext,
+) {
   const onOutput = (text: string) => {
     log(escapeControlCharacters(text.trimEnd()));
   };
-  return runEntrypointWithInput(api, await findFrontEnd(), ["failover", step], input, onOutput);
+  const args = ["failover", step];
+  const result = await runEntrypointWithInput(api, await findFrontEnd(), args, input, onOutput);
+  return checkShape(shape, result, `the result of the failover's step "${step}"`);
 }
 
 /** Does nothing if the CronJob doesn't exist. Only image backups are optional, and the verification finds other gaps. */
 async function runJob(suffix: string, context: FailoverContext, task?: string): Promise<void> {
   const cronJob = await findCronJob(context.api, await context.findFrontEnd(), suffix);
   if (cronJob !== undefined) await runCronJob(cronJob, context, task);
-}
-
-function readList(result: JsonObject, key: string): string[] {
-  return [result[key]]
-    .flat()
-    .flatMap((item) => (typeof item === "string" || typeof item === "number" ? String(item) : []));
 }
 
 function formatResult(

@@ -7,6 +7,7 @@ import { parseHosts, buildListHostsCommand } from "../../lib/frontend/hypervisor
 import { buildJobFromCronJob, findJobPod, getJobStatus, pollJob } from "../../lib/frontend/jobs";
 import { checkReplicas, type FrontEndPod, listFrontEndPods } from "../../lib/frontend/replicas";
 import { type KubeApi, type ObjectRef, toObjectRef } from "../../lib/kubernetes/client";
+import type { Job } from "../../lib/kubernetes/kinds";
 import { type Log, TextSink } from "../../lib/kubernetes/streams";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/connection";
@@ -14,7 +15,7 @@ import { parseStackArguments, resolveStackOptions } from "../../lib/pulumi/optio
 import { print } from "../../lib/terminal/output";
 import { UsageError } from "../../lib/util/errors";
 import { formatList } from "../../lib/util/format";
-import { formatJson, getObject, getObjects, type JsonObject } from "../../lib/util/json";
+import { formatJson } from "../../lib/util/json";
 import { type HypervisorsRequest, hypervisorsSpec, parseHypervisorsRequest } from "./options";
 
 /** A reachable front-end and the names of its hosts. */
@@ -105,7 +106,12 @@ export async function patchHosts(
   onOutput: (text: string) => void,
   pause: () => Promise<void>,
 ): Promise<boolean> {
-  const ref = { apiVersion: "batch/v1", kind: "CronJob", name: `${name}-patch`, namespace };
+  const ref = {
+    apiVersion: "batch/v1",
+    kind: "CronJob",
+    name: `${name}-patch`,
+    namespace,
+  } as const;
   const cronJob = await api.find(ref);
   if (cronJob === undefined) {
     throw new UsageError(
@@ -120,22 +126,20 @@ export async function patchHosts(
   return followJob(api, job, onOutput, pause);
 }
 
-function withHosts(job: JsonObject, hosts: readonly string[]): JsonObject {
-  const template = getObject(job, "spec", "template");
-  const pod = getObject(template, "spec");
+function withHosts(job: Job, hosts: readonly string[]): Job {
+  const copy = structuredClone(job);
   const variable = { name: "OPENNEBULA_HOSTS", value: hosts.join(" ") };
-  const containers = getObjects(pod, "containers").map((container) => {
-    const others = getObjects(container, "env").filter((entry) => entry["name"] !== variable.name);
-    return { ...container, env: [...others, variable] };
-  });
-  const patched = { ...template, spec: { ...pod, containers } };
-  return { ...job, spec: { ...getObject(job, "spec"), template: patched } };
+  for (const container of copy.spec?.template?.spec?.containers ?? []) {
+    const others = container.env?.filter(({ name }) => name !== variable.name) ?? [];
+    container.env = [...others, variable];
+  }
+  return copy;
 }
 
 /** Streams a Job's log until the Job finishes. Returns true if it succeeded. */
 function followJob(api: KubeApi, job: ObjectRef, onOutput: Log, pause: () => Promise<void>) {
   let offset = 0;
-  const poll = async (current: JsonObject | undefined): Promise<boolean | undefined> => {
+  const poll = async (current: Job | undefined): Promise<boolean | undefined> => {
     const status = current && getJobStatus(current);
     const pod = await findJobPod(api, job);
     const log = pod === undefined ? "" : await api.log(toObjectRef(pod));

@@ -1,10 +1,11 @@
+import * as v from "valibot";
 // Hands the cloud back to the source, or to another server with OpenNebula's packages.
 import { CodedError, hasErrorCode, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
 import { getReplicas } from "../../lib/kubernetes/objects";
 import type { CommandResult } from "../../lib/pulumi/commandContext";
 import { UsageError } from "../../lib/util/errors";
-import { getStrings } from "../../lib/util/json";
+import { listOf } from "../../lib/util/shape";
 import { createContext, type MigrationContext } from "./context";
 import { holdVariable } from "./destination";
 import { compareDatastores, pushDatastores, readDatastores } from "./images";
@@ -17,7 +18,7 @@ import {
   isMigrationId,
   readVolume,
 } from "./ownership";
-import { call, callWithInput, connect, type Program } from "./program";
+import { call, callWithInput, connect, type Program, query } from "./program";
 import { captureError, isFenced, readServer, readZone, type Server, type Zone } from "./server";
 import type { Session } from "./session";
 
@@ -222,13 +223,13 @@ export class Rollback {
       ? needsData || handover.volume?.isUnused !== true
       : this.discardsChanges;
     const failures = errors.map(({ message }) => `a Raft server wasn't started: ${message}`);
-    if (hasRun) failures.push(...getStrings(await call(first, "drivers"), "failures"));
+    if (hasRun) failures.push(...(await restoreHosts(first, "drivers")));
     context.log(`Starting OpenNebula on ${location}.`);
     const ownFence = (needsData ? handover.hold : handover.migration) ?? "none";
     await Promise.all(handover.servers.map((each) => call(each, "start", each.fence ?? ownFence)));
     await call(first, "wait");
     this.phase = "running";
-    if (hasRun) failures.push(...getStrings(await call(first, "contexts"), "failures"));
+    if (hasRun) failures.push(...(await restoreHosts(first, "contexts")));
     if (needsData) failures.push(...(await readDatastores(first, context.record)).missing);
     const isInterrupted = servers.every((server) => isFenced(server) && !server.isRunning);
     for (const object of isInterrupted ? (servers[0]?.busy ?? []) : []) {
@@ -263,6 +264,12 @@ export class Rollback {
       shell`kubectl -n ${namespace} delete pod ${name}-0`,
     ].join("\n  ");
   }
+}
+
+/** Gives the hosts the server's drivers, or their VMs its OneGate URL. Returns the failures. */
+async function restoreHosts(server: Server, part: "drivers" | "contexts"): Promise<string[]> {
+  const { failures } = await query(v.object({ failures: listOf(v.string()) }), server, part);
+  return failures;
 }
 
 function isServing(server: Server): boolean {

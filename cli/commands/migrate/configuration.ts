@@ -1,18 +1,24 @@
 // Converts the source's changed files to the inputs `settings`, `configFiles`, `remotes` and `tproxy`.
 import { isUtf8 } from "node:buffer";
+import * as v from "valibot";
 import {
   checkReservedKey,
-  getValueRule,
   getSyntax,
+  getValueRule,
   hasReservedKeys,
   onecfgKeyRule,
+  type Setting,
 } from "../../../components/configuration";
 import { portTable } from "../../../components/daemons";
+import type { ProxiedService, TransparentProxy } from "../../../components/network";
 import { fileRoots } from "../../../components/remotes";
+import type { FrontEndInputs } from "../../lib/pulumi/componentValues";
+import type { Draft } from "../../lib/pulumi/inputDraft";
 import { tryOrUndefined } from "../../lib/util/errors";
 import { formatSizeLimit } from "../../lib/util/format";
-import { getArray, getObjects, getString, type Json, type JsonObject } from "../../lib/util/json";
+import type { Json } from "../../lib/util/json";
 import { limits } from "../../lib/util/limits";
+import { matchShape } from "../../lib/util/shape";
 import {
   compareOnedConf,
   compareYaml,
@@ -49,7 +55,7 @@ const dropped = "If you accept, the new front-end has the packaged one.";
 
 /** Plans the source's configuration for a front-end that may have a newer version. */
 export class ConfigurationPlan {
-  readonly settings: JsonObject[] = [];
+  readonly settings: Draft<Setting>[] = [];
   private readonly files: (CarriedFile & { readonly source: SourceFile })[] = [];
 
   constructor(
@@ -73,7 +79,7 @@ export class ConfigurationPlan {
   }
 
   /** Reports and returns the files to carry over. Secret ones must fit into the stack's configuration, beside `inputs`. */
-  fitFiles(inputs: JsonObject): CarriedFile[] {
+  fitFiles(inputs: FrontEndInputs): CarriedFile[] {
     let free = limits.settings - reservedBytes - measureConfig(inputs);
     const secrets = this.files
       .filter(({ secret }) => secret)
@@ -193,7 +199,10 @@ export class ConfigurationPlan {
     } else {
       const secret =
         value !== undefined && !path.endsWith("_ATTR") && secretWords.test(`${path} ${value}`);
-      this.settings.push({ file, ...difference, ...(secret && { secret }) });
+      const setting: Draft<Setting> = { file, path, action };
+      if (value !== undefined) setting.value = value;
+      if (secret) setting.secret = true;
+      this.settings.push(setting);
       const used = references.filter((each) => action !== "rm" && mentions(value ?? "", each));
       this.report.addReference(name, used, "change the key");
       const verb = { set: "set", ins: "added", rm: "removed" }[action];
@@ -233,24 +242,43 @@ export function readChangedFile({ files }: Inventory, path: string): string {
   return files.find((file) => file.path === path)?.bytes?.toString() ?? "";
 }
 
+/** An entry of `:tproxy` in OpenNebulaNetwork.conf. The component validates the values later, with its own messages. */
+const proxyEntryShape = v.object({
+  ":service_port": v.optional(v.unknown()),
+  ":remote_addr": v.fallback(v.string(), ""),
+  ":remote_port": v.optional(v.unknown()),
+  ":networks": v.fallback(v.array(v.unknown()), []),
+});
+const networkConfShape = v.object({ ":tproxy": v.array(v.unknown()) });
+const onegatePort = 5030;
+
+type ProxyEntry = Required<Draft<ProxiedService>>;
+
+function readProxyEntries(inventory: Inventory): ProxyEntry[] {
+  const conf = tryOrUndefined(() => parseYaml(readChangedFile(inventory, networkConfPath)));
+  const items = matchShape(networkConfShape, conf)?.[":tproxy"] ?? [];
+  return items
+    .flatMap((item) => matchShape(proxyEntryShape, item) ?? [])
+    .map((entry): ProxyEntry => ({
+      servicePort: Number(entry[":service_port"]),
+      remoteAddr: entry[":remote_addr"],
+      remotePort: Number(entry[":remote_port"]),
+      networks: entry[":networks"].map((each) =>
+        typeof each === "string" ? each : JSON.stringify(each),
+      ),
+    }));
+}
+
 /** Returns the input `tproxy`, or undefined if the source has no transparent proxy. */
-export function planProxy(inventory: Inventory, report: Report): JsonObject | undefined {
-  const network = tryOrUndefined(() => parseYaml(readChangedFile(inventory, networkConfPath)));
-  const all = getObjects(network, ":tproxy");
+export function planProxy(
+  inventory: Inventory,
+  report: Report,
+): Draft<TransparentProxy> | undefined {
+  const all = readProxyEntries(inventory);
   if (all.length === 0) return undefined;
   const entries = all
-    .filter((entry) => Number(entry[":service_port"]) !== 5030)
-    .map((entry) => {
-      const networks = getArray(entry, ":networks").map((each) =>
-        typeof each === "string" ? each : JSON.stringify(each),
-      );
-      return {
-        servicePort: Number(entry[":service_port"]),
-        remoteAddr: entry[":remote_addr"] ?? "",
-        remotePort: Number(entry[":remote_port"]),
-        ...(networks.length > 0 && { networks }),
-      };
-    });
+    .filter(({ servicePort }) => servicePort !== onegatePort)
+    .map(({ networks, ...entry }) => (networks.length > 0 ? { ...entry, networks } : entry));
   reportProxyTargets(inventory, all, report);
   const onegate = entries.length < all.length;
   report.add(
@@ -258,16 +286,16 @@ export function planProxy(inventory: Inventory, report: Report): JsonObject | un
     "tproxy",
     `the hosts' transparent proxies${onegate ? ", which then lead to the new OneGate from all networks" : ""}.`,
   );
-  return { enabled: true, onegate, ...(entries.length > 0 && { entries }) };
+  return entries.length > 0 ? { enabled: true, onegate, entries } : { enabled: true, onegate };
 }
 
 /** Blocks on the `:tproxy` entries, other than OneGate's, whose target is the old front-end. */
-function reportProxyTargets({ files }: Inventory, all: readonly JsonObject[], report: Report) {
+function reportProxyTargets({ files }: Inventory, all: readonly ProxyEntry[], report: Report) {
   const { references = [] } = files.find(({ path }) => path === networkConfPath) ?? {};
   const targets = all.map((entry) => ({
-    isOnegate: Number(entry[":service_port"]) === 5030,
-    address: getString(entry, ":remote_addr")?.toLowerCase() ?? "",
-    port: Number(entry[":remote_port"]),
+    isOnegate: entry.servicePort === onegatePort,
+    address: entry.remoteAddr.toLowerCase(),
+    port: entry.remotePort,
   }));
   // OneGate's target is the old front-end, also if that server doesn't know the address, as behind NAT.
   const known = [...references, targets.find(({ isOnegate }) => isOnegate)?.address];

@@ -6,7 +6,6 @@ import type { Log } from "../../lib/kubernetes/streams";
 import type { CommandResult } from "../../lib/pulumi/commandContext";
 import { UsageError } from "../../lib/util/errors";
 import { formatShortList } from "../../lib/util/format";
-import { getObjects, getString, type JsonObject } from "../../lib/util/json";
 import { pollUntil } from "../../lib/util/timeouts";
 import { createContext, type MigrationContext } from "./context";
 import type { Destination } from "./destination";
@@ -217,13 +216,11 @@ function createMovedError(): UsageError {
 }
 
 /** Returns the variables with which the oned container reaches the internet. */
-function listProxyVariables(live: LiveFrontEnd): JsonObject {
-  const containers = getObjects(live?.statefulSet, "spec", "template", "spec", "containers");
-  const variables = getObjects(
-    containers.find(({ name }) => name === "oned"),
-    "env",
-  ).map((variable) => [getString(variable, "name") ?? "", variable["value"] ?? ""] as const);
-  return Object.fromEntries(variables.filter(([name]) => /^(https?|no)_proxy$/i.test(name)));
+function listProxyVariables(live: LiveFrontEnd): Record<string, string> {
+  const containers = live?.statefulSet.spec?.template?.spec?.containers;
+  const variables = containers?.find(({ name }) => name === "oned")?.env ?? [];
+  const proxies = variables.filter(({ name }) => /^(https?|no)_proxy$/i.test(name));
+  return Object.fromEntries(proxies.map(({ name, value = "" }) => [name, value]));
 }
 
 async function readPlan(server: Program, record: MigrationRecord): Promise<Plan> {

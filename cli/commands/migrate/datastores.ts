@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { shell } from "../../../components/util";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../lib/kubernetes/kinds";
 import { formatMebibytes } from "../../lib/util/format";
-import type { JsonObject } from "../../lib/util/json";
 import type { Inventory, SourceDatastore } from "./inventory";
 import type { Report } from "./report";
 
@@ -43,8 +43,8 @@ export function planDatastores(
       (isPod || isOnHomeVolume(datastore)) && copyingDrivers.test(datastore.tmDriver);
     const [claim, nfs] = [claims[id], isPrivate ? undefined : findExport(datastore)];
     const isShared =
-      (networkFileSystems.test(mount.type) && !isPrivate) ||
-      (sharedDrivers.test(datastore.tmDriver) && !datastore.hasBridges);
+      (networkFileSystems.test(mount.fstype) && !isPrivate) ||
+      (sharedDrivers.test(datastore.tmDriver) && datastore.bridges === "");
     if (datastore.isDangling) {
       report.add(
         "blocking",
@@ -97,10 +97,10 @@ function isOnHomeVolume({ mount }: SourceDatastore): boolean {
 function reportSourceStorage(datastore: SourceDatastore, isPod: boolean, report: Report): void {
   const { id, name, path = "", mount, isExportedBySource } = datastore;
   const subject = `reference:datastore:${id}`;
-  if (isPod || (isOnHomeVolume(datastore) && networkFileSystems.test(mount.type))) {
+  if (isPod || (isOnHomeVolume(datastore) && networkFileSystems.test(mount.fstype))) {
     const text = `${name} stays on the source's own volume, ${mount.source}, because the hosts share it. Keep that volume: for a Helm release, set its PersistentVolume's reclaim policy to Retain. Then accept.`;
     report.add("blocking", subject, text);
-  } else if (isExportedBySource || !networkFileSystems.test(mount.type)) {
+  } else if (isExportedBySource || !networkFileSystems.test(mount.fstype)) {
     const text = `${name} is mounted, not copied, so its files stay at ${path} on the old server. Move the export to other storage before you delete that server.`;
     report.add("changed", subject, text);
   }
@@ -108,13 +108,16 @@ function reportSourceStorage(datastore: SourceDatastore, isPod: boolean, report:
 
 function findExport({ path = "", mount }: SourceDatastore): SharedDatastore["nfs"] {
   const [, server, root] = /^(\w[\w.-]*|\[[\da-f:]+\]):(\/\P{C}*)$/iu.exec(mount.source) ?? [];
-  if (!/^nfs4?$/.test(mount.type) || server === undefined || root === undefined) return undefined;
+  if (!/^nfs4?$/.test(mount.fstype) || server === undefined || root === undefined) return undefined;
   const version = /(?:^|,)vers=([\d.]+)/.exec(mount.options)?.[1];
   return { server, path: posix.join(root, posix.relative(mount.target, path)), version };
 }
 
 /** Builds the PersistentVolume and the PVC of an NFS export. The "restricted" Pod Security Standard allows no other way to mount one. */
-export function buildNfsVolume({ claim, nfs }: SharedDatastore, namespace: string): JsonObject[] {
+export function buildNfsVolume(
+  { claim, nfs }: SharedDatastore,
+  namespace: string,
+): [] | [PersistentVolume, PersistentVolumeClaim] {
   if (nfs === undefined) return [];
   const { version, ...source } = nfs;
   const name = `${namespace}-${claim}`;

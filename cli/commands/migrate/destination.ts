@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { restoreContainerName } from "../../../components/backup";
 import type { KubeApi, ObjectRef } from "../../lib/kubernetes/client";
+import type { Pod, PodSpec, StatefulSet } from "../../lib/kubernetes/kinds";
 import { isTerminating } from "../../lib/kubernetes/objects";
 import {
   diagnosePod,
@@ -10,7 +11,6 @@ import {
 } from "../../lib/kubernetes/pods";
 import type { Log } from "../../lib/kubernetes/streams";
 import { UsageError } from "../../lib/util/errors";
-import { getObject, getObjects, getString, getValue, type JsonObject } from "../../lib/util/json";
 import { succeeds } from "../../lib/util/timeouts";
 import { openFrontEnd, waitForPod } from "./pod";
 import { call, type Program } from "./program";
@@ -19,25 +19,22 @@ import { call, type Program } from "./program";
 export const holdVariable = "OPENNEBULA_HANDED_BACK";
 
 function readVariable(
-  podSpec: JsonObject,
+  podSpec: PodSpec | undefined,
   container: string,
   variable: string,
 ): string | undefined {
-  const found = getObjects(podSpec, "initContainers").find(({ name }) => name === container);
-  return getString(
-    getObjects(found, "env").find(({ name }) => name === variable),
-    "value",
-  );
+  const found = podSpec?.initContainers?.find(({ name }) => name === container);
+  return found?.env?.find(({ name }) => name === variable)?.value || undefined;
 }
 
 /** Returns the restic host name that a pod spec restores. */
-function getRestoreId(podSpec: JsonObject): string | undefined {
+function getRestoreId(podSpec: PodSpec | undefined): string | undefined {
   return readVariable(podSpec, restoreContainerName, "OPENNEBULA_BACKUP_HOST");
 }
 
 /** The front-end that a migration deploys, or that hands its cloud back. */
 export class Destination {
-  readonly pod: ObjectRef;
+  readonly pod: ObjectRef<"Pod">;
   /** The container in which the pod waits for the cutover, and the one in which it waits after a rollback. */
   readonly restore: Program;
   readonly prepare: Program;
@@ -62,7 +59,7 @@ export class Destination {
       name,
       namespace,
     });
-    const spec = getObject(statefulSet, "spec", "template", "spec");
+    const spec = statefulSet?.spec?.template?.spec;
     const pod = (await this.api.find(this.pod)) ?? {};
     const container = ["sshd", "prepare"].find((each) => isContainerRunning(pod, each));
     return (
@@ -88,9 +85,9 @@ export class Destination {
   /** Waits until the pod has restored a migration's data. With `orWaits`, returns false once it waits for that data. */
   waitForRestore(id: string, orWaits: boolean): Promise<boolean> {
     return waitForPod(this.api, this.pod, this.log, async (pod) => {
-      if (getRestoreId(getObject(pod, "spec")) !== id) return undefined;
+      if (getRestoreId(pod.spec) !== id) return undefined;
       const status = getContainerStatuses(pod).find(({ name }) => name === restoreContainerName);
-      if (getValue(status, "state", "terminated", "exitCode") === 0) return true;
+      if (status?.state?.terminated?.exitCode === 0) return true;
       return orWaits && isContainerRunning(pod, restoreContainerName) && (await this.isWaiting())
         ? false
         : undefined;
@@ -108,8 +105,7 @@ export class Destination {
         spec: { initContainers: [{ name: "prepare", env: [{ name: holdVariable, value: id }] }] },
       },
     });
-    const isHeld = (pod: JsonObject | undefined) =>
-      readVariable(getObject(pod, "spec"), "prepare", holdVariable) === id;
+    const isHeld = (pod: Pod) => readVariable(pod.spec, "prepare", holdVariable) === id;
     const hasData = await waitForPod(this.api, this.pod, this.log, async (pod) => {
       // Kubernetes doesn't replace a pod that isn't ready.
       if (!isHeld(pod)) return this.api.remove(this.pod).then(() => undefined);
@@ -134,7 +130,7 @@ export class Destination {
     return this.apply();
   }
 
-  private apply(spec?: JsonObject): Promise<void> {
+  private apply(spec?: StatefulSet["spec"]): Promise<void> {
     const metadata = { name: this.name, namespace: this.namespace };
     return this.api.apply({
       apiVersion: "apps/v1",

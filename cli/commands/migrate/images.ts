@@ -1,39 +1,48 @@
 import { randomBytes } from "node:crypto";
 import { Transform } from "node:stream";
+import * as v from "valibot";
 import { CodedError } from "../../../components/util";
 import type { Log } from "../../lib/kubernetes/streams";
-import {
-  getArray,
-  getObject,
-  getObjects,
-  getString,
-  getStrings,
-  type JsonObject,
-} from "../../lib/util/json";
-import { toCount } from "./inventory";
+import type { JsonObject } from "../../lib/util/json";
+import { anyObject, checkShape, flag, listOf, recordOf, stringOrEmpty } from "../../lib/util/shape";
+import { count } from "./inventory";
 import { rejectProblems } from "./outcome";
 import { readVolume } from "./ownership";
 import type { Choices } from "./plan";
-import { type Action, call, callWithInput, connect, type Program } from "./program";
+import {
+  type Action,
+  call,
+  callWithInput,
+  connect,
+  describeResult,
+  type Program,
+  query,
+} from "./program";
 import type { Server } from "./server";
 
 const concurrency = 4;
 const progressSeconds = 10;
 
+// The results of docker/caretaker/migration/storage.rb and docker/library/migration/volume.rb.
+const missingFileShape = v.object({
+  path: stringOrEmpty,
+  owner: stringOrEmpty,
+  datastore: count,
+  isDangling: flag,
+});
+const datastoresShape = v.object({ ids: listOf(count), missing: listOf(missingFileShape) });
+const listingsShape = recordOf(v.object({ files: v.nullish(anyObject, {}) }));
+const comparisonShape = v.object({ problems: listOf(v.string()), datastores: listOf(v.string()) });
+
 /** Returns the datastores that have a directory on a server, and a message for each missing file that its database requires. */
 export async function readDatastores(server: Program, choices: Choices | undefined) {
-  const report = await call(server, "datastores");
-  const isAccepted = (file: JsonObject): boolean =>
-    file["isDangling"] === true &&
-    choices?.accepted.includes(`datastore:${toCount(file["datastore"])}`) === true;
+  const { ids, missing } = await query(datastoresShape, server, "datastores");
+  const mayStayEmpty = (id: number) => choices?.accepted.includes(`datastore:${id}`) === true;
   return {
-    ids: getArray(report, "ids").map((id) => String(toCount(id))),
-    missing: getObjects(report, "missing")
-      .filter((file) => !isAccepted(file))
-      .map(
-        (file) =>
-          `${getString(file, "path") ?? ""} of ${getString(file, "owner") ?? ""} is missing.`,
-      ),
+    ids: ids.map(String),
+    missing: missing
+      .filter(({ isDangling, datastore }) => !(isDangling && mayStayEmpty(datastore)))
+      .map(({ path, owner }) => `${path} of ${owner} is missing.`),
   };
 }
 
@@ -55,9 +64,10 @@ export async function pullDatastores(
   log: Log,
 ): Promise<JsonObject> {
   const datastores = await call(server, "files", ...ids);
+  const listings = checkShape(listingsShape, datastores, describeResult(server, "files"));
   // An empty directory may be a mount point without its storage.
   const hasFiles = (id: string) =>
-    Object.keys(getObject(datastores, id, "files")).some((path) => !path.startsWith("."));
+    Object.keys(listings[id]?.files ?? {}).some((path) => !path.startsWith("."));
   await copyDatastores(
     ids,
     (id) => [
@@ -87,8 +97,9 @@ export async function compareDatastores(
     "compare",
   );
   await call(server, "unmark", marker, ...ids);
-  rejectProblems(`The images can't be copied to ${server.place}:`, getStrings(result, "problems"));
-  return getStrings(result, "datastores");
+  const comparison = checkShape(comparisonShape, result, describeResult(pod, "compare"));
+  rejectProblems(`The images can't be copied to ${server.place}:`, comparison.problems);
+  return comparison.datastores;
 }
 
 /** Copies the files that have changed in the stopped pod to a server. */

@@ -1,5 +1,11 @@
 // Merges the inputs of an inspection with the changes that the user has made since the previous one.
 import { isDeepStrictEqual } from "node:util";
+import type { Setting } from "../../../components/configuration";
+import type { ExtraVolume } from "../../../components/extras";
+import type { Hypervisor } from "../../../components/hypervisors";
+import type { ProxiedService } from "../../../components/network";
+import type { RemotesFile } from "../../../components/remotes";
+import type { InputName } from "../../lib/pulumi/componentValues";
 import { asObject, getString, isObject, type Json } from "../../lib/util/json";
 
 /** Three versions of a value. Each is undefined where the value is missing. */
@@ -51,7 +57,8 @@ export class InputMerge {
       if (current === undefined || isDeepStrictEqual(current, base)) return planned ?? [];
       const entryPath = `${path}[${getName(current)}]`;
       // The fields of two independent entries may exclude each other, as `content` and `existingSecret` do.
-      const isIndependent = this.hasBase && base === undefined && path !== "hypervisors";
+      const isIndependent =
+        this.hasBase && base === undefined && path !== ("hypervisors" satisfies InputName);
       if (planned !== undefined && !isIndependent) {
         return this.merge(entryPath, { base, current, planned }) ?? [];
       }
@@ -61,9 +68,17 @@ export class InputMerge {
   }
 }
 
+/** The fields that identify an entry in one of the planned lists. */
+const nameFields: readonly [
+  keyof Hypervisor & keyof ExtraVolume,
+  keyof Setting,
+  keyof Setting & keyof RemotesFile,
+  keyof ProxiedService,
+] = ["name", "file", "path", "servicePort"];
+
 function getName(entry: Json): string {
-  const { name, file, path, servicePort } = asObject(entry);
-  return [name, file, path, servicePort]
+  return nameFields
+    .map((field) => asObject(entry)[field])
     .filter((part) => typeof part === "string" || typeof part === "number")
     .join(":");
 }
@@ -78,7 +93,10 @@ function indexEntries(entries: readonly Json[], repeated: ReadonlySet<string>): 
   const index = new Map<string, Json>();
   for (const entry of entries) {
     const name = getName(entry);
-    let key = JSON.stringify([name, repeated.has(name) && getString(entry, "value")]);
+    let key = JSON.stringify([
+      name,
+      repeated.has(name) && getString(entry, "value" satisfies keyof Setting),
+    ]);
     while (index.has(key)) key += "+";
     index.set(key, entry);
   }

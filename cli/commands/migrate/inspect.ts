@@ -1,13 +1,15 @@
 import { randomBytes } from "node:crypto";
-import { isAtLeast, newestTestedVersion, shell } from "../../../components/util";
+import { isAtLeast, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
 import { isFrontEnd } from "../../lib/kubernetes/frontEnd";
 import type { CommandContext, CommandResult } from "../../lib/pulumi/commandContext";
+import { getRecordedInputs } from "../../lib/pulumi/componentValues";
+import { resolveVersion } from "../../lib/pulumi/configuredVersion";
 import type { StackOptions } from "../../lib/pulumi/options";
 import { type Backend, openOrCreateStack } from "../../lib/pulumi/state/backend";
 import { UsageError } from "../../lib/util/errors";
 import { formatCount, formatList } from "../../lib/util/format";
-import { formatJson, getObject, getObjects, getValue } from "../../lib/util/json";
+import { formatJson, getObject, getObjects } from "../../lib/util/json";
 import { readProject } from "../../lib/yaml/project";
 import { parseInventory } from "./inventory";
 import { planMigration } from "./plan";
@@ -119,14 +121,9 @@ async function rejectUsedStack(
 
 /** Keeps the source's version unless the user has chosen one, or the component can't run it. */
 function chooseVersion(inputs: StackInputs, sourceVersion: string, cwd: string): string {
-  const fallback = isAtLeast(sourceVersion, "7.0")
-    ? sourceVersion
-    : getValue(readProject(cwd).config, "version", "default");
-  const version = inputs.read()["version"] ?? fallback;
-  // YAML reads an unquoted 7.4 as a number.
-  return typeof version === "string" || typeof version === "number"
-    ? String(version)
-    : newestTestedVersion;
+  const { version } = getRecordedInputs({ inputs: inputs.read() });
+  const runnable = isAtLeast(sourceVersion, "7.0") ? sourceVersion : undefined;
+  return resolveVersion(version ?? runnable, readProject(cwd));
 }
 
 function formatNextSteps(stack: string, { isOwnProgram }: StackInputs, blocking: number): string {

@@ -1,137 +1,128 @@
-// What docker/caretaker/migration/inventory.rb reports. The source isn't trusted, so every field is converted to its type.
+import * as v from "valibot";
+// What docker/caretaker/migration/inventory.rb reports. The source isn't trusted, so every field is validated.
 import { CodedError } from "../../../components/util";
-import {
-  getArray,
-  getObjects,
-  getString,
-  getStrings,
-  getValue,
-  type Json,
-  type JsonObject,
-} from "../../lib/util/json";
+import type { JsonObject } from "../../lib/util/json";
+import { checkShape, flag, listOf, maybe, maybeString, stringOrEmpty } from "../../lib/util/shape";
 
-export type Inventory = ReturnType<typeof parseInventory>;
-export type SourceFile = Inventory["files"][number];
-export type SourceHost = Inventory["hosts"][number];
-export type SourceDatastore = Inventory["datastores"][number];
+/** An ID, size or count. Any value other than a positive integer is 0. */
+export const count = v.pipe(
+  v.nullish(v.union([v.number(), v.string()]), 0),
+  v.transform(Number),
+  v.transform((number) => (Number.isSafeInteger(number) && number > 0 ? number : 0)),
+);
 
-function readText(object: Json, ...path: readonly string[]): string {
-  return getString(object, ...path) ?? "";
-}
-
-export function toCount(value: Json | undefined): number {
-  const number = typeof value === "number" || typeof value === "string" ? Number(value) : 0;
-  return Number.isSafeInteger(number) && number > 0 ? number : 0;
-}
-
-export function readVersion(report: JsonObject): string {
-  const version = readText(report, "version");
-  if (/^\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(version)) return version;
-  throw new CodedError("MigrationFailed", "The source didn't report an OpenNebula version.");
-}
-
-export function parseInventory(report: JsonObject) {
-  return {
-    version: readVersion(report),
-    driversVersion: readText(report, "driversVersion"),
-    isMysql: readText(report, "database", "backend") === "mysql",
-    databaseBytes: toCount(getValue(report, "database", "bytes")),
-    /** The character sets of the tables, if oned.conf sets DB/ENCODING. */
-    characterSets: getStrings(report, "database", "characterSets"),
-    /** True for a Helm release. */
-    isPod: report["isPod"] === true,
-    login: {
-      isValid: getValue(report, "login", "isValid") === true,
-      hasKey: getValue(report, "login", "hasKey") === true,
-      digest: readText(report, "login", "digest"),
-    },
-    files: getObjects(report, "files").map(parseFile),
-    zones: getObjects(report, "zones").map((zone) => ({
-      id: toCount(zone["id"]),
-      name: readText(zone, "name"),
-      servers: getObjects(zone, "servers").map((server) => ({
-        id: toCount(server["id"]),
-        endpoint: readText(server, "endpoint"),
-      })),
-    })),
-    hosts: getObjects(report, "hosts").map(parseHost),
-    datastores: getObjects(report, "datastores").map(parseDatastore),
-    hooks: getObjects(report, "hooks").map((hook) => ({
-      name: readText(hook, "name"),
-      command: readText(hook, "command"),
-      isRemote: readText(hook, "remote").toUpperCase() === "YES",
-    })),
-    /** The names in /var/lib/one. */
-    home: getStrings(report, "home"),
-    /** The optional daemons that are running. */
-    daemons: getStrings(report, "daemons"),
-    hasCrontab: report["hasCrontab"] === true,
-    /** The system's crontabs that run OpenNebula's commands. */
-    cronFiles: getStrings(report, "cronFiles"),
-    /** The objects whose attributes point to the source. */
-    references: getObjects(report, "references").map((object) => ({
-      kind: readText(object, "kind"),
-      id: toCount(object["id"]),
-      attributes: getStrings(object, "attributes"),
-    })),
-    /** IDs of the images whose file is on the source, but not in a datastore's directory. */
-    outsideImages: getArray(report, "outsideImages").map(toCount),
-    onegateVms: toCount(report["onegateVms"]),
-    wildVms: getArray(report, "wildVms").map(toCount),
-    removedNetworks: getArray(report, "removedNetworks").map(toCount),
-  };
-}
-
-function parseFile(file: JsonObject) {
-  const { content } = file;
-  return {
-    path: readText(file, "path"),
-    isAdded: file["state"] === "added",
-    isDeleted: file["state"] === "deleted",
-    /** Undefined if the file is too large or unreadable. */
-    bytes: typeof content === "string" ? Buffer.from(content, "base64") : undefined,
+const fileShape = v.pipe(
+  v.object({
+    path: stringOrEmpty,
+    state: stringOrEmpty,
+    content: maybe(v.string()),
     /** The packaged text, if the source has a copy. */
-    original: getString(file, "original"),
-    executable: file["executable"] === true,
+    original: maybeString,
+    executable: flag,
     /** The source's own names and addresses in the changed lines. */
-    references: getStrings(file, "references"),
-  };
+    references: listOf(v.string()),
+  }),
+  v.transform(({ state, content, ...file }) => ({
+    ...file,
+    isAdded: state === "added",
+    isDeleted: state === "deleted",
+    /** Undefined if the file is too large or unreadable. */
+    bytes: content === undefined ? undefined : Buffer.from(content, "base64"),
+  })),
+);
+
+const hostShape = v.object({
+  name: stringOrEmpty,
+  imDriver: stringOrEmpty,
+  vmDriver: stringOrEmpty,
+  cluster: stringOrEmpty,
+  /** What oneadmin's SSH configuration makes of the name, and the IP address of that. */
+  target: stringOrEmpty,
+  address: stringOrEmpty,
+  port: count,
+  isSource: flag,
+  /** The source's own names in the host's ProxyJump or ProxyCommand. */
+  proxies: listOf(v.string()),
+  isInHostsFile: flag,
+});
+
+const mountShape = v.object({
+  source: stringOrEmpty,
+  target: stringOrEmpty,
+  fstype: stringOrEmpty,
+  options: stringOrEmpty,
+});
+
+const datastoreShape = v.object({
+  id: count,
+  name: stringOrEmpty,
+  tmDriver: stringOrEmpty,
+  /** The attribute BRIDGE_LIST. */
+  bridges: v.pipe(stringOrEmpty, v.trim()),
+  isExportedBySource: flag,
+  isDangling: flag,
+  /** The directory without links. Undefined if the source has none. */
+  path: maybeString,
+  bytes: count,
+  isEmpty: flag,
+  mount: v.nullish(mountShape, {}),
+});
+
+const databaseShape = v.object({
+  backend: stringOrEmpty,
+  bytes: count,
+  /** The character sets of the tables, if oned.conf sets DB/ENCODING. */
+  characterSets: listOf(v.string()),
+});
+
+const zoneShape = v.object({
+  id: count,
+  name: stringOrEmpty,
+  servers: listOf(v.object({ id: count, endpoint: stringOrEmpty })),
+});
+
+const inventoryShape = v.object({
+  version: stringOrEmpty,
+  driversVersion: stringOrEmpty,
+  database: v.nullish(databaseShape, {}),
+  /** True for a Helm release. */
+  isPod: flag,
+  // The stored digest of a plan depends on the order of these fields.
+  login: v.nullish(v.object({ isValid: flag, hasKey: flag, digest: stringOrEmpty }), {}),
+  files: listOf(fileShape),
+  zones: listOf(zoneShape),
+  hosts: listOf(hostShape),
+  datastores: listOf(datastoreShape),
+  hooks: listOf(v.object({ name: stringOrEmpty, command: stringOrEmpty, remote: stringOrEmpty })),
+  /** The names in /var/lib/one. */
+  home: listOf(v.string()),
+  /** The optional daemons that are running. */
+  daemons: listOf(v.string()),
+  hasCrontab: flag,
+  /** The system's crontabs that run OpenNebula's commands. */
+  cronFiles: listOf(v.string()),
+  /** The objects whose attributes point to the source. */
+  references: listOf(v.object({ kind: stringOrEmpty, id: count, attributes: listOf(v.string()) })),
+  /** IDs of the images whose file is on the source, but not in a datastore's directory. */
+  outsideImages: listOf(count),
+  onegateVms: count,
+  wildVms: listOf(count),
+  removedNetworks: listOf(count),
+});
+
+export type Inventory = v.InferOutput<typeof inventoryShape>;
+export type SourceFile = v.InferOutput<typeof fileShape>;
+export type SourceHost = v.InferOutput<typeof hostShape>;
+export type SourceDatastore = v.InferOutput<typeof datastoreShape>;
+
+export function parseInventory(report: JsonObject): Inventory {
+  const inventory = checkShape(inventoryShape, report, "the source's inventory");
+  checkVersion(inventory.version);
+  return inventory;
 }
 
-function parseHost(host: JsonObject) {
-  return {
-    name: readText(host, "name"),
-    imDriver: readText(host, "imDriver"),
-    vmDriver: readText(host, "vmDriver"),
-    cluster: readText(host, "cluster"),
-    /** What oneadmin's SSH configuration makes of the name, and the IP address of that. */
-    target: readText(host, "target"),
-    address: readText(host, "address"),
-    port: toCount(host["port"]),
-    isSource: host["isSource"] === true,
-    /** The source's own names in the host's ProxyJump or ProxyCommand. */
-    proxies: getStrings(host, "proxies"),
-    isInHostsFile: host["isInHostsFile"] === true,
-  };
-}
-
-function parseDatastore(datastore: JsonObject) {
-  return {
-    id: toCount(datastore["id"]),
-    name: readText(datastore, "name"),
-    tmDriver: readText(datastore, "tmDriver"),
-    hasBridges: readText(datastore, "bridges").trim() !== "",
-    isExportedBySource: datastore["isExportedBySource"] === true,
-    isDangling: datastore["isDangling"] === true,
-    /** The directory without links. Undefined if the source has none. */
-    path: getString(datastore, "path"),
-    bytes: toCount(datastore["bytes"]),
-    isEmpty: datastore["isEmpty"] === true,
-    mount: {
-      source: readText(datastore, "mount", "source"),
-      target: readText(datastore, "mount", "target"),
-      type: readText(datastore, "mount", "fstype"),
-      options: readText(datastore, "mount", "options"),
-    },
-  };
+/** Throws unless a server has reported a version such as 7.4.0. */
+export function checkVersion(version: string): void {
+  if (/^\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(version)) return;
+  throw new CodedError("MigrationFailed", "The source didn't report an OpenNebula version.");
 }

@@ -9,25 +9,32 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join, sep } from "node:path";
+import * as v from "valibot";
+import type { RemotesFile } from "../../../components/remotes";
+import type { FrontEndInputs } from "../../lib/pulumi/componentValues";
+import type { Draft } from "../../lib/pulumi/inputDraft";
 import { tryOrUndefined } from "../../lib/util/errors";
-import {
-  asObject,
-  formatJson,
-  getObject,
-  getStrings,
-  type JsonObject,
-  tryParseJson,
-} from "../../lib/util/json";
+import { formatJson, type JsonObject, tryParseJson } from "../../lib/util/json";
+import { anyObject, matchShape } from "../../lib/util/shape";
 import type { CarriedFile } from "./configuration";
 
 const inputs = ["remotes", "configFiles"] as const;
+
+/** inspection.json. The next inspection replaces a damaged field. */
+const recordShape = v.looseObject({
+  /** The checksum and name of each file that the inspection has written. */
+  files: v.optional(v.fallback(v.array(v.string()), [])),
+  id: v.optional(v.fallback(v.string(), "")),
+  inputs: v.optional(v.fallback(anyObject, {})),
+});
+type InspectionRecord = v.InferOutput<typeof recordShape>;
 
 /** `migrated/STACK`: the source's files that aren't secret, and a record of what the last inspection has derived. */
 export class MigratedDirectory {
   /** The paths of the files that the user has added or edited. */
   readonly kept: string[] = [];
   private readonly root: string;
-  private record: JsonObject;
+  private record: InspectionRecord;
 
   constructor(
     private readonly cwd: string,
@@ -35,14 +42,12 @@ export class MigratedDirectory {
   ) {
     this.root = `migrated/${stack.split("/").at(-1) ?? ""}`;
     const text = tryOrUndefined(() => readFileSync(this.resolve("inspection.json"), "utf8"));
-    this.record = asObject(tryParseJson(text ?? ""));
+    this.record = matchShape(recordShape, tryParseJson(text ?? "")) ?? {};
   }
 
   /** Returns the inputs that this inspection has derived, or undefined if the record is missing or of another one. */
   readInputs(id: string | undefined): JsonObject | undefined {
-    return id !== undefined && this.record["id"] === id
-      ? getObject(this.record, "inputs")
-      : undefined;
+    return id !== undefined && this.record.id === id ? (this.record.inputs ?? {}) : undefined;
   }
 
   recordInputs(id: string, values: JsonObject): void {
@@ -50,11 +55,11 @@ export class MigratedDirectory {
   }
 
   /** Replaces the source's files except those that the user has edited, and returns the inputs `remotes` and `configFiles`. */
-  writeFiles(files: readonly CarriedFile[]): JsonObject {
+  writeFiles(files: readonly CarriedFile[]): FrontEndInputs {
     const planned = new Map(files.map((file) => [`${file.input}/${file.path}`, file]));
     const plain = [...planned].filter(([, { secret }]) => !secret);
     const checksums = plain.map(([name, { bytes }]) => formatChecksum(name, bytes));
-    const known = new Set([...getStrings(this.record, "files"), ...checksums]);
+    const known = new Set([...(this.record.files ?? []), ...checksums]);
     const edited = new Set<string>();
     for (const name of this.listFiles()) {
       const isDerived = known.has(formatChecksum(name, readFileSync(this.resolve(name))));
@@ -70,27 +75,26 @@ export class MigratedDirectory {
     const secrets = files.filter(
       ({ input, path, secret }) => secret && !edited.has(`${input}/${path}`),
     );
-    return Object.fromEntries(inputs.map((input) => [input, this.buildEntries(input, secrets)]));
+    return {
+      remotes: this.buildEntries("remotes", secrets),
+      configFiles: this.buildEntries("configFiles", secrets),
+    };
   }
 
-  private buildEntries(input: CarriedFile["input"], secrets: readonly CarriedFile[]): JsonObject[] {
+  private buildEntries(
+    input: CarriedFile["input"],
+    secrets: readonly CarriedFile[],
+  ): Draft<RemotesFile>[] {
     const directories = this.listFiles().flatMap((name) => {
       const [top, path = "", child] = name.split("/");
       return top === input && child !== undefined ? [path] : [];
     });
     return [
-      ...[...new Set(directories)].map((path) => ({
+      ...[...new Set(directories)].map((path): Draft<RemotesFile> => ({
         path,
         directory: `${this.root}/${input}/${path}`,
       })),
-      ...secrets
-        .filter((file) => file.input === input)
-        .map(({ path, bytes, executable }) => ({
-          path,
-          content: bytes.toString(),
-          secret: true,
-          ...(executable && { executable }),
-        })),
+      ...secrets.filter((file) => file.input === input).map(buildSecretEntry),
     ];
   }
 
@@ -106,7 +110,7 @@ export class MigratedDirectory {
       .sort();
   }
 
-  private updateRecord(fields: JsonObject): void {
+  private updateRecord(fields: InspectionRecord): void {
     this.record = { ...this.record, ...fields };
     mkdirSync(this.resolve(""), { recursive: true });
     writeFileSync(this.resolve("inspection.json"), formatJson(this.record));
@@ -115,6 +119,12 @@ export class MigratedDirectory {
   private resolve(name: string): string {
     return join(this.cwd, this.root, name);
   }
+}
+
+function buildSecretEntry({ path, bytes, executable }: CarriedFile): Draft<RemotesFile> {
+  const entry: Draft<RemotesFile> = { path, content: bytes.toString(), secret: true };
+  if (executable) entry.executable = true;
+  return entry;
 }
 
 function formatChecksum(name: string, bytes: Buffer): string {

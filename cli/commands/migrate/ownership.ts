@@ -1,37 +1,32 @@
+import * as v from "valibot";
 // Decides from the records of both sides whether `migrate back` may start a server, and with which data.
 import { CodedError, shell } from "../../../components/util";
 import { getDeployedRelease } from "../../lib/kubernetes/frontEnd";
+import type { StatefulSet } from "../../lib/kubernetes/kinds";
 import { UsageError } from "../../lib/util/errors";
-import { getObjects, getString, getStrings, getValue, type JsonObject } from "../../lib/util/json";
+import { flag, listOf, maybe, maybeString } from "../../lib/util/shape";
 import { getSeries } from "./plan";
-import { call, type Program, sanitize } from "./program";
+import { type Program, query, sanitize } from "./program";
 import type { MigrationRecord } from "./record";
 import { isFenced, type Server } from "./server";
 
-/** What the pod's data volume records: see docker/library/migration/volume.rb. */
-export type Volume = Awaited<ReturnType<typeof readVolume>>;
+const volumeShape = v.object({
+  cloud: maybeString,
+  /** IDs of the datastores on the pod's volumes for data, and of those with a dedicated volume. */
+  datastores: listOf(v.string()),
+  mounted: listOf(v.string()),
+  isHandedBack: flag,
+  /** Whether no oned has started with the migrated data. */
+  isUnused: flag,
+  /** The only server that may run the cloud. */
+  receiver: maybe(v.object({ location: v.string(), hold: maybeString, hasData: flag })),
+});
 
-export async function readVolume(pod: Program) {
-  const report = await call(pod, "state");
-  const location = getString(report, "receiver", "location");
-  return {
-    cloud: getString(report, "cloud"),
-    /** IDs of the datastores on the pod's volumes for data, and of those with a dedicated volume. */
-    datastores: getStrings(report, "datastores"),
-    mounted: getStrings(report, "mounted"),
-    isHandedBack: report["isHandedBack"] === true,
-    /** Whether no oned has started with the migrated data. */
-    isUnused: report["isUnused"] === true,
-    /** The only server that may run the cloud. */
-    receiver:
-      location === undefined
-        ? undefined
-        : {
-            location,
-            hold: getString(report, "receiver", "hold"),
-            hasData: getValue(report, "receiver", "hasData") === true,
-          },
-  };
+/** What the pod's data volume records: see docker/library/migration/volume.rb. */
+export type Volume = v.InferOutput<typeof volumeShape>;
+
+export function readVolume(pod: Program): Promise<Volume> {
+  return query(volumeShape, pod, "state");
 }
 
 /** What the user has asked for, and what both sides report. */
@@ -40,7 +35,7 @@ export interface Handover {
   readonly discardsChanges: boolean;
   readonly servers: readonly Server[];
   /** The live StatefulSet, if the front-end is deployed. */
-  readonly statefulSet: JsonObject | undefined;
+  readonly statefulSet: StatefulSet | undefined;
   /** Whether the pod has a cloud. `volume` is undefined if it has none, or no container runs. */
   readonly hasData: boolean;
   readonly volume: Volume | undefined;
@@ -149,10 +144,10 @@ function checkReplaceable(server: Server, handover: Handover): void {
   checkCompatibility(server, statefulSet);
 }
 
-function checkCompatibility({ place, version, backend }: Server, statefulSet: JsonObject): void {
+function checkCompatibility({ place, version, backend }: Server, statefulSet: StatefulSet): void {
   const ownVersion = getDeployedRelease(statefulSet).version ?? "";
-  const usesMysql = getObjects(statefulSet, "spec", "template", "spec", "containers")
-    .flatMap((container) => getObjects(container, "env"))
+  const usesMysql = (statefulSet.spec?.template?.spec?.containers ?? [])
+    .flatMap((container) => container.env ?? [])
     .some(({ name, value }) => name === "OPENNEBULA_DB_BACKEND" && value === "mysql");
   const ownBackend = usesMysql ? "mysql" : "sqlite";
   if (getSeries(ownVersion) === getSeries(version) && ownBackend === backend) return;

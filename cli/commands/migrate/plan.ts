@@ -1,11 +1,17 @@
 // Derives the inputs of an equivalent front-end from the source's inventory.
 import { createHash } from "node:crypto";
 import { isIP } from "node:net";
+import type { OpenNebulaArgs } from "../../../components/args";
+import type { Services } from "../../../components/daemons";
+import type { ExtraVolume } from "../../../components/extras";
+import type { Federation } from "../../../components/federation";
+import type { Hypervisor } from "../../../components/hypervisors";
 import { isAtLeast } from "../../../components/util";
 import { hostNameRule } from "../../../components/validation";
+import type { FrontEndInputs } from "../../lib/pulumi/componentValues";
+import type { Draft } from "../../lib/pulumi/inputDraft";
 import { tryOrUndefined } from "../../lib/util/errors";
 import { formatCount, formatShortList } from "../../lib/util/format";
-import type { JsonObject } from "../../lib/util/json";
 import {
   type CarriedFile,
   ConfigurationPlan,
@@ -31,9 +37,9 @@ export interface Choices {
 export interface Plan {
   readonly findings: readonly Finding[];
   /** Inputs that follow from the source. A setting with `secret: true` still has its plain value. */
-  readonly inputs: JsonObject;
+  readonly inputs: FrontEndInputs;
   /** Inputs that the user may have chosen differently. */
-  readonly defaults: JsonObject;
+  readonly defaults: FrontEndInputs;
   readonly files: readonly CarriedFile[];
   readonly datastores: DatastorePlan;
   /** Addresses of the Raft servers, the inspected one first, because a floating IP ends with the cutover. Empty for a single server. */
@@ -58,7 +64,7 @@ export function planMigration(inventory: Inventory, { version, accepted, claims 
   configuration.addFiles(inventory);
   const { settings } = configuration;
   const datastores = planDatastores(inventory, claims, report);
-  const volumes = datastores.shared.map(({ id, claim }) => ({
+  const volumes = datastores.shared.map(({ id, claim }): Draft<ExtraVolume> => ({
     name: `datastore-${id}`,
     mountPath: `/var/lib/one/datastores/${id}`,
     existingClaim: claim,
@@ -67,18 +73,18 @@ export function planMigration(inventory: Inventory, { version, accepted, claims 
     planProxy(inventory, report),
     planFederation(inventory, conf, report),
   ];
-  const inputs = {
+  const inputs: Draft<OpenNebulaArgs> = {
     hypervisors: inventory.hosts.flatMap((host) => planHost(host, report)),
     settings,
-    ...(volumes.length > 0 && { pod: { volumes } }),
-    ...(tproxy && { tproxy }),
-    ...(federation && { federation }),
   };
+  if (volumes.length > 0) inputs.pod = { volumes };
+  if (tproxy) inputs.tproxy = tproxy;
+  if (federation) inputs.federation = federation;
   const files = configuration.fitFiles(inputs);
   checkHooks(inventory, report);
   checkEncoding(inventory, conf, report);
   reportDependencies(inventory, report);
-  reportAddresses(inventory, tproxy?.["onegate"] === true, report);
+  reportAddresses(inventory, tproxy?.onegate === true, report);
   const servers = planServers(inventory, conf, datastores, report);
   const subject = [inputs, files, datastores.shared, servers, inventory.login, inventory.version];
   const digest = createHash("sha256").update(JSON.stringify(subject)).digest("hex");
@@ -163,11 +169,11 @@ function checkHome({ login }: Inventory, conf: OnedConf, report: Report): void {
 }
 
 // The new oned connects with the tables' character set, so the server no longer converts their text.
-function checkEncoding({ characterSets }: Inventory, conf: OnedConf, report: Report): void {
+function checkEncoding({ database }: Inventory, conf: OnedConf, report: Report): void {
   const encoding = getOnedValue(conf, "DB", "ENCODING")?.toLowerCase() ?? "";
   if (encoding === "") return;
   const name = `setting:${onedConfPath}:DB/ENCODING`;
-  const others = characterSets.filter(
+  const others = database.characterSets.filter(
     (each) => each.replace(/mb\d$/, "") !== encoding.replace(/mb\d$/, ""),
   );
   if (others.length === 0) {
@@ -178,7 +184,7 @@ function checkEncoding({ characterSets }: Inventory, conf: OnedConf, report: Rep
   report.add("blocking", name, text);
 }
 
-function planHost(host: SourceHost, report: Report): JsonObject[] {
+function planHost(host: SourceHost, report: Report): Draft<Hypervisor>[] {
   const { name, target, imDriver, vmDriver, cluster, port } = host;
   const subject = `host:${name}`;
   if (/^(127\.|::1$)/.test(host.address)) {
@@ -203,21 +209,15 @@ function planHost(host: SourceHost, report: Report): JsonObject[] {
   if (address === "") {
     report.add("changed", subject, "doesn't resolve on the source. Set its `address`.");
   } else report.add("carried", subject, `keeps its name, and is reached at ${address}.`);
-  const hasAddress = address !== "" && address !== name.toLowerCase();
-  return [
-    {
-      name,
-      ...(hasAddress && { address }),
-      ...(port !== 22 && { sshPort: port }),
-      imDriver,
-      vmDriver,
-      cluster,
-    },
-  ];
+  const entry: Draft<Hypervisor> = { name };
+  if (address !== "" && address !== name.toLowerCase()) entry.address = address;
+  if (port !== 22) entry.sshPort = port;
+  return [{ ...entry, imDriver, vmDriver, cluster }];
 }
 
 function checkHooks({ hooks }: Inventory, report: Report): void {
-  for (const { name, command, isRemote } of hooks) {
+  for (const { name, command, remote } of hooks) {
+    const isRemote = remote.toUpperCase() === "YES";
     if (isRemote || !command.startsWith("/") || command.startsWith("/var/lib/one/remotes/")) {
       report.add("carried", `hook:${name}`, `runs ${command}.`);
     } else {
@@ -246,7 +246,7 @@ function planFederation(
   inventory: Inventory,
   conf: OnedConf,
   report: Report,
-): JsonObject | undefined {
+): Draft<Federation> | undefined {
   const mode = (getOnedValue(conf, "FEDERATION", "MODE") ?? "standalone").toLowerCase();
   if (mode === "standalone") return undefined;
   if (mode !== "master" && mode !== "slave") {
@@ -300,8 +300,9 @@ function planDefaults(
   version: string,
   { copied }: DatastorePlan,
   report: Report,
-): JsonObject {
-  const { databaseBytes, isMysql, daemons } = inventory;
+): FrontEndInputs {
+  const { database, daemons } = inventory;
+  const isMysql = database.backend === "mysql";
   // An upgrade and a restore each keep a copy of the database.
   const toSize = (bytes: number, spare: number) => `${Math.ceil(bytes / 2 ** 30) + spare}Gi`;
   const imageBytes = copied.reduce((sum, { bytes }) => sum + bytes, 0);
@@ -312,14 +313,15 @@ function planDefaults(
       "is copied, with its character set, to a bundled MariaDB server, unless you set `database` to a new, empty one.",
     );
   } else report.add("carried", "database", "SQLite, with its IDs.");
-  const services = ["oneform", "oneks"].filter((name) => daemons.includes(name));
-  return {
+  const defaults: Draft<OpenNebulaArgs> = {
     version,
     expose: { type: "LoadBalancer" },
-    storage: { size: toSize(1.5 * imageBytes + 4 * databaseBytes, 20) },
-    ...(isMysql && { database: { bundled: { size: toSize(4 * databaseBytes, 10) } } }),
-    ...(services.length > 0 && {
-      services: Object.fromEntries(services.map((name) => [name, { enabled: true }])),
-    }),
+    storage: { size: toSize(1.5 * imageBytes + 4 * database.bytes, 20) },
   };
+  if (isMysql) defaults.database = { bundled: { size: toSize(4 * database.bytes, 10) } };
+  const services: Draft<Services> = {};
+  if (daemons.includes("oneform")) services.oneform = { enabled: true };
+  if (daemons.includes("oneks")) services.oneks = { enabled: true };
+  if (Object.keys(services).length > 0) defaults.services = services;
+  return defaults;
 }

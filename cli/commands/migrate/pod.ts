@@ -4,11 +4,11 @@ import { CodedError, packageRoot, poll } from "../../../components/util";
 import { entrypoint } from "../../lib/frontend/entrypoint";
 import { unknownCommandExitCode } from "../../lib/frontend/output";
 import type { KubeApi, ObjectRef } from "../../lib/kubernetes/client";
+import type { Pod } from "../../lib/kubernetes/kinds";
 import { isTerminating } from "../../lib/kubernetes/objects";
 import { diagnosePod, getStartBlocker } from "../../lib/kubernetes/pods";
 import type { Log } from "../../lib/kubernetes/streams";
 import { UsageError } from "../../lib/util/errors";
-import { getString, type JsonObject } from "../../lib/util/json";
 import { type Program, sendScript } from "./program";
 
 /** Returns the image's command `migration` in a container. */
@@ -58,9 +58,9 @@ const blockedSeconds = 300;
 /** Polls a pod until `check` returns a result. Throws if the pod has failed, or is missing or blocked for 5 minutes. */
 export function waitForPod<T>(
   api: KubeApi,
-  ref: ObjectRef,
+  ref: ObjectRef<"Pod">,
   log: Log,
-  check: (pod: JsonObject) => Promise<T | undefined> | T | undefined,
+  check: (pod: Pod) => Promise<T | undefined> | T | undefined,
 ): Promise<T> {
   const reported = new Set<string>();
   let since = Date.now();
@@ -72,7 +72,7 @@ export function waitForPod<T>(
     const problem = isPresent ? diagnosePod(pod) : undefined;
     const blocker = isPresent ? getStartBlocker(problem) : "it is missing, or still terminating";
     // A terminating pod may wait for running operations until the end of its grace period.
-    const mayDrain = Date.parse(getString(pod, "metadata", "deletionTimestamp") ?? "") > Date.now();
+    const mayDrain = Date.parse(pod?.metadata?.deletionTimestamp ?? "") > Date.now();
     if (blocker === undefined || mayDrain) since = Date.now();
     const seconds = (Date.now() - since) / 1000;
     if (problem?.state === "failed" || seconds > blockedSeconds) {

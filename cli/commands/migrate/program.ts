@@ -4,6 +4,7 @@ import { parseFailureReason, parseJsonResult } from "../../lib/frontend/output";
 import type { ExecStreams, Log } from "../../lib/kubernetes/streams";
 import { toSingleLine, truncate } from "../../lib/terminal/output";
 import type { JsonObject } from "../../lib/util/json";
+import { checkShape, type Shape } from "../../lib/util/shape";
 
 /** A program on the source or in a pod, which takes an action as its first argument. */
 export interface Program {
@@ -30,6 +31,16 @@ export async function call(...action: Action): Promise<JsonObject> {
   if (bytes <= maxResultBytes) return parseJsonResult(Buffer.concat(chunks).toString()) ?? {};
   const message = `${action[0].place} returned more than 64 MiB. Move unused files out of /etc/one, /var/lib/one/remotes and the datastores.`;
   throw new CodedError("MigrationFailed", message);
+}
+
+/** Runs an action, and returns its validated result. */
+export async function query<T>(shape: Shape<T>, ...action: Action): Promise<T> {
+  return checkShape(shape, await call(...action), describeResult(...action));
+}
+
+/** Names the result of an action, for messages. */
+export function describeResult(...[{ place }, name = ""]: Action): string {
+  return `the result of \`${name}\` on ${place}`;
 }
 
 /** Runs an action that reads one line of JSON, and returns the JSON object that it prints. */

@@ -1,5 +1,7 @@
+import * as v from "valibot";
 import type { Backend } from "../../lib/pulumi/state/backend";
-import { getObject, getString, getStrings, tryParseJson } from "../../lib/util/json";
+import { getString, tryParseJson } from "../../lib/util/json";
+import { checkShape, listOf, recordOf, type Shape, stringOrEmpty } from "../../lib/util/shape";
 import type { Choices } from "./plan";
 
 const recordKey = "migration:record";
@@ -19,24 +21,22 @@ export interface MigrationRecord extends Choices {
   readonly state: (typeof states)[number];
 }
 
+const recordShape: Shape<MigrationRecord> = v.object({
+  id: stringOrEmpty,
+  staging: stringOrEmpty,
+  source: stringOrEmpty,
+  servers: listOf(v.string()),
+  digest: stringOrEmpty,
+  state: v.fallback(v.picklist(states), "draft"),
+  version: stringOrEmpty,
+  accepted: listOf(v.string()),
+  claims: recordOf(v.string()),
+});
+
 export function readRecord({ configuration }: Backend): MigrationRecord | undefined {
   const record = tryParseJson(getString(configuration?.values, recordKey, "value") ?? "");
   if (record === undefined) return undefined;
-  const read = (key: string): string => getString(record, key) ?? "";
-  const claims = Object.keys(getObject(record, "claims")).map(
-    (id) => [id, getString(record, "claims", id) ?? ""] as const,
-  );
-  return {
-    id: read("id"),
-    staging: read("staging"),
-    source: read("source"),
-    servers: getStrings(record, "servers"),
-    digest: read("digest"),
-    state: states.find((state) => state === read("state")) ?? "draft",
-    version: read("version"),
-    accepted: getStrings(record, "accepted"),
-    claims: Object.fromEntries(claims),
-  };
+  return checkShape(recordShape, record, `${recordKey} in the stack configuration`);
 }
 
 export async function writeRecord(backend: Backend, record: MigrationRecord): Promise<void> {

@@ -1,13 +1,32 @@
 import { createHash } from "node:crypto";
+import * as v from "valibot";
+import type { Restore } from "../../../components/backup";
+import type { Setting } from "../../../components/configuration";
+import type { RemotesFile } from "../../../components/remotes";
+import type { SftpFolder } from "../../../components/repository";
 import {
   asObject,
-  getString,
   isObject,
   type Json,
   type JsonObject,
   mapObject,
   replaceDeep,
 } from "../../lib/util/json";
+
+/** The field that marks a setting or a file as secret, and the fields that it applies to. */
+const secretMarker: keyof Setting & keyof RemotesFile = "secret";
+const markedFields: readonly string[] = ["value", "content"] satisfies [
+  keyof Setting,
+  keyof RemotesFile,
+];
+/** The secret fields of `restore` and of its repository. */
+const credentialFields: readonly string[] = ["password", "privateKey"] satisfies [
+  keyof Restore,
+  keyof SftpFolder,
+];
+
+/** An encrypted value in a stack configuration file, or a handle. */
+const secureShape = v.strictObject({ secure: v.pipe(v.string(), v.nonEmpty()) });
 
 /** Replaces the secrets in inputs with handles, `{ secure: ID }`, so that the inputs can be compared and recorded. */
 export class SecretValues {
@@ -16,8 +35,7 @@ export class SecretValues {
 
   /** Replaces the secret strings in inputs that come from the source. */
   hidePlain(inputs: JsonObject): JsonObject {
-    const secretKeys =
-      inputs["secret"] === true ? ["value", "content"] : ["password", "privateKey"];
+    const secretKeys = inputs[secretMarker] === true ? markedFields : credentialFields;
     return mapObject(inputs, (value, key) => {
       if (!secretKeys.includes(key) || typeof value !== "string" || value === "") {
         return replaceDeep(value, (part) => (isObject(part) ? this.hidePlain(part) : undefined));
@@ -63,12 +81,9 @@ function replaceSecrets(
   inputs: JsonObject,
   replace: (secure: string, path: readonly string[]) => Json,
 ): JsonObject {
-  const replaced = replaceDeep(inputs, (part, path) => {
-    const secure = getString(part, "secure");
-    return secure === undefined || Object.keys(asObject(part)).length > 1
-      ? undefined
-      : replace(secure, path);
-  });
+  const replaced = replaceDeep(inputs, (part, path) =>
+    v.is(secureShape, part) ? replace(part.secure, path) : undefined,
+  );
   return asObject(replaced);
 }
 

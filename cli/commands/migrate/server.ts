@@ -1,7 +1,16 @@
+import * as v from "valibot";
 // The servers of a source, and what each records about the owner of its cloud: see docker/caretaker/migration/state.rb.
 import { CodedError, getErrorMessage } from "../../../components/util";
-import { getArray, getString, getStrings, type JsonObject } from "../../lib/util/json";
-import { readVersion, toCount } from "./inventory";
+import type { JsonObject } from "../../lib/util/json";
+import {
+  checkShape,
+  flag,
+  listOf,
+  maybeString,
+  numeric,
+  stringOrEmpty,
+} from "../../lib/util/shape";
+import { checkVersion, count } from "./inventory";
 import { call, type Program } from "./program";
 import type { Source } from "./source";
 
@@ -14,44 +23,53 @@ export interface Zone {
   readonly errors: readonly CodedError[];
 }
 
-export function parseState(report: JsonObject) {
-  const load = getString(report, "load");
+const stateShape = v.object({
+  version: stringOrEmpty,
+  backend: stringOrEmpty,
+  isRunning: flag,
+  /** Equal for two addresses of one server. */
+  identity: maybeString,
+  /** Digest of the cloud's encryption key. */
+  cloud: maybeString,
+  /** The Raft server ID, or -1. */
+  member: v.nullish(numeric, -1),
+  /** ID of the cutover or rollback that keeps oned from starting. */
+  fence: maybeString,
+  moved: maybeString,
+  /** The other server to which the pod has handed the cloud. */
+  successor: maybeString,
+  /** ID of the rollback that has begun to replace the database behind the present fence. */
+  load: maybeString,
+  /** ID of the last rollback whose data this server has. */
+  loaded: maybeString,
+  /** IDs of all rollbacks that have begun to replace the database. */
+  startedLoads: listOf(v.string()),
+  /** Index of the last Raft record in the database. */
+  applied: count,
+  /** Whether the database is that of a new installation. */
+  isEmpty: flag,
+  busyVms: listOf(count),
+  busyImages: listOf(count),
+});
+
+export function parseState(report: JsonObject, place: string) {
+  const { moved, busyVms, busyImages, ...state } = checkShape(
+    stateShape,
+    report,
+    `the state of ${place}`,
+  );
+  checkVersion(state.version);
   return {
-    version: readVersion(report),
-    backend: getString(report, "backend") ?? "",
-    isRunning: report["isRunning"] === true,
-    /** Equal for two addresses of one server. */
-    identity: getString(report, "identity"),
-    /** Digest of the cloud's encryption key. */
-    cloud: getString(report, "cloud"),
-    /** The Raft server ID, or -1. */
-    member: Number(report["member"] ?? -1),
-    /** ID of the cutover or rollback that keeps oned from starting. */
-    fence: getString(report, "fence"),
+    ...state,
     /** Whether the pod has taken over, so that this server's data is outdated. */
-    hasMoved: report["moved"] === "yes",
-    /** The other server to which the pod has handed the cloud. */
-    successor: getString(report, "successor"),
-    /** ID of the rollback that has begun to replace the database behind the present fence. */
-    load: load === "" ? undefined : load,
-    /** ID of the last rollback whose data this server has. */
-    loaded: getString(report, "loaded"),
-    /** IDs of all rollbacks that have begun to replace the database. */
-    startedLoads: getStrings(report, "startedLoads"),
-    /** Index of the last Raft record in the database. */
-    applied: toCount(report["applied"]),
-    /** Whether the database is that of a new installation. */
-    isEmpty: report["isEmpty"] === true,
+    hasMoved: moved === "yes",
     /** The VMs and images that a driver is working on. */
-    busy: [
-      ...getArray(report, "busyVms").map((id) => `VM ${toCount(id)}`),
-      ...getArray(report, "busyImages").map((id) => `image ${toCount(id)}`),
-    ],
+    busy: [...busyVms.map((id) => `VM ${id}`), ...busyImages.map((id) => `image ${id}`)],
   };
 }
 
 export async function readServer({ place, run }: Program): Promise<Server> {
-  return { place, run, ...parseState(await call({ place, run }, "state")) };
+  return { place, run, ...parseState(await call({ place, run }, "state"), place) };
 }
 
 export function isFenced({ fence }: Server): boolean {

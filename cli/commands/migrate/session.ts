@@ -12,7 +12,6 @@ import { decryptBuildArguments } from "../../lib/pulumi/secrets";
 import { ensureImages } from "../../lib/temporary/imageBuilds";
 import { requireConfirmation } from "../../lib/terminal/prompt";
 import { UsageError } from "../../lib/util/errors";
-import { getString } from "../../lib/util/json";
 import { Destination } from "./destination";
 import { type MigrationRecord, readRecord } from "./record";
 import { ownProgramKey, StackInputs } from "./stackInputs";
@@ -58,7 +57,7 @@ export function requireInspection({ record, stack, destination }: Session): Migr
       `The stack has no current inspection. Run \`${commandName} migrate inspect SOURCE\`.`,
     );
   }
-  if (getString(stack.frontEnds?.[destination.name], "restore", "host") === record.id) {
+  if (stack.frontEnds?.[destination.name]?.restore?.host === record.id) {
     return record;
   }
   const message = `The front-end doesn't have the \`restore\` that \`migrate inspect\` wrote. In your own program, pass config.requireObject("${ownProgramKey}") as its inputs.`;

@@ -8,7 +8,6 @@ import { getLabel } from "../../lib/kubernetes/objects";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import { connectCluster } from "../../lib/pulumi/connection";
 import { tryOrUndefined, UsageError } from "../../lib/util/errors";
-import { getObjects } from "../../lib/util/json";
 import { pollUntil } from "../../lib/util/timeouts";
 import { type Program, sanitize, sendScript } from "./program";
 
@@ -80,9 +79,7 @@ async function openRelease(url: URL, execOptions: ExecOptions): Promise<Source> 
   const statefulSet = (await api.list("apps/v1", "StatefulSet", namespace)).find(
     (each) =>
       getLabel(each, "app.kubernetes.io/instance") === release &&
-      getObjects(each, "spec", "template", "spec", "containers").some(
-        ({ name }) => name === container,
-      ),
+      each.spec?.template?.spec?.containers?.some(({ name }) => name === container),
   );
   if (statefulSet === undefined) {
     const message = `Namespace ${namespace} in ${cluster} has no release "${release}" of the chart pablodelarco/opennebula-helm. For another cluster, append ?context=NAME.`;

@@ -2,12 +2,20 @@ import { createHash } from "node:crypto";
 import { readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import sshpk from "sshpk";
+import type { Restore } from "../../../components/backup";
 import { packageName } from "../../../components/util";
 import { findStackFile, readRawStackConfig } from "../../lib/evaluate/stackConfig";
 import { listInputs } from "../../lib/frontend/inputUses";
+import {
+  getPlainString,
+  getRecordedInputs,
+  type InputName,
+  type InputPath,
+  type SerializedFields,
+} from "../../lib/pulumi/componentValues";
 import type { Backend } from "../../lib/pulumi/state/backend";
 import { UsageError } from "../../lib/util/errors";
-import { getObject, getString, type JsonObject } from "../../lib/util/json";
+import { asObject, type JsonObject } from "../../lib/util/json";
 import { toYaml } from "../../lib/yaml/jsYaml";
 import { type Project, readProject } from "../../lib/yaml/project";
 import { InputMerge } from "./inputMerge";
@@ -21,7 +29,8 @@ export const ownProgramKey = "migratedFrontEnd";
 
 /** The inputs that each inspection derives from the source. */
 const plannedInputs = listInputs(({ migrate }) => migrate);
-const keyPath = "restore.repository.sftp.privateKey";
+const restoreInput: InputName = "restore";
+const keyPath: InputPath = "restore.repository.sftp.privateKey";
 
 /** The front-end's inputs in a stack's configuration file. */
 export class StackInputs {
@@ -44,7 +53,7 @@ export class StackInputs {
         value,
       ]),
     );
-    return this.isOwnProgram ? getObject(values, ownProgramKey) : values;
+    return this.isOwnProgram ? asObject(values[ownProgramKey]) : values;
   }
 
   listPlanned(): string[] {
@@ -67,19 +76,20 @@ export class StackInputs {
     const key = (await this.readKey()) ?? sshpk.generatePrivateKey("ed25519").toString("openssh");
     const [current, secrets] = [this.read(), new SecretValues()];
     const directory = new MigratedDirectory(this.backend.execOptions.cwd, this.backend.stack);
-    const base = directory.readInputs(getString(current, "restore", "host"));
+    const { restore } = getRecordedInputs({ inputs: current });
+    const base = directory.readInputs(getPlainString(restore?.host));
     const planned = secrets.hidePlain({ ...plan.inputs, ...directory.writeFiles(plan.files) });
     const merge = new InputMerge(base !== undefined);
-    const inputs = Object.fromEntries(
+    const inputs: JsonObject = Object.fromEntries(
       Object.entries(plan.defaults).filter(([input]) => !(input in current)),
     );
     const own = secrets.hideEncrypted(current);
-    for (const input of plannedInputs.filter((each) => each !== "restore")) {
+    for (const input of plannedInputs.filter((each) => each !== restoreInput)) {
       const versions = { base: base?.[input], current: own[input], planned: planned[input] };
       const value = input in own ? merge.merge(input, versions) : planned[input];
       if (value !== undefined) inputs[input] = value;
     }
-    inputs["restore"] = secrets.hidePlain(buildRestore(record, key));
+    inputs[restoreInput] = secrets.hidePlain(buildRestore(record, key));
     await this.replace(secrets.reveal(inputs), current, secrets.listPlain(inputs));
     directory.recordInputs(record.id, secrets.describeStored(planned, inputs, this.read()));
     return [...merge.kept, ...directory.kept];
@@ -164,7 +174,10 @@ export function derivePassword(key: string): string {
   return createHash("sha256").update(key.trim()).digest("hex");
 }
 
-function buildRestore({ id, staging }: MigrationRecord, privateKey: string): JsonObject {
+function buildRestore(
+  { id, staging }: MigrationRecord,
+  privateKey: string,
+): SerializedFields<Restore> {
   const hostKey = sshpk
     .parsePrivateKey(privateKey, "auto")
     .toPublic()
@@ -172,13 +185,18 @@ function buildRestore({ id, staging }: MigrationRecord, privateKey: string): Jso
     .split(" ")
     .slice(0, 2)
     .join(" ");
-  const sftp = {
-    host: `staging.${staging}.svc`,
-    port: 2222,
-    user: "oneadmin",
-    path: "/staging/repository",
-    hostKey,
-    privateKey,
+  return {
+    host: id,
+    password: derivePassword(privateKey),
+    repository: {
+      sftp: {
+        host: `staging.${staging}.svc`,
+        port: 2222,
+        user: "oneadmin",
+        path: "/staging/repository",
+        hostKey,
+        privateKey,
+      },
+    },
   };
-  return { host: id, password: derivePassword(privateKey), repository: { sftp } };
 }

@@ -1,11 +1,12 @@
 // The pod that holds the source's backups, from which `restore` and `twin` read them. A lost backup is simply taken again.
 import { createHash } from "node:crypto";
 import type { KubeApi } from "../../lib/kubernetes/client";
-import { getObjectKey } from "../../lib/kubernetes/objects";
+import type { Namespace, Pod, PodSpec, StatefulSet } from "../../lib/kubernetes/kinds";
+import { getAnnotation, getObjectKey } from "../../lib/kubernetes/objects";
 import { isReady } from "../../lib/kubernetes/pods";
 import type { Log } from "../../lib/kubernetes/streams";
 import { copyPullSecret, waitUntilGone } from "../../lib/temporary/namespace";
-import { getObject, getObjects, getString, type JsonObject, pick } from "../../lib/util/json";
+import { pick } from "../../lib/util/json";
 import { openContainer, waitForPod } from "./pod";
 import { call, connect, type Program } from "./program";
 import { derivePassword } from "./stackInputs";
@@ -16,21 +17,16 @@ const name = "staging";
 export async function startStaging(
   api: KubeApi,
   namespace: string,
-  { statefulSet, key, log }: { statefulSet: JsonObject; key: string; log: Log },
+  { statefulSet, key, log }: { statefulSet: StatefulSet; key: string; log: Log },
 ): Promise<Program> {
-  const namespaceRef = { apiVersion: "v1", kind: "Namespace", name: namespace };
-  if (getString(await api.find(namespaceRef), "status", "phase") === "Terminating") {
+  const existing = await api.find({ apiVersion: "v1", kind: "Namespace", name: namespace });
+  if (existing?.status?.phase === "Terminating") {
     await waitUntilGone(api, namespace, 300);
   }
   await api.apply(buildNamespace(namespace));
-  const frontEnd = getObject(statefulSet, "spec", "template", "spec");
-  for (const secret of getObjects(frontEnd, "imagePullSecrets")) {
-    await copyPullSecret(
-      api,
-      getString(secret, "name") ?? "",
-      getObjectKey(statefulSet).namespace,
-      namespace,
-    );
+  const frontEnd = statefulSet.spec?.template?.spec ?? {};
+  for (const secret of frontEnd.imagePullSecrets ?? []) {
+    await copyPullSecret(api, secret.name ?? "", getObjectKey(statefulSet).namespace, namespace);
   }
   const [metadata, labels] = [{ name, namespace }, { "app.kubernetes.io/name": name }];
   const spec = buildPodSpec(frontEnd);
@@ -63,23 +59,20 @@ export async function startStaging(
       template,
     },
   });
-  const pod = { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace };
-  const isCurrent = (live: JsonObject) =>
-    getString(live, "metadata", "annotations", "revision") === revision;
+  const pod = { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace } as const;
+  const isCurrent = (live: Pod) => getAnnotation(live, "revision") === revision;
   await waitForPod(api, pod, log, (live) => (isReady(live) && isCurrent(live)) || undefined);
   return openContainer(api, pod, name);
 }
 
 /** Builds a namespace that enforces the "restricted" Pod Security Standard. */
-export function buildNamespace(namespace: string): JsonObject {
+export function buildNamespace(namespace: string): Namespace {
   const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
   return { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace, labels } };
 }
 
-function buildPodSpec(frontEnd: JsonObject): JsonObject {
-  const prepare =
-    getObjects(frontEnd, "initContainers").find((container) => container["name"] === "prepare") ??
-    {};
+function buildPodSpec(frontEnd: PodSpec): PodSpec {
+  const prepare = frontEnd.initContainers?.find((container) => container.name === "prepare");
   const mounts = { login: "/etc/opennebula/staging", staging: "/staging", tmp: "/tmp" };
   const container = {
     ...pick(prepare, ["image", "imagePullPolicy", "securityContext", "terminationMessagePolicy"]),

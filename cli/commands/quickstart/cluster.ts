@@ -7,11 +7,11 @@ import {
   NoClusterError,
 } from "../../../components/kubeClient";
 import { KubeApi } from "../../lib/kubernetes/client";
+import type { Node } from "../../lib/kubernetes/kinds";
 import { findLocalNode, getNodeAddress, isLocalAddress } from "../../lib/kubernetes/nodes";
 import { isReady } from "../../lib/kubernetes/pods";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
-import type { JsonObject } from "../../lib/util/json";
 import { pollUntil } from "../../lib/util/timeouts";
 import { k3sKubeconfig } from "./host/k3s";
 
@@ -19,8 +19,8 @@ import { k3sKubeconfig } from "./host/k3s";
 export interface LocalCluster {
   readonly api: KubeApi;
   readonly login: KubeContext;
-  readonly nodes: readonly JsonObject[];
-  readonly node: JsonObject;
+  readonly nodes: readonly Node[];
+  readonly node: Node;
   /** Provider settings with which Pulumi finds the same cluster later. */
   readonly settings: { readonly kubeconfig?: string; readonly context?: string };
 }

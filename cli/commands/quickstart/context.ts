@@ -57,7 +57,10 @@ export class QuickstartContext {
   }
 
   /** Returns a reference to the object of a kind that has the front-end's name. */
-  async getObjectRef(apiVersion: string, kind: string): Promise<ObjectRef> {
+  async getObjectRef<Kind extends string>(
+    apiVersion: string,
+    kind: Kind,
+  ): Promise<ObjectRef<Kind>> {
     const { name, namespace } = await this.openSettings();
     return { apiVersion, kind, name, namespace };
   }

@@ -1,11 +1,13 @@
 import { hasImage, loadImage, pinImage, planDelivery } from "../../lib/images/delivery";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
+import {
+  getKnownObject,
+  getPlainString,
+  type RecordedInputs,
+} from "../../lib/pulumi/componentValues";
 import { provideFrontEndImage, type ImageTarget } from "../../lib/temporary/image";
-import { type JsonObject, getString } from "../../lib/util/json";
 import type { LocalCluster } from "./cluster";
 import type { Host } from "./host/host";
-
-const imageKey = "opennebula-kubernetes:image";
 
 /** Returns true for an image that was built on this host and is in no registry. */
 export function isLocalBuild(reference: string | undefined): reference is string {
@@ -19,17 +21,16 @@ export function selectRecipient({ login, node }: LocalCluster, registry?: string
 
 /** Returns true if the stack has no image yet, or if its locally built image is no longer on the node. */
 export async function needsImage(
-  config: JsonObject,
+  { image }: RecordedInputs,
   cluster: Pick<LocalCluster, "node"> | undefined,
   host: Host,
 ): Promise<boolean> {
-  if (!(imageKey in config)) return true;
-  const reference = getString(config, imageKey, "reference");
+  if (image === undefined) return true;
+  const reference = getPlainString(getKnownObject(image)?.reference);
   if (cluster === undefined || !isLocalBuild(reference)) return false;
-  const getNodeInfo = (key: string): string =>
-    getString(cluster.node, "status", "nodeInfo", key) ?? "";
-  if (!getNodeInfo("kubeletVersion").includes("+k3s")) return false;
-  if (getNodeInfo("containerRuntimeVersion").startsWith("docker://")) return false;
+  const { kubeletVersion = "", containerRuntimeVersion = "" } = cluster.node.status?.nodeInfo ?? {};
+  if (!kubeletVersion.includes("+k3s")) return false;
+  if (containerRuntimeVersion.startsWith("docker://")) return false;
   // List the images with `ctr`, because the Node's status shows only the 50 largest images and lags behind.
   const names = await host.runAsRoot("k3s", "ctr", "-n", "k8s.io", "images", "list", "--quiet");
   return !names.split("\n").includes(`docker.io/library/${reference}`);

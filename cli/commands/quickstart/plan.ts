@@ -1,13 +1,14 @@
 import { formatKubeContext } from "../../../components/kubeClient";
 import { getNodeAddress } from "../../lib/kubernetes/nodes";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
+import { getPlainString } from "../../lib/pulumi/componentValues";
 import { UsageError } from "../../lib/util/errors";
-import { getString } from "../../lib/util/json";
 import type { LocalCluster } from "./cluster";
 import type { Host } from "./host/host";
 import { k3sRanges } from "./host/k3s";
 import { checkOptions, type QuickstartOptions } from "./host/requirements";
 import { inspectSshServer, readUserKeys } from "./host/ssh";
+import { getSetting, nameKey } from "./inputs";
 import {
   checkImage,
   checkPlatform,
@@ -15,7 +16,6 @@ import {
   gatherFacts,
   listDownloadWarnings,
   listHostWarnings,
-  prefix,
   type Target,
 } from "./prerequisites";
 import { StackSettings } from "./stack";
@@ -35,14 +35,14 @@ export async function createPlan(
   context: CommandContext,
 ): Promise<QuickstartPlan> {
   const facts = await gatherFacts(options, host, context);
-  const { config, cluster, address } = facts;
+  const { inputs, config, cluster, address } = facts;
   const ssh = await inspectSshServer(host, {
-    user: getString(config, `${prefix}:enrolment`, "login", "user") ?? "root",
+    user: getPlainString(inputs.enrolment?.login?.user) ?? "root",
     address,
     podRange: findPodRange(cluster),
   });
   const problems = [
-    ...checkOptions(options, getString(config, `${prefix}:name`) ?? options.stack),
+    ...checkOptions(options, getSetting(config, nameKey) ?? options.stack),
     ...(await checkPlatform(facts)),
     ...ssh.problems,
     ...(await checkImage(facts)),
@@ -66,7 +66,7 @@ export async function createPlan(
 /** Returns the IPv4 range of this node's pods. Some network plugins don't record it in the node. */
 function findPodRange(cluster: LocalCluster | undefined): string {
   if (cluster === undefined) return k3sRanges[0];
-  const range = getString(cluster.node, "spec", "podCIDR") ?? "";
+  const range = cluster.node.spec?.podCIDR ?? "";
   return range.includes(".") ? range : "0.0.0.0/0";
 }
 

@@ -4,9 +4,10 @@ import { findDockerProblem } from "../../lib/images/docker";
 import { readProxy } from "../../lib/images/proxy";
 import { getNodeAddress, isLocalAddress } from "../../lib/kubernetes/nodes";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
+import { getPlainString, type RecordedInputs } from "../../lib/pulumi/componentValues";
 import { chooseDelivery } from "../../lib/temporary/image";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
-import { type JsonObject, getString } from "../../lib/util/json";
+import type { JsonObject } from "../../lib/util/json";
 import { findCluster, type LocalCluster } from "./cluster";
 import {
   type Architecture,
@@ -30,6 +31,7 @@ import {
 } from "./host/requirements";
 import { findUser, type User } from "./host/ssh";
 import { needsImage, selectRecipient } from "./image";
+import { selectInputs, stateKeys } from "./inputs";
 import { readVersion, readStackSettings } from "./stack";
 
 /** The host that becomes the cloud. */
@@ -51,14 +53,12 @@ export interface Facts extends Target {
   readonly env: NodeJS.ProcessEnv;
   /** The contents of the stack configuration file. */
   readonly config: JsonObject;
+  readonly inputs: RecordedInputs;
   readonly system: string;
   readonly network: HostNetwork;
   readonly address: string;
   readonly hasManagedK3s: boolean;
 }
-
-/** Prefix of the component's keys in the stack configuration. */
-export const prefix = "opennebula-kubernetes";
 
 export async function gatherFacts(
   options: QuickstartOptions,
@@ -96,6 +96,7 @@ export async function gatherFacts(
     options,
     env: execOptions.env,
     config,
+    inputs: selectInputs(config),
     system,
     architecture,
     cluster,
@@ -109,10 +110,10 @@ export async function gatherFacts(
 }
 
 export async function checkPlatform(facts: Facts): Promise<string[]> {
-  const { host, cluster, config, network, hasManagedK3s } = facts;
+  const { host, cluster, inputs, network, hasManagedK3s } = facts;
   const systemd = cluster === undefined || isWsl(host) ? findSystemdProblem(host) : undefined;
-  const gigabytes = `${prefix}:hypervisors` in config ? 0 : getMissingDiskGiB();
-  const needsDefaultStorage = !(`${prefix}:storage` in config);
+  const gigabytes = inputs.hypervisors !== undefined ? 0 : getMissingDiskGiB();
+  const needsDefaultStorage = inputs.storage === undefined;
   return [
     ...(systemd === undefined ? [] : [systemd]),
     ...(gigabytes > 0
@@ -125,12 +126,12 @@ export async function checkPlatform(facts: Facts): Promise<string[]> {
 
 /** Checks that the front-end's image can be built and delivered, if it has to be. */
 export async function checkImage(facts: Facts): Promise<string[]> {
-  const { host, options, config, cluster, version } = facts;
+  const { host, options, inputs, cluster, version } = facts;
   const isPublished = findPublishedImage(version) !== undefined;
-  if (options.image !== undefined || isPublished || !(await needsImage(config, cluster, host))) {
+  if (options.image !== undefined || isPublished || !(await needsImage(inputs, cluster, host))) {
     return [];
   }
-  if (`${prefix}:packageLogin` in config) {
+  if (inputs.packageLogin !== undefined) {
     return [
       "`quickstart` builds only Community Edition images. With `packageLogin`, set `image.build` in the stack configuration, or pass --image.",
     ];
@@ -146,8 +147,8 @@ export async function checkImage(facts: Facts): Promise<string[]> {
 }
 
 export async function listHostWarnings(facts: Facts): Promise<string[]> {
-  const { host, driver, network, address, env, config } = facts;
-  const proxyProblem = `${prefix}:internetProxy` in config ? undefined : readProxy(env)?.problem;
+  const { host, driver, network, address, env, inputs } = facts;
+  const proxyProblem = inputs.internetProxy !== undefined ? undefined : readProxy(env)?.problem;
   return [
     driver === "qemu" &&
       "Without KVM, the VM's CPU is emulated, which is slow. Enable virtualization in the firmware, or nested virtualization for a VM.",
@@ -166,16 +167,15 @@ export async function listHostWarnings(facts: Facts): Promise<string[]> {
 
 // Unreachable download URLs are only warnings, because apt and the pods may use their own proxy or mirror.
 export async function listDownloadWarnings(facts: Facts): Promise<string[]> {
-  const { host, options, config, version, system } = facts;
+  const { host, options, config, inputs, version, system } = facts;
   if (!host.hasCommand("curl")) return [];
   const repository =
-    getString(config, `${prefix}:enrolment`, "packageRepository") ??
-    officialPackages.packageRepository;
+    getPlainString(inputs.enrolment?.packageRepository) ?? officialPackages.packageRepository;
   const release = `${repository.replace(/\/+$/, "")}/${version}/${system.replace(" ", "/")}/dists/stable/Release`;
-  const needsAppliance = options.disk === undefined && !("quickstart:network" in config);
+  const needsAppliance = options.disk === undefined && !(stateKeys.network in config);
   const [packages, marketplace] = await Promise.all([
     hasPackages(host).then((isInstalled) =>
-      isInstalled || `${prefix}:packageLogin` in config ? undefined : tryDownload(host, release),
+      isInstalled || inputs.packageLogin !== undefined ? undefined : tryDownload(host, release),
     ),
     needsAppliance ? tryDownload(host, "https://marketplace.opennebula.io/appliance") : undefined,
   ]);

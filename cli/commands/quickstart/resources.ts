@@ -3,10 +3,11 @@ import { packageName, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
 import { listUnrelatedWorkloads } from "../../lib/frontend/workloads";
 import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
-import { getName } from "../../lib/kubernetes/objects";
+import type { Namespace, PersistentVolume } from "../../lib/kubernetes/kinds";
+import { getAnnotation, getName } from "../../lib/kubernetes/objects";
 import { getErrorMessage } from "../../lib/util/errors";
 import { formatShortList } from "../../lib/util/format";
-import { type JsonObject, getString, getValue } from "../../lib/util/json";
+import { getString } from "../../lib/util/json";
 import { pollUntil } from "../../lib/util/timeouts";
 import type { StackSettings } from "./stack";
 import { imageNames } from "./vm/appliance";
@@ -117,9 +118,9 @@ async function terminateVm(client: OneClient, id: string): Promise<void> {
 async function findNamespace(
   api: Pick<KubeApi, "find">,
   { namespace: name }: Pick<ManagedStack, "namespace">,
-): Promise<JsonObject | undefined> {
+): Promise<Namespace | undefined> {
   const found = await api.find({ apiVersion: "v1", kind: "Namespace", name });
-  return getString(found, "status", "phase") === "Terminating" ? undefined : found;
+  return found?.status?.phase === "Terminating" ? undefined : found;
 }
 
 /**
@@ -131,8 +132,8 @@ export async function findManagedNamespace(
   settings: ManagedStack,
 ): Promise<ObjectRef | undefined> {
   const found = await findNamespace(api, settings);
-  if (!hasOwnerLabels(getValue(found, "metadata", "labels"), settings.name)) return undefined;
-  const uid = getString(found, "metadata", "uid");
+  if (!hasOwnerLabels(found?.metadata?.labels, settings.name)) return undefined;
+  const uid = found?.metadata?.uid;
   const isKnown = (await settings.listResources()).some(
     (resource) =>
       resource["type"] === "kubernetes:core/v1:Namespace" &&
@@ -154,9 +155,9 @@ export async function isNamespaceShared(
 export async function listRetainedVolumes(
   api: Pick<KubeApi, "list">,
   settings: ManagedStack,
-): Promise<JsonObject[]> {
+): Promise<PersistentVolume[]> {
   const claims = await listCloudClaims(api, settings);
-  const names = claims.map((claim) => getString(claim, "spec", "volumeName"));
+  const names = claims.map((claim) => claim.spec?.volumeName);
   return (await api.list("v1", "PersistentVolume")).filter(
     (volume) => names.includes(getName(volume)) && readPreviousPolicy(volume) !== undefined,
   );
@@ -176,8 +177,8 @@ export async function releaseVolumes(
   }
 }
 
-function readPreviousPolicy(volume: JsonObject): string | undefined {
-  return getString(volume, "metadata", "annotations", `${packageName}/previous-reclaim-policy`);
+function readPreviousPolicy(volume: PersistentVolume): string | undefined {
+  return getAnnotation(volume, `${packageName}/previous-reclaim-policy`);
 }
 
 /** Deletes the cloud's PVCs, which `destroy` retains. */
@@ -190,7 +191,7 @@ export async function removeVolumes(
 
 async function listCloudClaims(api: Pick<KubeApi, "list">, { name, namespace }: ManagedStack) {
   const claims = await api.list("v1", "PersistentVolumeClaim", namespace);
-  return claims.filter((claim) => hasOwnerLabels(getValue(claim, "metadata", "labels"), name));
+  return claims.filter((claim) => hasOwnerLabels(claim.metadata?.labels, name));
 }
 
 /** Waits until the namespace has terminated, so that the next `quickstart` can create it again. */
@@ -199,8 +200,8 @@ export async function waitForNamespaceDeletion(
   { namespace }: Pick<StackSettings, "namespace">,
   seconds = 600,
 ): Promise<void> {
-  const ref = { apiVersion: "v1", kind: "Namespace", name: namespace };
-  const isGone = async () => getString(await api.find(ref), "status", "phase") !== "Terminating";
+  const ref = { apiVersion: "v1", kind: "Namespace", name: namespace } as const;
+  const isGone = async () => (await api.find(ref))?.status?.phase !== "Terminating";
   if (await pollUntil(seconds, 500, isGone)) return;
   throw new Error(
     `The namespace ${namespace} is still terminating. Run \`${shell`kubectl describe namespace ${namespace}`}\` to see what blocks it.`,

@@ -1,38 +1,52 @@
 import { hostname } from "node:os";
 import sshpk from "sshpk";
-import { newestTestedVersion } from "../../../components/util";
-import { findStackFile } from "../../lib/evaluate/stackConfig";
+import type { Hypervisor } from "../../../components/hypervisors";
+import { findStackFile, readRawStackConfig } from "../../lib/evaluate/stackConfig";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { getClusterId } from "../../lib/kubernetes/cluster";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
+import {
+  getPlainString,
+  type InputName,
+  listKnownItems,
+  type RecordedInputs,
+} from "../../lib/pulumi/componentValues";
+import { resolveVersion } from "../../lib/pulumi/configuredVersion";
 import { type Backend, findBackend, openOrCreateStack } from "../../lib/pulumi/state/backend";
 import { UsageError } from "../../lib/util/errors";
-import {
-  type JsonObject,
-  getObject,
-  getObjects,
-  replaceDeep,
-  getString,
-  getValue,
-} from "../../lib/util/json";
-import { readProject, readYaml } from "../../lib/yaml/project";
+import { getObjects, type JsonObject, replaceDeep } from "../../lib/util/json";
+import { readProject } from "../../lib/yaml/project";
 import type { LocalCluster } from "./cluster";
 import type { NetworkRecord } from "./host/network";
 import { enrollmentKeyComment } from "./host/ssh";
+import { getConfigKey, getSetting, nameKey, selectInputs, stateKeys } from "./inputs";
 
-const keyPath = "opennebula-kubernetes:enrolment.login.privateKey";
-/** Configuration key with the ID of the cluster for which `quickstart` created the stack. */
-const clusterIdKey = "quickstart:cluster";
-const networkKeys = ["quickstart:network", "quickstart:startsNetwork"] as const;
-/** Configuration key that is set to "yes" while the stack has settings that `up` hasn't deployed yet. */
-const pendingKey = "quickstart:pending";
-/** Matches the settings that `quickstart` writes to the stack configuration file. */
-const managedSetting =
-  /^(quickstart:.+|kubernetes:(kubeconfig|context)|opennebula-kubernetes:(name|image\.reference|hypervisors\.0\.(name|address|sshPort|imDriver|vmDriver)|enrolment\.login\.privateKey\.secure))$/;
+const keyPath = getConfigKey("enrolment.login.privateKey");
+const hypervisorFields = [
+  "name",
+  "address",
+  "sshPort",
+  "imDriver",
+  "vmDriver",
+] satisfies (keyof Hypervisor)[];
 
-/** Matches the configuration keys for which `quickstart` writes a default value. */
-const managedDefault =
-  /^opennebula-kubernetes:(internetProxy\.(url|except\.\d+)|scheduling\.nodeSelector\.kubernetes\.io\/(hostname|arch))$/;
+/** The paths of the values that `quickstart` writes to the stack configuration file, apart from its own state. */
+const managedPaths = [
+  "kubernetes:kubeconfig",
+  "kubernetes:context",
+  nameKey,
+  getConfigKey("image.reference"),
+  `${keyPath}.secure`,
+  ...hypervisorFields.map((field) => `${getConfigKey("hypervisors")}.0.${field}`),
+];
+
+/** The paths at which `quickstart` writes a default value. `*` stands for a list index. */
+const defaultPaths = [
+  getConfigKey("internetProxy.url"),
+  `${getConfigKey("internetProxy.except")}.*`,
+  `${getConfigKey("scheduling.nodeSelector")}.kubernetes.io/hostname`,
+  `${getConfigKey("scheduling.nodeSelector")}.kubernetes.io/arch`,
+];
 
 /** Reads and writes the configuration of a stack that `quickstart` manages. */
 export class StackSettings {
@@ -49,7 +63,8 @@ export class StackSettings {
     const settings = new StackSettings(await openOrCreateStack(pulumi, stack, base));
     const clusterId = await getClusterId(api);
     await settings.rejectIfForeign(clusterId);
-    if (!settings.has(clusterIdKey)) await settings.write({ [clusterIdKey]: clusterId });
+    if (!settings.has(stateKeys.clusterId))
+      await settings.write({ [stateKeys.clusterId]: clusterId });
     return settings;
   }
 
@@ -65,8 +80,9 @@ export class StackSettings {
   }
 
   private async rejectIfForeign(clusterId: string | undefined): Promise<void> {
-    if (this.has(clusterIdKey) && getString(this.values, clusterIdKey) === clusterId) return;
-    if (!this.has(clusterIdKey) && (await this.listResources()).length === 0) return;
+    if (this.has(stateKeys.clusterId) && getSetting(this.values, stateKeys.clusterId) === clusterId)
+      return;
+    if (!this.has(stateKeys.clusterId) && (await this.listResources()).length === 0) return;
     throw new UsageError(
       "StackNotManaged",
       `The stack "${this.stack}" already exists, and \`quickstart\` didn't create it for this cluster. Choose another name with --stack.`,
@@ -82,7 +98,8 @@ export class StackSettings {
     const backend = await findBackend(pulumi, stack, execOptions);
     if (backend?.configuration === undefined) return undefined;
     const settings = new StackSettings(backend);
-    const isManaged = getString(settings.values, clusterIdKey) === (await getClusterId(api));
+    const isManaged =
+      getSetting(settings.values, stateKeys.clusterId) === (await getClusterId(api));
     return isManaged ? settings : undefined;
   }
 
@@ -92,31 +109,30 @@ export class StackSettings {
 
   /** Name of this host in OpenNebula. */
   get hypervisor(): string | undefined {
-    const [first] = getObjects(this.values, "opennebula-kubernetes:hypervisors");
-    return getString(this.localHypervisor?.entry ?? first, "name");
+    const [first] = listKnownItems(this.inputs.hypervisors);
+    return getPlainString((this.localHypervisor?.entry ?? first)?.name);
   }
 
-  /** The entry of this host in `hypervisors`, and its property path. The user may have reordered the list. */
-  get localHypervisor(): { readonly path: string; readonly entry: JsonObject } | undefined {
-    const [key, { values }] = ["opennebula-kubernetes:hypervisors", this];
-    const name = getString(values, "quickstart:localHost") ?? hostname().split(".")[0];
-    const entries = getObjects(values, key);
-    const entry = entries.find((hypervisor) => hypervisor["name"] === name);
-    return entry && { path: `${key}[${entries.indexOf(entry)}]`, entry };
+  /** The entry of this host in `hypervisors`, and its index. The user may have reordered the list. */
+  get localHypervisor() {
+    const name = getSetting(this.values, stateKeys.localHost) ?? hostname().split(".")[0];
+    const entries = listKnownItems(this.inputs.hypervisors);
+    const entry = entries.find((hypervisor) => hypervisor.name === name);
+    return entry && { index: entries.indexOf(entry), entry };
   }
 
   /** True if `writePending` has written settings that `up` hasn't deployed yet. */
   get isPending(): boolean {
-    return getString(this.values, pendingKey) === "yes";
+    return getSetting(this.values, stateKeys.pending) === "yes";
   }
 
   /** Writes settings, and records that they need an `up`, in case this command is interrupted before it. */
   async writePending(settings: Readonly<Record<string, string>>): Promise<void> {
-    await this.write({ ...settings, [pendingKey]: "yes" });
+    await this.write({ ...settings, [stateKeys.pending]: "yes" });
   }
 
   async clearPending(): Promise<void> {
-    if (this.isPending) await this.backend.queryOrThrow(["config", "rm", pendingKey]);
+    if (this.isPending) await this.backend.queryOrThrow(["config", "rm", stateKeys.pending]);
   }
 
   /**
@@ -125,38 +141,40 @@ export class StackSettings {
    */
   planDefault(
     input: "internetProxy" | "scheduling",
-    values: readonly (readonly [path: string, value: string])[],
+    entries: readonly (readonly [key: string, value: string])[],
   ): Record<string, string> {
-    const [key, marker] = [`opennebula-kubernetes:${input}`, `quickstart:wrote-${input}`];
+    const [key, marker] = [getConfigKey(input), `quickstart:wrote-${input}`];
     if (this.has(key) || this.has(marker)) return {};
-    const entries = values.map(([path, value]) => [`${key}.${path}`, value] as const);
     return { ...Object.fromEntries(entries), [marker]: "yes" };
   }
 
   /** The libvirt network of the first VM. */
   get network(): NetworkRecord | undefined {
-    const [name, isStarted] = networkKeys.map((key) => getString(this.values, key));
-    return name === undefined ? undefined : { name, isStarted: isStarted === "yes" };
+    const name = getSetting(this.values, stateKeys.network);
+    const isStarted = getSetting(this.values, stateKeys.startsNetwork) === "yes";
+    return name === undefined ? undefined : { name, isStarted };
   }
 
   async writeNetwork({ name, isStarted }: NetworkRecord): Promise<void> {
-    const [key, startedKey] = networkKeys;
-    await this.write({ [key]: name, [startedKey]: isStarted ? "yes" : "no" });
+    await this.write({
+      [stateKeys.network]: name,
+      [stateKeys.startsNetwork]: isStarted ? "yes" : "no",
+    });
   }
 
   get name(): string {
-    return getString(this.values, "opennebula-kubernetes:name") ?? this.backend.stack;
+    return getSetting(this.values, nameKey) ?? this.backend.stack;
   }
 
   get namespace(): string {
-    return getString(this.values, "opennebula-kubernetes:namespace") ?? this.name;
+    return getPlainString(this.inputs.namespace) ?? this.name;
   }
 
   /** Version and repository of the host's OpenNebula packages. */
   get packages(): { version: string; packageRepository?: string; packageKey?: string } {
-    const enrolment = getObject(this.values, "opennebula-kubernetes:enrolment");
-    const packageRepository = getString(enrolment, "packageRepository");
-    const packageKey = getString(enrolment, "packageKey");
+    const { enrolment } = this.inputs;
+    const packageRepository = getPlainString(enrolment?.packageRepository);
+    const packageKey = getPlainString(enrolment?.packageKey);
     return {
       version: readVersion(this.backend.execOptions.cwd, this.stack),
       ...(packageRepository !== undefined && { packageRepository }),
@@ -174,6 +192,10 @@ export class StackSettings {
     return readStackSettings(this.backend.execOptions.cwd, this.backend.stack);
   }
 
+  get inputs(): RecordedInputs {
+    return selectInputs(this.values);
+  }
+
   /** Writes values by property path. */
   async write(settings: Readonly<Record<string, string>>): Promise<void> {
     const args = Object.entries(settings).flatMap((entry) => ["--plaintext", entry.join("=")]);
@@ -182,16 +204,16 @@ export class StackSettings {
 
   /** The front-end's image reference, or undefined if `up` builds the image. */
   get reference(): string | undefined {
-    return getString(this.values, "opennebula-kubernetes:image", "reference");
+    return getPlainString(this.inputs.image?.reference);
   }
 
   /** Returns false if the StatefulSet has a different image than the stack configuration file. */
   async isDeployed(api: KubeApi): Promise<boolean> {
     const { name, namespace, reference } = this;
-    const ref = { apiVersion: "apps/v1", kind: "StatefulSet", name, namespace };
+    const ref = { apiVersion: "apps/v1", kind: "StatefulSet", name, namespace } as const;
     const statefulSet = await api.find(ref);
-    const [container] = getObjects(statefulSet, "spec", "template", "spec", "containers");
-    return reference === undefined || getString(container, "image") === reference;
+    const [container] = statefulSet?.spec?.template?.spec?.containers ?? [];
+    return reference === undefined || container?.image === reference;
   }
 
   /** Returns the `authorized_keys` line for the enrollment key, or undefined if the stack has no key yet. */
@@ -237,6 +259,7 @@ export class StackSettings {
 
 /** Returns true if `quickstart` wrote every value below a configuration key. */
 function isManagedSetting(key: string, written: JsonObject): boolean {
+  if (key.startsWith("quickstart:")) return true;
   const value = written[key] ?? null;
   const hasMarker = key.replace(/^[^:]+:/, "quickstart:wrote-") in written;
   const parts: string[] = [];
@@ -245,9 +268,9 @@ function isManagedSetting(key: string, written: JsonObject): boolean {
     parts.push([key, ...path].join("."));
     return part;
   });
-  return parts.every(
-    (part) => managedSetting.test(part) || (hasMarker && managedDefault.test(part)),
-  );
+  const isDefault = (path: string) =>
+    hasMarker && defaultPaths.includes(path.replace(/\.\d+$/, ".*"));
+  return parts.every((part) => managedPaths.includes(part) || isDefault(part));
 }
 
 function formatAuthorizedKey(key: sshpk.PrivateKey): string {
@@ -260,7 +283,7 @@ function formatAuthorizedKey(key: sshpk.PrivateKey): string {
 export function readStackSettings(directory: string, stack: string): JsonObject {
   const project = readProject(directory);
   const file = findStackFile(project, stack);
-  const settings = file === undefined ? {} : getObject(readYaml(file), "config");
+  const settings = file === undefined ? {} : readRawStackConfig(project, stack);
   return Object.fromEntries(
     Object.entries(settings).map(([key, value]) => [
       key.includes(":") ? key : `${project.name}:${key}`,
@@ -269,16 +292,11 @@ export function readStackSettings(directory: string, stack: string): JsonObject 
   );
 }
 
-/** Returns the OpenNebula version that `up` deploys: the stack's, or else the project's default. */
+/** Returns the OpenNebula version that `up` deploys. */
 export function readVersion(directory: string, stack: string): string {
-  const { name, config } = readProject(directory);
-  const version =
-    readStackSettings(directory, stack)[`${name}:version`] ??
-    getValue(config, "version", "default");
-  // YAML reads an unquoted 7.4 as a number.
-  return typeof version === "string" || typeof version === "number"
-    ? String(version)
-    : newestTestedVersion;
+  const project = readProject(directory);
+  const input: InputName = "version";
+  return resolveVersion(readStackSettings(directory, stack)[`${project.name}:${input}`], project);
 }
 
 /** Returns a valid name for this host in OpenNebula, from its hostname. */

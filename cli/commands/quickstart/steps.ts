@@ -5,10 +5,10 @@ import { getProxyUrl } from "../../../components/kubeClient";
 import { commandName } from "../../lib/args/parser";
 import { readProxy } from "../../lib/images/proxy";
 import { getNodeAddress, isLocalAddress } from "../../lib/kubernetes/nodes";
+import { getLabel } from "../../lib/kubernetes/objects";
 import { TextSink } from "../../lib/kubernetes/streams";
 import { readLocks } from "../../lib/pulumi/state/locks";
 import { getErrorMessage } from "../../lib/util/errors";
-import { getString } from "../../lib/util/json";
 import { withHeartbeat, succeeds, pollUntil } from "../../lib/util/timeouts";
 import { waitForCluster } from "./cluster";
 import type { QuickstartContext } from "./context";
@@ -25,6 +25,7 @@ import {
   ensureFrontEndImage,
   selectRecipient,
 } from "./image";
+import { getConfigKey, getHypervisorKey, nameKey, stateKeys } from "./inputs";
 import { chooseHypervisorName } from "./stack";
 import { runSubcommand, waitForLock } from "./subcommand";
 import { OneClient } from "./vm/client";
@@ -37,8 +38,6 @@ interface Step {
   readonly isDone: (context: QuickstartContext) => boolean | Promise<boolean>;
   readonly run: (context: QuickstartContext) => Promise<void>;
 }
-
-const prefix = "opennebula-kubernetes";
 
 const steps: readonly Step[] = [
   {
@@ -60,10 +59,10 @@ const steps: readonly Step[] = [
   {
     name: "front-end image",
     isDone: async (context) => {
-      const { values, reference } = await context.openSettings();
+      const { inputs, reference } = await context.openSettings();
       const { image } = context.options;
       if (image !== undefined) return reference === image;
-      return !(await needsImage(values, context.cluster, context.host));
+      return !(await needsImage(inputs, context.cluster, context.host));
     },
     run: async (context) => {
       const { options, cluster, host, cli, plan } = context;
@@ -71,12 +70,12 @@ const steps: readonly Step[] = [
       const image = { version: plan.version, current: settings.reference };
       const to = selectRecipient(cluster, options.registry);
       const reference = options.image ?? (await ensureFrontEndImage(image, to, host, cli));
-      await settings.write({ [`${prefix}:image.reference`]: reference });
+      await settings.write({ [getConfigKey("image.reference")]: reference });
     },
   },
   {
     name: "pod-to-host connections",
-    isDone: async (context) => (await context.openSettings()).has(`${prefix}:hypervisors`),
+    isDone: async (context) => (await context.openSettings()).has(getConfigKey("hypervisors")),
     run: addHypervisor,
   },
   {
@@ -138,17 +137,17 @@ async function addHypervisor(context: QuickstartContext): Promise<void> {
   const image = settings.reference;
   if (image !== undefined) await checkFirewall(cluster, image, host, sshPort);
   const { kubeconfig, context: kubeContext } = cluster.settings;
-  const [path, name] = [`${prefix}:hypervisors[0]`, chooseHypervisorName()];
+  const name = chooseHypervisorName();
   await settings.write({
-    [`${prefix}:name`]: settings.name,
+    [nameKey]: settings.name,
     ...(kubeconfig === undefined ? {} : { "kubernetes:kubeconfig": kubeconfig }),
     ...(kubeContext === undefined ? {} : { "kubernetes:context": kubeContext }),
-    "quickstart:localHost": name,
-    [`${path}.name`]: name,
-    [`${path}.address`]: getNodeAddress(cluster.node) ?? "",
-    ...(sshPort === 22 ? {} : { [`${path}.sshPort`]: String(sshPort) }),
-    [`${path}.imDriver`]: plan.driver,
-    [`${path}.vmDriver`]: plan.driver,
+    [stateKeys.localHost]: name,
+    [getHypervisorKey(0, "name")]: name,
+    [getHypervisorKey(0, "address")]: getNodeAddress(cluster.node) ?? "",
+    ...(sshPort === 22 ? {} : { [getHypervisorKey(0, "sshPort")]: String(sshPort) }),
+    [getHypervisorKey(0, "imDriver")]: plan.driver,
+    [getHypervisorKey(0, "vmDriver")]: plan.driver,
   });
 }
 
@@ -158,9 +157,9 @@ async function planSettings(context: QuickstartContext): Promise<Record<string, 
   const settings = await context.openSettings();
   const proxy = readProxy(context.cli.execOptions.env)?.setting;
   const exceptions = (proxy?.except ?? []).map(
-    (entry, index) => [`except[${index}]`, entry] as const,
+    (entry, index) => [`${getConfigKey("internetProxy.except")}[${index}]`, entry] as const,
   );
-  const isArm = getString(node, "status", "nodeInfo", "architecture") === "arm64";
+  const isArm = node.status?.nodeInfo?.architecture === "arm64";
   const labels = [
     // Only this node has a locally built image, so Jobs must not run on a node that joins later.
     ...(isLocalBuild(settings.reference) ? ["kubernetes.io/hostname"] : []),
@@ -170,12 +169,18 @@ async function planSettings(context: QuickstartContext): Promise<Record<string, 
       : []),
   ];
   const selector = labels.flatMap((label) => {
-    const value = getString(node, "metadata", "labels", label);
-    return value === undefined ? [] : [[`nodeSelector["${label}"]`, value] as const];
+    const value = getLabel(node, label);
+    return value === undefined
+      ? []
+      : [[`${getConfigKey("scheduling.nodeSelector")}["${label}"]`, value] as const];
   });
   return {
     ...planHypervisorUpdate(settings, getNodeAddress(node) ?? "", context.plan.sshPorts),
-    ...(proxy && settings.planDefault("internetProxy", [["url", proxy.url], ...exceptions])),
+    ...(proxy &&
+      settings.planDefault("internetProxy", [
+        [getConfigKey("internetProxy.url"), proxy.url],
+        ...exceptions,
+      ])),
     ...(selector.length > 0 && settings.planDefault("scheduling", selector)),
   };
 }
@@ -187,7 +192,7 @@ async function deploy(context: QuickstartContext): Promise<void> {
   const usesProxyFor = (url: string) => getProxyUrl(url, cli.execOptions.env) !== undefined;
   await configureAptProxy(host, settings, usesProxyFor);
   // Only `up` can pass `packageLogin` to the host, and installs the packages itself.
-  const installation = settings.has(`${prefix}:packageLogin`)
+  const installation = settings.has(getConfigKey("packageLogin"))
     ? Promise.resolve()
     : installPackages(host, settings);
   const packages = installation.catch((error: unknown) => {

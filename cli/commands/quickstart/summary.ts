@@ -4,7 +4,6 @@ import { shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
 import { formatSunstoneLogin, readAdminPassword } from "../../lib/frontend/login";
 import { getNodeAddress } from "../../lib/kubernetes/nodes";
-import { getString } from "../../lib/util/json";
 import { succeeds } from "../../lib/util/timeouts";
 import type { QuickstartContext } from "./context";
 import { readUserKeys } from "./host/ssh";
@@ -44,7 +43,7 @@ export async function buildSummary(context: QuickstartContext): Promise<string> 
     hostAddress: getNodeAddress(context.cluster.node) ?? "",
     sshPort: plan.sshPorts[0] ?? 22,
     connection: context.cli.execOptions.env["SSH_CONNECTION"],
-    serviceAddress: getString(service, "spec", "clusterIP") ?? "",
+    serviceAddress: service?.spec?.clusterIP ?? "",
     password: await readAdminPassword(api, statefulSet ?? {}),
   });
   const file = `Pulumi.${options.stack}.yaml`;

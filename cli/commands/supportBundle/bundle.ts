@@ -8,11 +8,12 @@ import {
 } from "../../lib/frontend/location";
 import { isNodeConfirmedDown, readStatefulSetReplicas } from "../../lib/frontend/replicas";
 import { getDeployedRelease } from "../../lib/kubernetes/frontEnd";
+import type { Pod } from "../../lib/kubernetes/kinds";
 import { getName } from "../../lib/kubernetes/objects";
 import { getContainerStatuses } from "../../lib/kubernetes/pods";
 import { checkPulumiVersion } from "../../lib/pulumi/cli/runner";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import { getString, type JsonObject } from "../../lib/util/json";
+import type { JsonObject } from "../../lib/util/json";
 import { readPackageVersion } from "../../lib/util/packageVersion";
 import type { Collector } from "./collector";
 import { collectLogs, type LogRange } from "./logs";
@@ -23,7 +24,7 @@ import { extractFromInputs } from "./redaction/secrets";
 
 /** The state of a front-end's pods, for the bundle's summary. */
 export interface Overview {
-  readonly pods: readonly JsonObject[];
+  readonly pods: readonly Pod[];
   /** One message for each unavailable replica. */
   readonly outages: readonly string[];
 }
@@ -65,11 +66,11 @@ export async function collectBundle(
 /** Omits the pods on failed nodes, because each request for such a pod would wait until the time limit. */
 function omitUnreachable(
   collector: Collector,
-  pods: readonly JsonObject[],
+  pods: readonly Pod[],
   failedNodes: readonly string[],
 ) {
   return pods.filter((pod) => {
-    const node = failedNodes.find((name) => name === getString(pod, "spec", "nodeName"));
+    const node = failedNodes.find((name) => name === pod.spec?.nodeName);
     if (node === undefined) return true;
     collector.addFailure(`logs and state of pod ${getName(pod)}`, `node ${node} is unreachable`);
     return false;
@@ -101,9 +102,7 @@ function describeVersions(
   pulumi: string | undefined,
 ): JsonObject {
   const { version = null, image = null } = getDeployedRelease(statefulSet);
-  const running = pods
-    .flatMap(getContainerStatuses)
-    .flatMap((status) => getString(status, "imageID") ?? []);
+  const running = pods.flatMap(getContainerStatuses).flatMap((status) => status.imageID || []);
   return {
     cli: readPackageVersion(),
     node: `${process.version} on ${process.platform} ${process.arch}`,

@@ -1,9 +1,9 @@
 import { type KubeApi, toObjectRef } from "../../lib/kubernetes/client";
+import type { Container, Pod } from "../../lib/kubernetes/kinds";
 import { getName } from "../../lib/kubernetes/objects";
 import { getContainerStatuses, hasJustCrashed } from "../../lib/kubernetes/pods";
 import { type LogQuery, readLines } from "../../lib/kubernetes/streams";
 import { formatMebibytes } from "../../lib/util/format";
-import { getObjects, getString, getStrings, getValue, type JsonObject } from "../../lib/util/json";
 import type { Collector } from "./collector";
 
 /** The part of each log to collect. */
@@ -21,7 +21,7 @@ const requestsPerNode = 6;
 
 interface LogFile {
   readonly path: string;
-  readonly pod: JsonObject;
+  readonly pod: Pod;
   readonly container: string;
   readonly previous: boolean;
 }
@@ -30,13 +30,13 @@ interface LogFile {
 export async function collectLogs(
   collector: Collector,
   api: KubeApi,
-  pods: readonly JsonObject[],
+  pods: readonly Pod[],
   range: LogRange,
 ): Promise<void> {
   const all = pods.flatMap((pod) => listLogFiles(collector, pod));
   const files = collector.limit("logs", all, maxLogs);
   const maxBytes = Math.min(maxLogBytes, maxTotalBytes / files.length);
-  const getNode = ({ pod }: LogFile) => getString(pod, "spec", "nodeName");
+  const getNode = ({ pod }: LogFile) => pod.spec?.nodeName;
   const workers = [...new Set(files.map(getNode))].flatMap((node) => {
     const queue = files.filter((file) => getNode(file) === node).values();
     return Array.from({ length: requestsPerNode }, async () => {
@@ -49,13 +49,13 @@ export async function collectLogs(
   await Promise.all(workers);
 }
 
-function listLogFiles(collector: Collector, pod: JsonObject): LogFile[] {
+function listLogFiles(collector: Collector, pod: Pod): LogFile[] {
   const directory = `logs/${getName(pod)}`;
   const statuses = getContainerStatuses(pod);
   if (statuses.length === 0) collector.addFailure(directory, "the pod hasn't started");
   const foreign = listForeignContainers(pod);
   return statuses.flatMap((status) => {
-    const container = getString(status, "name") ?? "";
+    const container = status.name;
     const current = { path: `${directory}/${container}.log`, pod, container, previous: false };
     const previous = {
       ...current,
@@ -66,27 +66,22 @@ function listLogFiles(collector: Collector, pod: JsonObject): LogFile[] {
       collector.addFailure(current.path, "the container isn't part of the front-end");
       return [];
     }
-    if (getValue(status, "lastState", "terminated") !== undefined) return [current, previous];
-    if (getString(status, "containerID") !== undefined) return [current];
+    if (status.lastState?.terminated !== undefined) return [current, previous];
+    if (status.containerID) return [current];
     collector.addFailure(current.path, "the container hasn't started");
     return [];
   });
 }
 
 /** Lists the containers with another image than the pod's own, such as injected sidecars. They may log any secret. */
-function listForeignContainers(pod: JsonObject): (string | undefined)[] {
-  const containers = ["containers", "initContainers"].flatMap((key) =>
-    getObjects(pod, "spec", key),
-  );
+function listForeignContainers(pod: Pod): string[] {
+  const containers = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];
   // An entrypoint command has its container's name. The other two are the database and the preflight container.
-  const isOwn = (container: JsonObject) =>
-    [getStrings(container, "args")[0], "server", "front-end"].includes(
-      getString(container, "name"),
-    );
-  const image = getString(containers.find(isOwn) ?? containers[0], "image");
+  const isOwn = ({ name, args }: Container) => [args?.[0], "server", "front-end"].includes(name);
+  const image = (containers.find(isOwn) ?? containers[0])?.image;
   return containers
-    .filter((container) => getString(container, "image") !== image)
-    .map((container) => getString(container, "name"));
+    .filter((container) => container.image !== image)
+    .map((container) => container.name);
 }
 
 /** Collects the last `maxBytes` of a log in whole lines, since redaction can't recognize a part of a secret. */

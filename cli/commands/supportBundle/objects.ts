@@ -1,7 +1,15 @@
 import { belongsToFrontEnd, type FrontEndKey } from "../../lib/frontend/location";
 import type { KubeApi } from "../../lib/kubernetes/client";
-import { getName, sortNewestFirst } from "../../lib/kubernetes/objects";
-import { asObject, getString, getValue, type JsonObject, replaceDeep } from "../../lib/util/json";
+import {
+  type Event,
+  filterByKind,
+  type KubeObject,
+  type PersistentVolumeClaim,
+  type Pod,
+  type StatefulSet,
+} from "../../lib/kubernetes/kinds";
+import { getLabel, getName, sortNewestFirst } from "../../lib/kubernetes/objects";
+import { asObject, type JsonObject, replaceDeep } from "../../lib/util/json";
 import type { Collector } from "./collector";
 import { omitted } from "./redaction/notations";
 import { extractFromSecret } from "./redaction/secrets";
@@ -31,8 +39,8 @@ const maxEvents = 2000;
 
 /** Live objects of a front-end, newest first. A list is empty if it couldn't be read. */
 export interface FrontEndObjects {
-  readonly pods: readonly JsonObject[];
-  readonly statefulSet: JsonObject | undefined;
+  readonly pods: readonly Pod[];
+  readonly statefulSet: StatefulSet | undefined;
 }
 
 /**
@@ -47,14 +55,16 @@ export async function collectObjects(
 ): Promise<void> {
   const reader = new ObjectCollector(collector, api, frontEnd);
   const workloads = Promise.all([
-    reader.listOwn("v1", "Pod"),
-    reader.listOwn("apps/v1", "StatefulSet"),
+    reader.listOwn("v1", "Pod").then((objects) => filterByKind(objects, "Pod")),
+    reader
+      .listOwn("apps/v1", "StatefulSet")
+      .then((objects) => filterByKind(objects, "StatefulSet")),
   ]);
   const references = workloads.then((lists) => listReferences(lists.flat()));
   const own = listKinds(ownKinds).map(async ([apiVersion, kind]) => {
     const objects = await reader.listOwn(apiVersion, kind, references);
     reader.add(kind, objects);
-    if (kind === "PersistentVolumeClaim") await reader.addVolumes(objects);
+    if (kind === "PersistentVolumeClaim") await reader.addVolumes(filterByKind(objects, kind));
   });
   const policies = listKinds(policyKinds).map(async ([apiVersion, kind]) => {
     reader.add(kind, (await reader.list(apiVersion, kind)) ?? []);
@@ -78,7 +88,7 @@ export async function collectObjects(
 }
 
 class ObjectCollector {
-  private readonly lists = new Map<string, Promise<JsonObject[] | undefined>>();
+  private readonly lists = new Map<string, Promise<KubeObject[] | undefined>>();
 
   constructor(
     private readonly collector: Collector,
@@ -87,7 +97,7 @@ class ObjectCollector {
   ) {}
 
   /** Lists the objects of a kind in the namespace, once. Returns undefined if that fails. */
-  list(apiVersion: string, kind: string): Promise<JsonObject[] | undefined> {
+  list(apiVersion: string, kind: string): Promise<KubeObject[] | undefined> {
     const read = () =>
       this.api.list(apiVersion, kind, this.frontEnd.namespace).then(sortNewestFirst);
     const list = this.lists.get(kind) ?? this.collector.attempt(`${kind} objects`, read);
@@ -109,8 +119,8 @@ class ObjectCollector {
     );
   }
 
-  add(kind: string, objects: readonly JsonObject[]): void {
-    if (kind === "Secret") this.collector.addSecrets(objects.flatMap(extractFromSecret));
+  add(kind: string, objects: readonly KubeObject[]): void {
+    this.collector.addSecrets(filterByKind(objects, "Secret").flatMap(extractFromSecret));
     if (objects.length === 0) return;
     const path = `kubernetes/${kind}.yaml`;
     const kept = this.collector.limit(path, objects, maxObjects);
@@ -122,22 +132,18 @@ class ObjectCollector {
     this.collector.documents.set(path, kept.map(filter));
   }
 
-  async addVolumes(claims: readonly JsonObject[]): Promise<void> {
-    const listNames = (key: string) =>
-      claims.flatMap((claim) => getString(claim, "spec", key) ?? []);
-    this.add(
-      "PersistentVolume",
-      await this.find("v1", "PersistentVolume", listNames("volumeName")),
-    );
+  async addVolumes(claims: readonly PersistentVolumeClaim[]): Promise<void> {
+    const names = claims.flatMap((claim) => claim.spec?.volumeName || []);
+    this.add("PersistentVolume", await this.find("v1", "PersistentVolume", names));
     const read = () => this.api.list("storage.k8s.io/v1", "StorageClass");
     this.add("StorageClass", (await this.collector.attempt("StorageClass objects", read)) ?? []);
   }
 
   /** Adds the nodes, starting with those of the front-end's pods. The others explain why a pod is unschedulable. */
-  async addNodes(pods: readonly JsonObject[]): Promise<void> {
+  async addNodes(pods: readonly Pod[]): Promise<void> {
     const nodes =
       (await this.collector.attempt("Node objects", () => this.api.list("v1", "Node"))) ?? [];
-    const used = new Set(pods.map((pod) => getString(pod, "spec", "nodeName")));
+    const used = new Set(pods.map((pod) => pod.spec?.nodeName));
     this.add(
       "Node",
       nodes.sort((a, b) => Number(used.has(getName(b))) - Number(used.has(getName(a)))),
@@ -155,11 +161,11 @@ class ObjectCollector {
     const { name } = this.frontEnd;
     const pods = (await this.listOwn("v1", "Pod")).flatMap((pod) => [
       getName(pod),
-      getString(pod, "metadata", "labels", "job-name"),
+      getLabel(pod, "job-name"),
     ]);
     const names = new Set([...pods, ...referenced.map((reference) => reference.name)]);
-    const events = all.filter((event) => {
-      const subject = getString(event, "involvedObject", "name") ?? "";
+    const events = filterByKind(all, "Event").filter((event) => {
+      const subject = event.involvedObject?.name ?? "";
       return names.has(subject) || `${subject}-`.replace(/^data-/, "").startsWith(`${name}-`);
     });
     const lines = events.map(formatEvent).sort().reverse();
@@ -205,7 +211,7 @@ const referenceFields = [
 ] as const;
 
 /** Lists the Secrets, ConfigMaps and PVCs that workloads use. Those that the user created lack the front-end's labels. */
-function listReferences(workloads: JsonObject[]): Reference[] {
+function listReferences(workloads: KubeObject[]): Reference[] {
   const references: Reference[] = [];
   replaceDeep(workloads, (name, path) => {
     if (typeof name !== "string") return undefined;
@@ -223,17 +229,17 @@ function removeBulk(object: JsonObject): JsonObject {
   return asObject(replaceDeep(object, (_, path) => (isBulk(path) ? omitted : undefined)));
 }
 
-function formatEvent(event: JsonObject): string {
-  const read = (...path: string[]) => getString(event, ...path);
+function formatEvent(event: Event): string {
+  const { series, involvedObject, metadata } = event;
   const time =
-    read("series", "lastObservedTime") ??
-    read("lastTimestamp") ??
-    read("eventTime") ??
-    read("metadata", "creationTimestamp");
-  const count = Number(getValue(event, "series", "count") ?? event["count"] ?? 1);
-  const subject = `${read("involvedObject", "kind")}/${read("involvedObject", "name")}`;
+    series?.lastObservedTime ??
+    event.lastTimestamp ??
+    event.eventTime ??
+    metadata?.creationTimestamp;
+  const count = series?.count ?? event.count ?? 1;
+  const subject = `${involvedObject?.kind}/${involvedObject?.name}`;
   const repeats = count > 1 ? ` (${count} times)` : "";
   // Indent a message's further lines instead of joining them, because redaction matches a key line by line.
-  const message = read("message")?.trim().replaceAll("\n", "\n  ") ?? "";
-  return `${time} ${read("type")} ${read("reason")} ${subject}${repeats}: ${message}\n`;
+  const message = event.message?.trim().replaceAll("\n", "\n  ") ?? "";
+  return `${time} ${event.type} ${event.reason} ${subject}${repeats}: ${message}\n`;
 }

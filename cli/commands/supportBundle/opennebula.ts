@@ -1,26 +1,20 @@
 import { basename } from "node:path";
+import * as v from "valibot";
 import { buildInlineRubyCommand } from "../../lib/frontend/entrypoint";
 import { buildListHostsCommand } from "../../lib/frontend/hypervisors";
 import { type FrontEndKey, inferStatefulSet } from "../../lib/frontend/location";
 import { type KubeApi, type ObjectRef, toObjectRef } from "../../lib/kubernetes/client";
 import { findCommandPod } from "../../lib/kubernetes/frontEnd";
+import type { Pod } from "../../lib/kubernetes/kinds";
 import { getName } from "../../lib/kubernetes/objects";
 import { isContainerRunning } from "../../lib/kubernetes/pods";
-import {
-  asObject,
-  getObject,
-  getObjects,
-  getString,
-  type Json,
-  type JsonObject,
-  mapObject,
-  tryParseJson,
-} from "../../lib/util/json";
+import { type JsonObject, mapObject, tryParseJson } from "../../lib/util/json";
+import { anyJson, anyObject, maybe, parseShape, recordOf, type Shape } from "../../lib/util/shape";
 import type { Collector } from "./collector";
 import { extractFromFile, extractNamed } from "./redaction/secrets";
 
 /** File names by the name of an OpenNebula pool in the output of docker/library/status/diagnostics.rb. */
-const poolFiles = {
+const poolFiles: Readonly<Record<string, string>> = {
   host: "host-details",
   datastore: "datastores",
   vm: "vms",
@@ -31,6 +25,17 @@ const poolFiles = {
 /** The number of VMs and of images at which docker/library/status/diagnostics.rb stops. */
 const maxPoolSize = 5000;
 
+// The outputs of that script. A part that it can't read is missing, and has an entry in `errors`.
+const replicaShape = v.objectWithRest(
+  {
+    errors: recordOf(v.string()),
+    files: recordOf(v.string()),
+    secrets: maybe(v.record(v.string(), v.string())),
+  },
+  anyJson,
+);
+const poolsShape = v.objectWithRest({ errors: recordOf(v.string()) }, v.array(anyObject));
+
 export const hostsPath = "opennebula/hosts.yaml";
 export const checkPath = "opennebula/consistency-check.yaml";
 
@@ -39,7 +44,7 @@ export async function collectOpenNebulaState(
   collector: Collector,
   api: KubeApi,
   frontEnd: FrontEndKey,
-  replicas: readonly JsonObject[],
+  replicas: readonly Pod[],
 ): Promise<void> {
   const states = new Map(
     replicas.map((pod) => [getName(pod), collectReplica(collector, api, pod)]),
@@ -62,40 +67,42 @@ export async function collectOpenNebulaState(
   else collector.documents.set(checkPath, check);
 }
 
-async function collectReplica(collector: Collector, api: KubeApi, pod: JsonObject) {
+async function collectReplica(collector: Collector, api: KubeApi, pod: Pod) {
   const path = `replicas/${getName(pod)}.yaml`;
   // Fall back to the sshd container, because a crashing oned container may have exited since the pod was listed.
   const result = await collector.attempt(path, () =>
-    runDiagnostics(api, pod, ["oned", "sshd"]).catch(() =>
-      runDiagnostics(api, pod, ["sshd", "oned"]),
+    runDiagnostics(replicaShape, api, pod, ["oned", "sshd"]).catch(() =>
+      runDiagnostics(replicaShape, api, pod, ["sshd", "oned"]),
     ),
   );
-  const { secrets, errors, files, ...state } = result ?? {};
-  if (secrets === undefined) collector.unreadSecrets.add("the passwords on the data volume");
+  if (result?.secrets === undefined)
+    collector.unreadSecrets.add("the passwords on the data volume");
   if (result === undefined) return undefined;
-  for (const [file, text] of Object.entries(asObject(secrets))) {
-    if (typeof text === "string") collector.addSecrets(extractFromFile(basename(file), text));
+  const { secrets = {}, errors, files, ...state } = result;
+  for (const [file, text] of Object.entries(secrets)) {
+    collector.addSecrets(extractFromFile(basename(file), text));
   }
   addErrors(collector, errors, (part) => `${path} (${part})`);
-  const parsed = mapObject(asObject(files), (text) =>
-    typeof text === "string" ? (tryParseJson(text) ?? text) : text,
+  const parsed = Object.fromEntries(
+    Object.entries(files).map(([file, text]) => [file, tryParseJson(text) ?? text]),
   );
   collector.documents.set(path, { ...state, files: parsed });
   return parsed;
 }
 
 /** Collects OpenNebula's objects. Returns true if the secrets in the host and datastore templates are known. */
-async function collectPools(collector: Collector, api: KubeApi, pod: JsonObject): Promise<boolean> {
-  const getPath = (pool: string) => `opennebula/${getString(poolFiles, pool) ?? pool}.yaml`;
+async function collectPools(collector: Collector, api: KubeApi, pod: Pod): Promise<boolean> {
+  const getPath = (pool: string) => `opennebula/${poolFiles[pool] ?? pool}.yaml`;
   const item = Object.keys(poolFiles).map(getPath).join(", ");
   // Prefer the sshd container, so that a large pool doesn't count against oned's memory limit.
   const result = await collector.attempt(item, () =>
-    runDiagnostics(api, pod, ["sshd", "oned"], "cloud"),
+    runDiagnostics(poolsShape, api, pod, ["sshd", "oned"], "cloud"),
   );
   if (result === undefined) return false;
-  addErrors(collector, result["errors"], getPath);
-  for (const pool of Object.keys(poolFiles).filter((name) => name in result)) {
-    const objects = getObjects(result, pool);
+  addErrors(collector, result.errors, getPath);
+  for (const pool of Object.keys(poolFiles)) {
+    const objects = result[pool];
+    if (objects === undefined) continue;
     collector.addSecrets(extractNamed(objects));
     const filter = (object: JsonObject) =>
       mapObject(object, (value, key) =>
@@ -109,19 +116,20 @@ async function collectPools(collector: Collector, api: KubeApi, pod: JsonObject)
   return "host" in result && "datastore" in result;
 }
 
-async function collectHosts(collector: Collector, api: KubeApi, pod: JsonObject): Promise<void> {
+async function collectHosts(collector: Collector, api: KubeApi, pod: Pod): Promise<void> {
   await collector.attempt(hostsPath, async () => {
     const output = await api.output(
       ...findContainer(pod, ["sshd", "oned"]),
       buildListHostsCommand(),
     );
-    collector.documents.set(hostsPath, parseOutput(output));
+    collector.documents.set(hostsPath, parseShape(anyJson, output, "the pod's list of hosts"));
   });
 }
 
-async function runDiagnostics(
+async function runDiagnostics<T>(
+  shape: Shape<T>,
   api: KubeApi,
-  pod: JsonObject,
+  pod: Pod,
   containers: readonly string[],
   ...args: string[]
 ) {
@@ -129,19 +137,11 @@ async function runDiagnostics(
     "library/runtime/states.rb",
     "library/status/diagnostics.rb",
   );
-  return getObject(
-    parseOutput(await api.output(...findContainer(pod, containers), [...command, ...args])),
-  );
+  const output = await api.output(...findContainer(pod, containers), [...command, ...args]);
+  return parseShape(shape, output, "the pod's diagnostics");
 }
 
-function parseOutput(output: string): Json {
-  // Don't use the parser's own error, which would quote the output and its secrets.
-  const result = tryParseJson(output);
-  if (result === undefined) throw new Error("the pod's response isn't valid JSON");
-  return result;
-}
-
-function findContainer(pod: JsonObject, containers: readonly string[]): [ObjectRef, string] {
+function findContainer(pod: Pod, containers: readonly string[]): [ObjectRef, string] {
   const container = containers.find((name) => isContainerRunning(pod, name));
   if (container !== undefined) return [toObjectRef(pod), container];
   throw new Error(`pod ${getName(pod)} runs neither oned nor sshd`);
@@ -149,10 +149,10 @@ function findContainer(pod: JsonObject, containers: readonly string[]): [ObjectR
 
 function addErrors(
   collector: Collector,
-  errors: Json | undefined,
+  errors: Readonly<Record<string, string>>,
   getItem: (part: string) => string,
 ): void {
-  for (const part of Object.keys(asObject(errors))) {
-    collector.addFailure(getItem(part), getString(errors, part) ?? "");
+  for (const [part, reason] of Object.entries(errors)) {
+    collector.addFailure(getItem(part), reason);
   }
 }

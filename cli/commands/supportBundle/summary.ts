@@ -1,16 +1,25 @@
+import * as v from "valibot";
 import { parseCheckResult } from "../../lib/frontend/findings";
 import type { LocatedFrontEnd } from "../../lib/frontend/location";
 import { isLeaderPod } from "../../lib/kubernetes/frontEnd";
+import type { Pod } from "../../lib/kubernetes/kinds";
 import { getName } from "../../lib/kubernetes/objects";
 import { diagnosePod, getContainerStatuses } from "../../lib/kubernetes/pods";
 import { toSingleLine, truncateLines } from "../../lib/terminal/output";
 import { formatCount, formatList } from "../../lib/util/format";
-import { asObject, getObjects, getString, type Json, type JsonObject } from "../../lib/util/json";
+import { asObject, type Json } from "../../lib/util/json";
+import { matchShape, maybeString, stringOrEmpty } from "../../lib/util/shape";
 import type { Overview } from "./bundle";
 import { type Collector, formatGaps } from "./collector";
 import { checkPath, hostsPath } from "./opennebula";
 
 const maxLines = 30;
+
+// The summary reads only these fields, and a document in another format must not prevent the bundle.
+const hostsShape = v.array(
+  v.object({ name: stringOrEmpty, state: stringOrEmpty, error: maybeString }),
+);
+const lastCheckShape = v.object({ time: maybeString, error: maybeString });
 
 const contents = [
   "versions.yaml   versions of the CLI, Pulumi, Kubernetes, OpenNebula and the images",
@@ -59,18 +68,15 @@ export function formatRedactionWarning({ unreadSecrets }: Collector): string | u
   return `Warning: ${sources} couldn't be read. Logs weren't searched for those secrets, so review the logs before you share the bundle.`;
 }
 
-function describePod(pod: JsonObject): string {
+function describePod(pod: Pod): string {
   const problem = diagnosePod(pod);
-  const phase = getString(pod, "status", "phase");
+  const phase = pod.status?.phase;
   const failure = problem && `${phase === "Failed" ? "failed" : "not ready"} (${problem.text})`;
   const state = phase === "Succeeded" ? "completed" : (failure ?? "ready");
   const restarts = getContainerStatuses(pod)
-    .filter(({ restartCount }) => Number(restartCount) > 0)
-    .map(
-      (status) =>
-        `${formatCount(Number(status["restartCount"]), "restart")} of ${getString(status, "name")}`,
-    );
-  const node = getString(pod, "spec", "nodeName");
+    .filter(({ restartCount = 0 }) => restartCount > 0)
+    .map(({ name, restartCount = 0 }) => `${formatCount(restartCount, "restart")} of ${name}`);
+  const node = pod.spec?.nodeName;
   const facts = [
     state,
     isLeaderPod(pod) ? "leader" : [],
@@ -82,14 +88,10 @@ function describePod(pod: JsonObject): string {
 
 function describeHosts(document: Json | undefined): readonly string[] {
   if (document === undefined) return [];
-  const hosts = getObjects(document);
+  const hosts = matchShape(hostsShape, document) ?? [];
   const problems = hosts
-    .filter((host) => !["on", "update"].includes(getString(host, "state") ?? ""))
-    .map((host) =>
-      [getString(host, "name"), getString(host, "state"), getString(host, "error") ?? []]
-        .flat()
-        .join(": "),
-    );
+    .filter((host) => !["on", "update"].includes(host.state))
+    .map((host) => [host.name, host.state, host.error ?? []].flat().join(": "));
   return [
     `${hosts.length - problems.length} of ${formatCount(hosts.length, "host")} monitored`,
     ...truncateLines(problems, maxLines),
@@ -99,14 +101,14 @@ function describeHosts(document: Json | undefined): readonly string[] {
 function describeCheck(document: Json | undefined): readonly string[] {
   if (document === undefined) return [];
   const { findings, notCompared } = parseCheckResult(asObject(document));
-  const error = getString(document, "error");
+  const { time, error } = matchShape(lastCheckShape, document) ?? {};
   const lines = [
     ...(error === undefined ? [] : [`failed: ${error}`]),
     ...findings.map(({ severity, sentence }) => `${severity}: ${sentence}`),
     ...notCompared.map(({ host, reason }) => `not checked: ${host}: ${reason}`),
   ];
   return [
-    `${formatCount(findings.length, "finding")} at ${getString(document, "time") ?? "an unknown time"}`,
+    `${formatCount(findings.length, "finding")} at ${time ?? "an unknown time"}`,
     ...truncateLines(lines, maxLines),
   ];
 }

@@ -1,36 +1,24 @@
+import * as v from "valibot";
 import { toSingleLine, truncate, truncateLines } from "../../lib/terminal/output";
-import { type JsonObject, getObjects, getString, getStrings } from "../../lib/util/json";
+import { listOf, maybe, maybeString, numeric, stringOrEmpty } from "../../lib/util/shape";
+
+export const objectChangeShape = v.object({
+  state: stringOrEmpty,
+  kind: stringOrEmpty,
+  id: numeric,
+  name: stringOrEmpty,
+  /** The user who made the change. */
+  by: maybeString,
+  address: maybeString,
+  /** Latest possible time of the change, in epoch seconds. */
+  until: maybe(v.number()),
+  differences: listOf(v.string()),
+  /** Why the object can't be restored. */
+  reason: maybeString,
+});
 
 /** An OpenNebula object that was deleted, changed or created since a point in time. */
-export interface ObjectChange {
-  readonly state: string;
-  readonly kind: string;
-  readonly id: number;
-  readonly name: string;
-  /** The user who made the change. */
-  readonly by: string | undefined;
-  readonly address: string | undefined;
-  /** Latest possible time of the change, in epoch seconds. */
-  readonly time: number | undefined;
-  readonly differences: readonly string[];
-  /** Why the object can't be restored. */
-  readonly reason: string | undefined;
-}
-
-/** Parses the list of changes under `key` in a result of the `undo` entrypoint command. */
-export function parseObjectChanges(response: JsonObject, key: string): ObjectChange[] {
-  return getObjects(response, key).map((entry) => ({
-    state: getString(entry, "state") ?? "",
-    kind: getString(entry, "kind") ?? "",
-    id: Number(entry["id"]),
-    name: getString(entry, "name") ?? "",
-    by: getString(entry, "by"),
-    address: getString(entry, "address"),
-    time: typeof entry["until"] === "number" ? entry["until"] : undefined,
-    differences: getStrings(entry, "differences"),
-    reason: getString(entry, "reason"),
-  }));
-}
+export type ObjectChange = v.InferOutput<typeof objectChangeShape>;
 
 const states = ["gone", "changed", "new"];
 /** Maximum number of lines per state, so that one long list doesn't bury the others. `--json` is never truncated. */
@@ -55,9 +43,9 @@ function formatLine(change: ObjectChange, now: Date): string {
   return `${text.trimEnd()}\n`;
 }
 
-function formatDetail({ state, by, address, time, differences }: ObjectChange, now: Date): string {
+function formatDetail({ state, by, address, until, differences }: ObjectChange, now: Date): string {
   if (state === "new") return "will be kept";
-  const when = time === undefined ? undefined : formatLocalTime(new Date(time * 1000), now);
+  const when = until === undefined ? undefined : formatLocalTime(new Date(until * 1000), now);
   const origin = [by && `by ${by}`, when, address && `from ${address}`]
     .filter((part) => part !== undefined)
     .join(", ");

@@ -1,3 +1,4 @@
+import * as v from "valibot";
 import { CodedError, shell } from "../../../components/util";
 import { formatHelp, commandName } from "../../lib/args/parser";
 import { flag, option } from "../../lib/args/spec";
@@ -16,13 +17,14 @@ import {
 import { toSingleLine } from "../../lib/terminal/output";
 import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompt";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, getString, getStrings, formatJson } from "../../lib/util/json";
+import { formatJson } from "../../lib/util/json";
+import { checkShape, listOf, maybeString, numeric } from "../../lib/util/shape";
 import {
-  type ObjectChange,
-  parseObjectChanges,
-  formatObjectChanges,
   formatLocalTime,
+  formatObjectChanges,
   formatObjectTitle,
+  type ObjectChange,
+  objectChangeShape,
 } from "./changes";
 
 const spec = {
@@ -49,6 +51,17 @@ images and ACL rules, as of a time in the last four weeks. A restored object kee
   notes: "Exit codes: 0 success, 1 failure or an object can't be restored, 2 invalid options.",
 } as const;
 type Options = StackCommandOptions<typeof spec>;
+
+// The results of docker/caretaker/undo/task.rb. `since` is in epoch seconds.
+const problemShape = v.object({ problem: maybeString });
+const listShape = v.object({ since: numeric, changes: listOf(objectChangeShape) });
+const planShape = v.object({ since: numeric, steps: listOf(objectChangeShape) });
+const outcomeShape = v.object({
+  done: listOf(v.string()),
+  problems: listOf(v.string()),
+  advice: listOf(v.string()),
+});
+type UndoOutcome = v.InferOutput<typeof outcomeShape>;
 
 export async function runUndo(
   args: readonly string[],
@@ -88,7 +101,7 @@ function selectFrontEnd(frontEnds: readonly FrontEndPod[], options: Options): Fr
 function wrapRunner(run: EntrypointRunner, name: string): EntrypointRunner {
   return async (args, onOutput) => {
     const response = await run(["undo", ...args], onOutput);
-    const problem = getString(response, "problem");
+    const { problem } = checkShape(problemShape, response, "the result of `undo`");
     if (problem !== undefined) {
       throw new CodedError("UndoFailed", `${name}: ${toSingleLine(problem)}`);
     }
@@ -106,8 +119,8 @@ async function listChanges(
 ): Promise<CommandResult> {
   const response = await run(["list", ...toSinceArgs(request)]);
   if (json) return { text: formatJson(response), code: 0 };
-  const changes = parseObjectChanges(response, "changes");
-  const since = formatSince(Number(response["since"]), request);
+  const { changes, since: start } = checkShape(listShape, response, "the result of `undo list`");
+  const since = formatSince(start, request);
   if (changes.length === 0) {
     return { text: `Nothing was deleted or changed since ${since}.\n`, code: 0 };
   }
@@ -141,10 +154,10 @@ async function restore(
   { yes, json }: Options,
   { confirm, log }: Prompter,
 ): Promise<CommandResult> {
-  const plan = await run(["plan", kind, name || kind, ...toSinceArgs(request)]);
-  const planned = parseObjectChanges(plan, "steps");
-  const blocked = planned.filter(({ reason }) => reason !== undefined);
-  const steps = planned.filter(({ reason }) => reason === undefined);
+  const response = await run(["plan", kind, name || kind, ...toSinceArgs(request)]);
+  const plan = checkShape(planShape, response, "the result of `undo plan`");
+  const blocked = plan.steps.filter(({ reason }) => reason !== undefined);
+  const steps = plan.steps.filter(({ reason }) => reason === undefined);
   if (blocked.length > 0 && (kind !== allDeleted || steps.length === 0)) {
     throw new CodedError("NotRestorable", blocked.map(formatBlocked).join("").trimEnd());
   }
@@ -152,10 +165,11 @@ async function restore(
   if (steps.length === 0) return { text: json ? "{}\n" : "No objects were deleted.\n", code: 0 };
   if (!yes && !(await confirm("Continue?"))) return { text: "Nothing was changed.\n", code: 0 };
   const args = steps.map((step) => `${step.kind}/${step.id}`);
-  const result = await run(["back", String(Number(plan["since"])), ...args]);
+  const result = await run(["back", String(plan.since), ...args]);
+  const outcome = checkShape(outcomeShape, result, "the result of `undo back`");
   return {
-    text: json ? formatJson(result) : formatResult(steps, result),
-    code: blocked.length > 0 || getStrings(result, "problems").length > 0 ? 1 : 0,
+    text: json ? formatJson(result) : formatResult(steps, outcome),
+    code: blocked.length > 0 || outcome.problems.length > 0 ? 1 : 0,
   };
 }
 
@@ -169,15 +183,12 @@ function formatStep(step: ObjectChange): string {
   return `${formatObjectTitle(step)} will be reverted:\n${lines}`;
 }
 
-function formatResult(steps: readonly ObjectChange[], response: JsonObject): string {
-  const done = getStrings(response, "done");
+function formatResult(steps: readonly ObjectChange[], outcome: UndoOutcome): string {
   const restored = steps
-    .filter((step) => done.includes(`${step.kind}/${step.id}`))
+    .filter((step) => outcome.done.includes(`${step.kind}/${step.id}`))
     .map(formatObjectTitle);
-  const problems = getStrings(response, "problems").map(
-    (item) => `Failed: ${toSingleLine(item)}.\n`,
-  );
-  const hints = getStrings(response, "advice").map((item) => `Then ${toSingleLine(item)}.\n`);
+  const problems = outcome.problems.map((item) => `Failed: ${toSingleLine(item)}.\n`);
+  const hints = outcome.advice.map((item) => `Then ${toSingleLine(item)}.\n`);
   return `Restored: ${restored.join(", ")}.\n${problems.join("")}${hints.join("")}`;
 }
 

@@ -1,34 +1,39 @@
 import { existsSync, mkdirSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import * as v from "valibot";
 import { CodedError, hasErrorCode, shell } from "../../../components/util";
 import { TextSink } from "../../lib/kubernetes/streams";
 import { UsageError } from "../../lib/util/errors";
 import { formatMebibytes } from "../../lib/util/format";
+import { flag, listOf, parseShape } from "../../lib/util/shape";
 import type { VmBackupClient } from "./client";
 import { DownloadProgress, verifyDownload, writeDownload } from "./download";
 
 type ExportClient = Pick<VmBackupClient, "runOrThrow">;
 
-interface Disk {
-  readonly number: number;
-  readonly file: string;
+const diskShape = v.object({
+  number: v.number(),
+  file: v.string(),
   /** Number of bytes to read. If `whole` is true, this is the exact file size. */
-  readonly bytes: number;
+  bytes: v.number(),
   /** True if the backup stores the disk as a single file, which makes the download resumable. */
-  readonly whole: boolean;
-}
+  whole: flag,
+});
 
-interface ExportedVm {
-  readonly name: string;
+const exportedVmShape = v.object({
+  name: v.string(),
   /** Time of the backup, in epoch seconds. */
-  readonly time: number;
+  time: v.number(),
   /** The libvirt domain XML, with disk paths in the output directory. */
-  readonly definition: string;
-  readonly disks: readonly Disk[];
+  definition: v.string(),
+  disks: v.array(diskShape),
   /** Disks that aren't in the backup. */
-  readonly missing: readonly string[];
-}
+  missing: listOf(v.string()),
+});
+
+type Disk = v.InferOutput<typeof diskShape>;
+type ExportedVm = v.InferOutput<typeof exportedVmShape>;
 
 /** Maximum number of attempts that make no progress. */
 const maxAttempts = 5;
@@ -91,7 +96,7 @@ async function describeBackup(
     const stdout = new TextSink();
     try {
       await client.runOrThrow(["export", ...args], stdout);
-      return JSON.parse(stdout.text) as ExportedVm;
+      return parseShape(exportedVmShape, stdout.text, "the result of `vm-backup export`");
     } catch (error) {
       if (isPermanent(error) || failures >= maxAttempts) throw error;
       await pause();

@@ -1,9 +1,11 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
+import type { S3Bucket, SftpFolder } from "../../../components/repository";
 import { shell } from "../../../components/util";
 import type { FrontEndPod } from "../../lib/frontend/replicas";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import type { CommandResult } from "../../lib/pulumi/commandContext";
+import { getPlainString, type SerializedFields } from "../../lib/pulumi/componentValues";
 import { formatPlan, formatProgress, formatResult, isPending } from "../../lib/siteRestore/format";
 import {
   cleanUpSiteRestore,
@@ -22,7 +24,7 @@ import type {
 import { readCopySource, readRestoreSource } from "../../lib/siteRestore/sources";
 import { type Prompter, requireConfirmation } from "../../lib/terminal/prompt";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
-import { formatJson, getString, isObject, type JsonObject } from "../../lib/util/json";
+import { formatJson, isObject, type JsonObject } from "../../lib/util/json";
 import { load, YAMLException } from "../../lib/yaml/jsYaml";
 import type { SiteRestoreLine } from "./siteRestoreOptions";
 
@@ -105,7 +107,7 @@ async function cleanUp(
   { api, frontEnd }: SiteRestoreContext,
 ): Promise<CommandResult> {
   const deleted = await cleanUpSiteRestore(api, frontEnd, isolated);
-  const counts = Object.entries(deleted).map(([kind, count]) => `${kind}: ${Number(count)}`);
+  const counts = Object.entries(deleted).map(([kind, count]) => `${kind}: ${count}`);
   const summary = `Deleted the isolated restore ${isolated} (${counts.join(", ")}).\n`;
   return { text: json ? formatJson(deleted) : summary, code: 0 };
 }
@@ -137,10 +139,24 @@ function readSourceFile(path: string): JsonObject {
     );
   }
   const { s3, sftp, password } = isObject(settings) ? settings : {};
-  const [kind, key, store] = s3 === undefined ? ["sftp", "path", sftp] : ["s3", "prefix", s3];
-  if (typeof password !== "string" || !isObject(store)) {
+  const repository = s3 === undefined ? sftp : s3;
+  if (typeof password !== "string" || !isObject(repository)) {
     throw fail("needs `password`, and `s3` or `sftp` as in vmBackup.copy.");
   }
-  const directory = [getString(store, key), "machines"].filter(Boolean).join("/");
-  return { copy: { [kind]: { ...store, [key]: directory } }, password };
+  return {
+    copy: s3 === undefined ? locateSftpCopies(repository) : locateS3Copies(repository),
+    password,
+  };
+}
+
+function locateS3Copies(s3: SerializedFields<S3Bucket>) {
+  return { s3: { ...s3, prefix: appendVmDirectory(getPlainString(s3.prefix)) } };
+}
+
+function locateSftpCopies(sftp: SerializedFields<SftpFolder>) {
+  return { sftp: { ...sftp, path: appendVmDirectory(getPlainString(sftp.path)) } };
+}
+
+function appendVmDirectory(path: string | undefined): string {
+  return path === undefined ? "machines" : `${path}/machines`;
 }

@@ -1,11 +1,13 @@
 import { createHash } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
+import * as v from "valibot";
 import { CodedError, shell } from "../../../components/util";
 import { runEntrypointWithInput } from "../frontend/entrypoint";
 import { getJobStatus, pollJob } from "../frontend/jobs";
 import { parseFailureReason } from "../frontend/output";
 import type { FrontEndPod } from "../frontend/replicas";
 import { type KubeApi, type ObjectRef, toObjectRef } from "../kubernetes/client";
+import type { Container, Job, Pod, PodSpec, Secret, StatefulSet } from "../kubernetes/kinds";
 import {
   buildOwnerReference,
   getObjectKey,
@@ -14,10 +16,11 @@ import {
 } from "../kubernetes/objects";
 import { diagnosePod, getStartBlocker } from "../kubernetes/pods";
 import { UsageError } from "../util/errors";
-import { getObject, getObjects, getString, type JsonObject, pick } from "../util/json";
+import { pick } from "../util/json";
+import { assertShape, checkShape, recordOf } from "../util/shape";
 import {
-  isPlan,
   parseLogLine,
+  planShape,
   type ProgressEvent,
   type SiteRestorePlan,
   type SiteRestoreRequest,
@@ -98,7 +101,7 @@ export function followSiteRestore(
   pause: Pause = () => setTimeout(2000),
 ): Promise<SiteRestoreResult> {
   const log = new JobLogReader(api, onEvent);
-  const readResult = async (job: JsonObject | undefined) => {
+  const readResult = async (job: Job | undefined) => {
     if (job === undefined) {
       const message = `Job ${ref.name} was deleted, which stops the restore. Run the command again to resume.`;
       throw new CodedError("SiteRestoreFailed", message);
@@ -129,11 +132,10 @@ class JobLogReader {
     private readonly onEvent: Listener,
   ) {}
 
-  async read(job: JsonObject): Promise<void> {
-    const uid = getString(job, "metadata", "uid");
+  async read(job: Job): Promise<void> {
+    const uid = job.metadata?.uid;
     const pods = await this.api.list("v1", "Pod", toObjectRef(job).namespace);
-    const isOwned = (pod: JsonObject) =>
-      getObjects(pod, "metadata", "ownerReferences").some((owner) => owner["uid"] === uid);
+    const isOwned = (pod: Pod) => pod.metadata?.ownerReferences?.some((owner) => owner.uid === uid);
     const [pod] = sortNewestFirst(pods.filter(isOwned));
     if (pod === undefined) return;
     const blocker = getStartBlocker(diagnosePod(pod));
@@ -165,19 +167,19 @@ const sshVolumes: Readonly<Record<string, string>> = {
 };
 
 /** Builds the Job that runs a site restore over SSH, with the image and the pod settings of the front-end. */
-function buildSiteRestoreJob({ name, namespace }: ObjectRef, statefulSet: JsonObject) {
-  const template = getObject(statefulSet, "spec", "template");
-  const pod = getObject(template, "spec");
+function buildSiteRestoreJob({ name, namespace }: ObjectRef, statefulSet: StatefulSet) {
+  const template = statefulSet.spec?.template;
+  const pod = template?.spec ?? {};
   // The component label keeps the Services from selecting the Job's pod. Istio's sidecar would keep the Job running.
   const labels = {
-    ...getObject(template, "metadata", "labels"),
+    ...template?.metadata?.labels,
     "app.kubernetes.io/component": "site-restore",
     "sidecar.istio.io/inject": "false",
   };
-  const { sysctls: _sysctls, ...securityContext } = getObject(pod, "securityContext");
-  const podSpec: JsonObject = {
+  const { sysctls: _sysctls, ...securityContext } = pod.securityContext ?? {};
+  const podSpec: PodSpec = {
     ...pick(pod, ["imagePullSecrets", "nodeSelector", "tolerations", "priorityClassName"]),
-    affinity: pick(getObject(pod, "affinity"), ["nodeAffinity"]),
+    affinity: pick(pod.affinity, ["nodeAffinity"]),
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     restartPolicy: "Never",
@@ -186,14 +188,12 @@ function buildSiteRestoreJob({ name, namespace }: ObjectRef, statefulSet: JsonOb
     securityContext,
     containers: [buildContainer(statefulSet)],
     volumes: [
-      ...getObjects(pod, "volumes").filter(
-        (volume) => (getString(volume, "name") ?? "") in sshVolumes,
-      ),
+      ...(pod.volumes ?? []).filter((volume) => volume.name in sshVolumes),
       { name: "request", secret: { secretName: name, defaultMode: 0o440 } },
       { name: "tmp", emptyDir: { medium: "Memory" } },
     ],
   };
-  const job: JsonObject = {
+  const job: Job = {
     apiVersion: "batch/v1",
     kind: "Job",
     metadata: {
@@ -215,10 +215,9 @@ function buildSiteRestoreJob({ name, namespace }: ObjectRef, statefulSet: JsonOb
   return job;
 }
 
-function buildContainer(statefulSet: JsonObject): JsonObject {
-  const pod = getObject(statefulSet, "spec", "template", "spec");
-  const containers = [...getObjects(pod, "containers"), ...getObjects(pod, "initContainers")];
-  const sshd = containers.find(({ name }) => name === "sshd") ?? {};
+function buildContainer(statefulSet: StatefulSet): Container {
+  const { containers = [], initContainers = [] } = statefulSet.spec?.template?.spec ?? {};
+  const sshd = [...containers, ...initContainers].find(({ name }) => name === "sshd");
   const mounts = { ...sshVolumes, request: "/etc/opennebula/site-restore", tmp: "/tmp" };
   return {
     ...pick(sshd, ["image", "imagePullPolicy", "securityContext"]),
@@ -237,21 +236,21 @@ function buildContainer(statefulSet: JsonObject): JsonObject {
 }
 
 /** Returns the DNS name of the only pod, or of the Service that selects the leader. */
-function getSshHost(statefulSet: JsonObject): string {
+function getSshHost(statefulSet: StatefulSet): string {
   const { name, namespace } = getObjectKey(statefulSet);
   const isSingle = getReplicas(statefulSet) < 2;
-  const headless = getString(statefulSet, "spec", "serviceName") ?? name;
+  const headless = statefulSet.spec?.serviceName || name;
   return `${isSingle ? `${name}-0.${headless}` : name}.${namespace}.svc`;
 }
 
 /** Builds the Secret with the request. The Job owns the Secret, so that Kubernetes deletes both together. */
-function buildRequestSecret(job: JsonObject, request: SiteRestoreRequest): JsonObject {
+function buildRequestSecret(job: Job, request: SiteRestoreRequest): Secret {
   return {
     apiVersion: "v1",
     kind: "Secret",
     metadata: {
       ...getObjectKey(job),
-      labels: getObject(job, "metadata", "labels"),
+      labels: job.metadata?.labels ?? {},
       ownerReferences: [buildOwnerReference(job, "batch/v1", "Job")],
     },
     data: { "request.json": Buffer.from(JSON.stringify(request)).toString("base64") },
@@ -270,10 +269,7 @@ export async function planSiteRestore(
     ["site-restore", "plan"],
     request,
   );
-  if (!isPlan(plan)) {
-    const message = `Front-end ${frontEnd.name} returned an invalid restore plan. Use the image of this release.`;
-    throw new CodedError("EntrypointFailed", message);
-  }
+  assertShape(planShape, plan, `the restore plan of front-end ${frontEnd.name}`);
   // An older image would ignore the selection and restore all VMs.
   if (plan.ok === undefined && [request.vms, request.acceptMissing].some((list) => list?.length)) {
     const message = `Front-end ${frontEnd.name} runs an image that doesn't support --vm and --accept-missing. Use the image of this release.`;
@@ -287,7 +283,10 @@ export async function cleanUpSiteRestore(
   api: Pick<KubeApi, "run" | "remove">,
   frontEnd: FrontEndPod,
   isolated: string,
-): Promise<JsonObject> {
+): Promise<Record<string, number>> {
   await deleteSiteRestoreJob(api, frontEnd, isolated);
-  return runEntrypointWithInput(api, frontEnd, ["site-restore", "cleanup"], { isolated });
+  const counts = await runEntrypointWithInput(api, frontEnd, ["site-restore", "cleanup"], {
+    isolated,
+  });
+  return checkShape(recordOf(v.number()), counts, "the result of `site-restore cleanup`");
 }

@@ -1,5 +1,7 @@
+import * as v from "valibot";
 // The JSON that the `site-restore` entrypoint command reads and prints. See docker/caretaker/site-restore.
-import { isObject, type JsonObject, tryParseJson } from "../util/json";
+import { type JsonObject, tryParseJson } from "../util/json";
+import { assertShape } from "../util/shape";
 
 export interface SiteRestoreRequest {
   /** Location and passwords of a secondary repository. Undefined for the primary repository. */
@@ -30,131 +32,144 @@ export interface SiteRestoreRequest {
   readonly confirmedLostHosts?: readonly string[];
 }
 
-export interface VmDetails {
+const vmShape = v.object({
   /** The VM's ID at the first site. */
-  readonly id: number;
-  readonly name: string;
-  readonly priority: number;
-  readonly reason: string | null;
-  readonly host: string | null;
-  readonly bytes: number;
-  readonly backupTime: string | null;
-  readonly backupAgeSeconds: number | null;
+  id: v.number(),
+  name: v.string(),
+  priority: v.number(),
+  reason: v.nullish(v.string()),
+  host: v.nullish(v.string()),
+  bytes: v.number(),
+  backupTime: v.nullish(v.string()),
+  backupAgeSeconds: v.nullable(v.number()),
   // Images of earlier releases omit the following fields.
   /** Everything in which the restored VM differs from its original, including `missing`. */
-  readonly differences?: readonly string[];
+  differences: v.optional(v.array(v.string())),
   /** What the restored VM lacks, such as a disk. */
-  readonly missing?: readonly string[];
-  readonly accepted?: boolean;
+  missing: v.optional(v.array(v.string())),
+  accepted: v.optional(v.boolean()),
   /** True if the VM is skipped because it was excluded from backups or from a planned failover. */
-  readonly optedOut?: boolean;
-}
+  optedOut: v.optional(v.boolean()),
+});
 
-export interface PlannedVm extends VmDetails {
-  readonly owner: string | null;
+const plannedVmShape = v.object({
+  ...vmShape.entries,
+  owner: v.nullish(v.string()),
   /** "resume" continues an interrupted restore, and "none" means that the VM is already restored. */
-  readonly action: "restore" | "resume" | "none" | "skip" | "blocked";
+  action: v.picklist(["restore", "resume", "none", "skip", "blocked"]),
   /** False for a VM that was powered off, which stays on hold. */
-  readonly start: boolean;
-  readonly datastores: readonly string[];
-  readonly networks: readonly string[];
-}
+  start: v.nullable(v.boolean()),
+  datastores: v.array(v.string()),
+  networks: v.array(v.string()),
+});
 
-export interface SiteRestorePlan {
-  readonly time: string;
-  readonly source: string;
-  readonly sameCloud: boolean;
-  readonly isolated: string | null;
-  readonly warnings: readonly string[];
+const plannedTierShape = v.object({
+  priority: v.number(),
+  vms: v.number(),
+  bytes: v.number(),
+  oldestBackupAgeSeconds: v.nullable(v.number()),
+});
+
+export const planShape = v.object({
+  time: v.string(),
+  source: v.string(),
+  sameCloud: v.boolean(),
+  isolated: v.nullable(v.string()),
+  warnings: v.array(v.string()),
   /** False if a VM is blocked or lacks something that wasn't accepted. Images of earlier releases omit the field. */
-  readonly ok?: boolean;
-  readonly bytes: number;
-  readonly bytesPerSecond: number;
-  readonly estimatedSeconds: number;
-  readonly lostHosts: readonly string[];
-  readonly tiers: readonly {
-    readonly priority: number;
-    readonly vms: number;
-    readonly bytes: number;
-    readonly oldestBackupAgeSeconds: number | null;
-  }[];
-  readonly vms: readonly PlannedVm[];
-}
+  ok: v.optional(v.boolean()),
+  bytes: v.number(),
+  bytesPerSecond: v.number(),
+  estimatedSeconds: v.number(),
+  lostHosts: v.array(v.string()),
+  tiers: v.array(plannedTierShape),
+  vms: v.array(plannedVmShape),
+});
 
-interface RecoveryTimes {
-  readonly startedAt: string | null;
-  readonly readyAt: string | null;
-  readonly rtoSeconds: number | null;
-}
+const recoveryTimes = {
+  startedAt: v.nullish(v.string()),
+  readyAt: v.nullish(v.string()),
+  rtoSeconds: v.nullable(v.number()),
+};
 
-export interface RestoredVm extends VmDetails, RecoveryTimes {
-  readonly status:
-    | "responding"
-    | "running"
-    | "unresponsive"
-    | "held"
-    | "failed"
-    | "blocked"
-    | "skipped";
-  readonly newId: number | null;
-  readonly copiedAt: string | null;
-}
+const restoredVmShape = v.object({
+  ...vmShape.entries,
+  ...recoveryTimes,
+  status: v.picklist([
+    "responding",
+    "running",
+    "unresponsive",
+    "held",
+    "failed",
+    "blocked",
+    "skipped",
+  ]),
+  newId: v.nullish(v.number()),
+  copiedAt: v.nullish(v.string()),
+});
 
-export interface RestoredTier extends RecoveryTimes {
-  readonly priority: number;
-  readonly vms: number;
-  readonly failed: number;
-  readonly unresponsive: number;
-  readonly rpoSeconds: number | null;
-}
+const restoredTierShape = v.object({
+  ...recoveryTimes,
+  priority: v.number(),
+  vms: v.number(),
+  failed: v.number(),
+  unresponsive: v.number(),
+  rpoSeconds: v.nullable(v.number()),
+});
 
-export interface SiteRestoreResult {
-  readonly event: "result";
+const resultShape = v.object({
+  event: v.literal("result"),
   /** False if a VM has failed, was blocked, or lacks something that wasn't accepted. */
-  readonly ok: boolean;
+  ok: v.boolean(),
   /** True if the notice that makes a returning first site lock its VMs was written. */
-  readonly firstSiteNotified?: boolean;
-  readonly startedAt: string;
-  readonly finishedAt: string;
-  readonly seconds: number;
-  readonly tiers: readonly RestoredTier[];
-  readonly vms: readonly RestoredVm[];
+  firstSiteNotified: v.nullish(v.boolean()),
+  startedAt: v.string(),
+  finishedAt: v.string(),
+  seconds: v.number(),
+  tiers: v.array(restoredTierShape),
+  vms: v.array(restoredVmShape),
+});
+
+const progressShape = v.variant("event", [
+  v.object({
+    event: v.literal("vm"),
+    time: v.string(),
+    id: v.number(),
+    name: v.string(),
+    phase: v.string(),
+    message: v.optional(v.string()),
+  }),
+  v.object({ event: v.literal("tier"), time: v.string(), priority: v.number(), phase: v.string() }),
+  v.object({
+    event: v.literal("progress"),
+    time: v.string(),
+    bytes: v.number(),
+    totalBytes: v.number(),
+    remainingSeconds: v.number(),
+  }),
+]);
+
+/** Any other line of the Job's log, such as a note about a lost connection. */
+interface LogEvent {
+  readonly event: "log";
+  readonly time: string;
+  readonly message: string;
 }
 
-export type ProgressEvent = { readonly time: string } & (
-  | {
-      readonly event: "vm";
-      readonly id: number;
-      readonly name: string;
-      readonly phase: string;
-      readonly message?: string;
-    }
-  | {
-      readonly event: "tier";
-      readonly priority: number;
-      readonly phase: "starting" | "ready" | "failed";
-    }
-  | {
-      readonly event: "progress";
-      readonly bytes: number;
-      readonly totalBytes: number;
-      readonly remainingSeconds: number;
-    }
-  // A line of the Job's log that isn't JSON, such as a note about a lost connection.
-  | { readonly event: "log"; readonly message: string }
-);
-
-export function isPlan(value: unknown): value is SiteRestorePlan {
-  return isObject(value) && Array.isArray(value["vms"]) && Array.isArray(value["lostHosts"]);
-}
-
-function isEvent(value: unknown): value is ProgressEvent | SiteRestoreResult {
-  return (
-    isObject(value) && ["vm", "tier", "progress", "result"].some((name) => name === value["event"])
-  );
-}
+export type VmDetails = v.InferOutput<typeof vmShape>;
+export type PlannedVm = v.InferOutput<typeof plannedVmShape>;
+export type SiteRestorePlan = v.InferOutput<typeof planShape>;
+export type RestoredVm = v.InferOutput<typeof restoredVmShape>;
+export type RestoredTier = v.InferOutput<typeof restoredTierShape>;
+export type SiteRestoreResult = v.InferOutput<typeof resultShape>;
+export type ProgressEvent = v.InferOutput<typeof progressShape> | LogEvent;
 
 export function parseLogLine(line: string): ProgressEvent | SiteRestoreResult {
   const value: unknown = tryParseJson(line);
-  return isEvent(value) ? value : { event: "log", time: new Date().toISOString(), message: line };
+  if (v.is(progressShape, value)) return value;
+  if (!v.is(v.pick(resultShape, ["event"]), value)) {
+    return { event: "log", time: new Date().toISOString(), message: line };
+  }
+  assertShape(resultShape, value, "the result in the restore Job's log");
+  return value;
 }

@@ -1,21 +1,15 @@
 import { getRetainedPasswordsName } from "../../../components/backup";
 import type { FrontEndPod } from "../frontend/replicas";
 import type { KubeApi } from "../kubernetes/client";
+import type { Secret } from "../kubernetes/kinds";
 import { getSecretValue, hasLabels, sortNewestFirst } from "../kubernetes/objects";
 import { UsageError } from "../util/errors";
-import {
-  asObject,
-  getObject,
-  getObjects,
-  getString,
-  type JsonObject,
-  tryParseJson,
-} from "../util/json";
+import { asObject, type JsonObject, tryParseJson } from "../util/json";
 
 type Api = Pick<KubeApi, "find" | "list">;
 
-function decodeSecret(secret: JsonObject | undefined): Record<string, string> {
-  const keys = Object.keys(getObject(secret, "data"));
+function decodeSecret(secret: Secret | undefined): Record<string, string> {
+  const keys = Object.keys(secret?.data ?? {});
   return Object.fromEntries(keys.map((key) => [key, getSecretValue(secret, key) ?? ""]));
 }
 
@@ -59,13 +53,10 @@ const storePattern = /^(?:s3:(?:\w+:\/\/)?[^/]+\/[^/]+|sftp:[^/]+:(?=\/))/;
  * `restore.asOf`. `prefix` is that of the first site's `vmBackup.copy`, and defaults to that of the repository.
  */
 export async function readRestoreSource(api: Api, frontEnd: FrontEndPod, prefix?: string) {
-  const spec = getObject(await api.find(frontEnd.pod), "spec");
-  const container = getObjects(spec, "initContainers").find(({ name }) => name === "restore");
+  const { spec } = (await api.find({ ...frontEnd.pod, kind: "Pod" })) ?? {};
+  const container = spec?.initContainers?.find(({ name }) => name === "restore");
   const readVariable = (variable: string) =>
-    getString(
-      getObjects(container, "env").find(({ name }) => name === variable),
-      "value",
-    );
+    container?.env?.find(({ name }) => name === variable)?.value || undefined;
   const repository = readVariable("OPENNEBULA_BACKUP_REPOSITORY") ?? "";
   const store = storePattern.exec(repository)?.[0];
   if (store === undefined) {
@@ -74,8 +65,8 @@ export async function readRestoreSource(api: Api, frontEnd: FrontEndPod, prefix?
       `Front-end ${frontEnd.name} wasn't restored from an S3 or SFTP repository. Use --from-copy or --from-file instead of --from-restore.`,
     );
   }
-  const volume = getObjects(spec, "volumes").find(({ name }) => name === "repository-secrets");
-  const secretName = getString(volume, "secret", "secretName") ?? "";
+  const volume = spec?.volumes?.find(({ name }) => name === "repository-secrets");
+  const secretName = volume?.secret?.secretName ?? "";
   const secrets = await readSecret(api, secretName, frontEnd.namespace);
   const { password = "", "former-password": former = null, ...credentials } = secrets;
   const path = (prefix ?? repository.slice(store.length)).split("/").filter(Boolean);

@@ -1,4 +1,5 @@
 import { isObject, type Json, type JsonObject } from "../../../components/util";
+import { asObject, tryParseJson } from "./json";
 
 export {
   asObject,
@@ -42,8 +43,12 @@ export function getFieldValue(value: Json | undefined, path: readonly string[]):
 }
 
 /** Returns a copy of an object with only the given keys. */
-export function pick(object: JsonObject, keys: readonly string[]): JsonObject {
-  return Object.fromEntries(Object.entries(object).filter(([key]) => keys.includes(key)));
+export function pick<T extends JsonObject, Key extends keyof T>(
+  object: T | undefined,
+  keys: readonly Key[],
+): Pick<T, Key> {
+  const entries = Object.entries(object ?? {}).filter(([key]) => keys.some((each) => each === key));
+  return Object.fromEntries(entries) as Pick<T, Key>;
 }
 
 /** Returns true if the value or any nested value satisfies `test`. */

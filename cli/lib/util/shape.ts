@@ -57,6 +57,15 @@ export function checkShape<T>(shape: Shape<T>, value: unknown, source: string): 
   throw createShapeError(source, describeIssue(result.issues[0]));
 }
 
+/** Validates a value without copying it, so that `--json` can print it with all its keys. No defaults are applied. */
+export function assertShape<T>(
+  shape: v.GenericSchema<T>,
+  value: unknown,
+  source: string,
+): asserts value is T {
+  checkShape(shape, value, source);
+}
+
 /** Parses JSON text, and validates it with `checkShape`. */
 export function parseShape<T>(shape: Shape<T>, text: string, source: string): T {
   const value = tryParseJson(text);

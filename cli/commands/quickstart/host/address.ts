@@ -1,8 +1,9 @@
 import { isIP } from "node:net";
 import { getNodeAddress, isLocalAddress } from "../../../lib/kubernetes/nodes";
 import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
-import { getString } from "../../../lib/util/json";
+import { getPlainString } from "../../../lib/pulumi/componentValues";
 import { type LocalCluster, waitForCluster } from "../cluster";
+import { getHypervisorKey } from "../inputs";
 import type { StackSettings } from "../stack";
 import type { Host } from "./host";
 import { isManagedK3s } from "./k3s";
@@ -30,13 +31,13 @@ export function planHypervisorUpdate(
   sshPorts: readonly number[],
 ): Record<string, string> {
   if (settings.localHypervisor === undefined) return {};
-  const { path, entry } = settings.localHypervisor;
-  const current = getString(entry, "address") ?? "";
+  const { index, entry } = settings.localHypervisor;
+  const current = getPlainString(entry.address) ?? "";
   const [port] = sshPorts;
   const hasMoved = isIP(current) !== 0 && !isLocalAddress(current);
-  const hasNewPort = port !== undefined && !sshPorts.includes(Number(entry["sshPort"] ?? 22));
+  const hasNewPort = port !== undefined && !sshPorts.includes(Number(entry.sshPort ?? 22));
   return {
-    ...(hasMoved && { [`${path}.address`]: address }),
-    ...(hasNewPort && { [`${path}.sshPort`]: String(port) }),
+    ...(hasMoved && { [getHypervisorKey(index, "address")]: address }),
+    ...(hasNewPort && { [getHypervisorKey(index, "sshPort")]: String(port) }),
   };
 }

@@ -1,29 +1,23 @@
 import { shell } from "../../../../components/util";
 import type { ObjectRef, KubeApi } from "../../../lib/kubernetes/client";
+import type { Pod } from "../../../lib/kubernetes/kinds";
 import { getNodeAddress } from "../../../lib/kubernetes/nodes";
 import { getName } from "../../../lib/kubernetes/objects";
 import { diagnosePod } from "../../../lib/kubernetes/pods";
 import { UsageError } from "../../../lib/util/errors";
 import { formatList } from "../../../lib/util/format";
-import {
-  type JsonObject,
-  getObjects,
-  getString,
-  getStrings,
-  getValue,
-} from "../../../lib/util/json";
 import { pollUntil } from "../../../lib/util/timeouts";
 import type { LocalCluster } from "../cluster";
 import type { Host } from "./host";
 
-const probePod: ObjectRef = {
+const probePod: ObjectRef<"Pod"> = {
   apiVersion: "v1",
   kind: "Pod",
   name: "opennebula-quickstart-ports",
   namespace: "default",
 };
 
-const apiEndpointSlice: ObjectRef = {
+const apiEndpointSlice: ObjectRef<"EndpointSlice"> = {
   apiVersion: "discovery.k8s.io/v1",
   kind: "EndpointSlice",
   name: "kubernetes",
@@ -37,10 +31,8 @@ async function listRequiredPorts(
   sshPort: number,
 ): Promise<number[]> {
   const found = await api.find(apiEndpointSlice).catch(() => undefined);
-  const isApiLocal = getObjects(found, "endpoints").some((endpoint) =>
-    getStrings(endpoint, "addresses").includes(address),
-  );
-  const apiPorts = getObjects(found, "ports").map((port) => Number(getValue(port, "port")));
+  const isApiLocal = found?.endpoints?.some(({ addresses }) => addresses?.includes(address));
+  const apiPorts = found?.ports?.flatMap(({ port }) => port ?? []) ?? [];
   return [sshPort, ...(isApiLocal ? apiPorts : [])];
 }
 
@@ -58,8 +50,8 @@ export async function checkFirewall(
     await api.create(buildProbePod(address, ports, getName(node) ?? "", image));
     const closed = await waitForBlockedPorts(api);
     if (closed === "") return;
-    const podAddress = getString(await api.find(probePod), "status", "podIP") ?? "";
-    const range = getString(node, "spec", "podCIDR") ?? `${podAddress}/16`;
+    const podAddress = (await api.find(probePod))?.status?.podIP ?? "";
+    const range = node.spec?.podCIDR ?? `${podAddress}/16`;
     throw new UsageError(
       "PortsBlocked",
       `Pods can't reach port ${formatList(closed.split(" "))} of this host. Add this firewall rule as root, then try again:\n` +
@@ -75,7 +67,7 @@ function buildProbePod(
   ports: readonly number[],
   nodeName: string,
   image: string,
-): JsonObject {
+): Pod {
   const script = `for port in ${ports.join(" ")}; do
     timeout 5 bash -c "</dev/tcp/${address}/$port" 2>/dev/null || closed="\${closed:+$closed }$port"
   done
@@ -103,7 +95,7 @@ async function waitForBlockedPorts(api: KubeApi): Promise<string> {
   let closed: string | undefined;
   await pollUntil(660, 300, async () => {
     const found = await api.find(probePod);
-    const phase = getString(found, "status", "phase");
+    const phase = found?.status?.phase;
     [, closed] = /^closed:(.*)$/m.exec(await api.log(probePod)) ?? [];
     if (closed !== undefined) return true;
     stuckPolls = diagnosePod(found)?.state === "stuck" ? stuckPolls + 1 : 0;

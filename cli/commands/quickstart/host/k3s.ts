@@ -1,6 +1,6 @@
+import type { Node } from "../../../lib/kubernetes/kinds";
 import { hasLabels } from "../../../lib/kubernetes/objects";
 import { getFailureReason } from "../../../lib/pulumi/cli/subprocess";
-import type { JsonObject } from "../../../lib/util/json";
 import type { Host } from "./host";
 
 /** Path of the kubeconfig that k3s writes. */
@@ -45,7 +45,7 @@ export async function installK3s(host: Host): Promise<void> {
  */
 export async function isManagedK3s(
   host: Pick<Host, "runAsRoot" | "exists">,
-  cluster?: { readonly node: JsonObject },
+  cluster?: { readonly node: Node },
 ): Promise<boolean> {
   const isManagedNode =
     cluster === undefined || hasLabels(cluster.node, { [labelKey]: labelValue });

@@ -1,19 +1,37 @@
 import { accessSync, constants, statSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { Address4 } from "ip-address";
+import * as v from "valibot";
 import { imageReferenceRule } from "../../../../components/image";
 import { formatKubeContext } from "../../../../components/kubeClient";
 import { componentNameRule } from "../../../../components/validation";
+import type { Node } from "../../../lib/kubernetes/kinds";
 import { getNodeAddress, isLocalAddress } from "../../../lib/kubernetes/nodes";
 import { findClass } from "../../../lib/preflight/check";
 import { getFailureReason } from "../../../lib/pulumi/cli/subprocess";
 import { getErrorMessage } from "../../../lib/util/errors";
-import { tryParseJson, type JsonObject, getObjects, getString } from "../../../lib/util/json";
+import { tryParseJson } from "../../../lib/util/json";
+import {
+  checkShape,
+  flag,
+  listOf,
+  maybeString,
+  type Shape,
+  stringOrEmpty,
+} from "../../../lib/util/shape";
 import type { LocalCluster } from "../cluster";
 import type { Host } from "./host";
 import { k3sInstaller, k3sRanges } from "./k3s";
 
 // Each check returns a list of messages, which is empty if the check passes. None of them changes the host.
+
+// The output of `ip -json`, which prints an empty object for an entry that its filter excludes.
+const routeShape = v.object({ dst: stringOrEmpty, dev: maybeString });
+const linkShape = v.object({
+  ifname: maybeString,
+  addr_info: listOf(v.object({ local: maybeString, dynamic: flag })),
+});
+type Route = v.InferOutput<typeof routeShape>;
 
 /** The IPv4 configuration of this host. */
 export interface HostNetwork {
@@ -21,20 +39,22 @@ export interface HostNetwork {
   readonly address: string | undefined;
   /** Addresses that DHCP has assigned. */
   readonly dynamicAddresses: readonly string[];
-  readonly routes: readonly JsonObject[];
+  readonly routes: readonly Route[];
 }
 
 export async function readHostNetwork({ shell }: Pick<Host, "shell">): Promise<HostNetwork> {
-  const read = async (object: string): Promise<JsonObject[]> =>
-    getObjects(tryParseJson(await shell.output("ip", "-json", "-4", object, "show")));
-  const [links, routes] = [await read("address"), await read("route")];
-  const device = routes.find((route) => route["dst"] === "default")?.["dev"];
-  const defaultLink = links.find((link) => link["ifname"] === device);
-  const [primary] = getObjects(defaultLink, "addr_info");
+  const read = async <T>(object: string, shape: Shape<T>): Promise<T[]> => {
+    const output = await shell.output("ip", "-json", "-4", object, "show");
+    return checkShape(listOf(shape), tryParseJson(output), `this host's ${object} list`);
+  };
+  const [links, routes] = [await read("address", linkShape), await read("route", routeShape)];
+  const device = routes.find(({ dst }) => dst === "default")?.dev;
+  const primary = links.find(({ ifname }) => ifname === device)?.addr_info[0];
   const dynamicAddresses = links
-    .flatMap((link) => getObjects(link, "addr_info"))
-    .flatMap((entry) => (entry["dynamic"] === true ? (getString(entry, "local") ?? []) : []));
-  return { address: getString(primary, "local"), dynamicAddresses, routes };
+    .flatMap((link) => link.addr_info)
+    .filter(({ dynamic }) => dynamic)
+    .flatMap(({ local }) => local ?? []);
+  return { address: primary?.local, dynamicAddresses, routes };
 }
 
 /** Checks the command's options. `name` is the name of the front-end. */
@@ -84,7 +104,7 @@ export async function checkK3sRequirements(host: Host, network: HostNetwork): Pr
     network.address === undefined &&
       "This host has no default IPv4 route, which k3s needs. Connect it to a network.",
     overlap !== undefined &&
-      `The route to ${getString(overlap, "dst") ?? ""} overlaps the ranges of k3s (${k3sRanges.join(" and ")}). Install k3s yourself with ` +
+      `The route to ${overlap.dst} overlaps the ranges of k3s (${k3sRanges.join(" and ")}). Install k3s yourself with ` +
         "--cluster-cidr, --service-cidr and --disable=servicelb, then run this again.",
     controllers !== "" &&
       !controllers.includes("memory") &&
@@ -95,9 +115,8 @@ export async function checkK3sRequirements(host: Host, network: HostNetwork): Pr
 }
 
 // A wider route, such as 10.0.0.0/8 of a VPN, doesn't break k3s: its own routes are more specific.
-function overlapsK3s(route: JsonObject): boolean {
-  const destination = getString(route, "dst") ?? "";
-  if (!Address4.isValid(destination) || /^(cni0|flannel)/.test(getString(route, "dev") ?? "")) {
+function overlapsK3s({ dst: destination, dev: device = "" }: Route): boolean {
+  if (!Address4.isValid(destination) || /^(cni0|flannel)/.test(device)) {
     return false;
   }
   return k3sRanges.some((range) => new Address4(destination).isInSubnet(new Address4(range)));
@@ -122,7 +141,7 @@ export async function checkCluster(
 }
 
 /** Explains that a node still has an address that this host no longer has. */
-export function describeStaleAddress(node: JsonObject): string {
+export function describeStaleAddress(node: Node): string {
   return `The node of this host has the address ${getNodeAddress(node) ?? ""}, which the host no longer has. Restore that address, or restart the kubelet (\`sudo systemctl restart k3s\` for k3s).`;
 }
 

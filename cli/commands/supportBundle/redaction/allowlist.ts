@@ -1,6 +1,8 @@
+import type { Setting } from "../../../../components/configuration";
+import type { EnvVar } from "../../../lib/kubernetes/kinds";
+import { getName } from "../../../lib/kubernetes/objects";
+import { getPlainString, type SerializedFields } from "../../../lib/pulumi/componentValues";
 import {
-  getString,
-  getValue,
   isObject,
   type Json,
   type JsonObject,
@@ -46,7 +48,7 @@ export class Allowlist {
 
   /** Filters a Kubernetes object. `owner` is the name of the front-end, if the object has its labels. */
   filterObject(object: JsonObject, kind: string, owner?: string): Json {
-    const suffix = owner && getString(object, "metadata", "name")?.replace(owner, "");
+    const suffix = owner && getName(object)?.replace(owner, "");
     const filterData = (text: Json, key: string): Json => {
       if (typeof text !== "string" || text === "") return text;
       if (kind === "Secret") return mask;
@@ -98,10 +100,10 @@ export class Allowlist {
   }
 
   /** Filters the value of an environment variable or of a `settings` entry. */
-  private filterNamedValue(entry: JsonObject): Json {
-    const value = getValue(entry, "value") ?? null;
+  private filterNamedValue(entry: Partial<EnvVar> & SerializedFields<Setting>): Json {
+    const value: unknown = entry.value ?? null;
     const text = typeof value === "string" ? value : JSON.stringify(value);
-    const [name = "", path = ""] = [getString(entry, "name"), getString(entry, "path")];
+    const [name = "", path = ""] = [entry.name, entry.path].map(getPlainString);
     const isPublic = variable.test(name) || settingKey.test(path) || isSwitch([name, path], text);
     return isPublic || value === mask ? text : this.omit(text);
   }

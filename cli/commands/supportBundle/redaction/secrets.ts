@@ -3,16 +3,17 @@ import {
   placeholderPrefix,
   replaceSecrets,
 } from "../../../lib/evaluate/resources/secrets";
-import { getObject, type Json, type JsonObject, tryParseJson } from "../../../lib/util/json";
+import type { Secret } from "../../../lib/kubernetes/kinds";
+import { type Json, tryParseJson } from "../../../lib/util/json";
 import { isSecretName } from "./notations";
 
 /** Keys of a Kubernetes Secret whose values are public, and useful in logs. */
 const publicKey = /^(username|repository)$|\.(pub|crt)$|public-keys?$|host-keys$|known.hosts$/;
 
 /** Returns the secret values in a Kubernetes Secret. */
-export function extractFromSecret(secret: JsonObject): string[] {
-  return Object.entries(getObject(secret, "data")).flatMap(([key, value]) =>
-    typeof value !== "string" || publicKey.test(key)
+export function extractFromSecret(secret: Secret): string[] {
+  return Object.entries(secret.data ?? {}).flatMap(([key, value]) =>
+    !value || publicKey.test(key)
       ? []
       : extractFromFile(key, Buffer.from(value, "base64").toString()),
   );

@@ -15,7 +15,7 @@ const volume = {
 };
 
 function check(report: JsonObject, changes: Partial<Handover> = {}): boolean {
-  const state = parseState({ version: "7.4.1", backend: "sqlite", ...report });
+  const state = parseState({ version: "7.4.1", backend: "sqlite", ...report }, "the server");
   return checkHandover({
     servers: [{ ...state, place: "the server", run: () => Promise.resolve(0) }],
     statefulSet: { metadata: { labels: { "app.kubernetes.io/version": "7.4.0" } } },

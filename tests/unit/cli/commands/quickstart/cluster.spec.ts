@@ -112,7 +112,9 @@ describe("quickstart's cluster and stack settings", () => {
 
   it("writes a default once, and never over the user's setting", async () => {
     const plan = async (config: object) =>
-      (await open(config)).planDefault("internetProxy", [["url", "http://proxy:3128"]]);
+      (await open(config)).planDefault("internetProxy", [
+        ["opennebula-kubernetes:internetProxy.url", "http://proxy:3128"],
+      ]);
     expect(await plan({})).to.deep.equal({
       "opennebula-kubernetes:internetProxy.url": "http://proxy:3128",
       "quickstart:wrote-internetProxy": "yes",

@@ -21,6 +21,7 @@ import { waitForNamespaceDeletion } from "../../../../../cli/commands/quickstart
 import { StackSettings } from "../../../../../cli/commands/quickstart/stack";
 import { waitForLock } from "../../../../../cli/commands/quickstart/subcommand";
 import { removeMonitoringProbes } from "../../../../../cli/commands/quickstart/teardown";
+import type { Node } from "../../../../../cli/lib/kubernetes/kinds";
 import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodes";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
 import { useCliWithFakeCluster } from "../../../../support/kubernetes/fakeApiServer";
@@ -59,7 +60,7 @@ describe("quickstart steps", () => {
 
   it("suggests the firewall rule that lets pods reach this host", async () => {
     const address = getLocalAddress() ?? "";
-    const node = { ...buildNode(address), spec: { podCIDR: "10.42.0.0/24" } };
+    const node: Node = { ...buildNode(address), spec: { podCIDR: "10.42.0.0/24" } };
     cluster.objects.push({
       apiVersion: "discovery.k8s.io/v1",
       kind: "EndpointSlice",

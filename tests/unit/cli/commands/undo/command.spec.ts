@@ -1,5 +1,6 @@
 import { expect } from "chai";
-import { parseObjectChanges, formatObjectChanges } from "../../../../../cli/commands/undo/changes";
+import * as v from "valibot";
+import { objectChangeShape, formatObjectChanges } from "../../../../../cli/commands/undo/changes";
 import { parseUndoRequest } from "../../../../../cli/commands/undo/command";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { expectError } from "../../../../support/mocha/errors";
@@ -30,7 +31,7 @@ describe("undo", () => {
       { state: "gone", kind: "template", id: 5, name: "web", until: toEpochSeconds(14, 22) },
     ];
     expect(
-      formatObjectChanges(parseObjectChanges({ changes }, "changes"), now).split("\n"),
+      formatObjectChanges(v.parse(v.array(objectChangeShape), changes), now).split("\n"),
     ).to.deep.equal([
       "gone      user 2 al ice                    by oneadmin, 14:00",
       "gone      template 5 web                   2026-12-22 14:00",

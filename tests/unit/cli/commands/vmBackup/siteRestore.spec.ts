@@ -17,6 +17,7 @@ const frontEnd = {
 const vm = { id: 7, name: "db", priority: 9, host: "dr1", bytes: 3e9, backupAgeSeconds: 7200 };
 const plannedVm = { ...vm, action: "restore", start: true, datastores: ["ssd"], networks: ["lan"] };
 const plan = {
+  time: "2026-01-31T12:00:00Z",
   ok: true,
   source: "the primary repository",
   sameCloud: true,
@@ -26,15 +27,18 @@ const plan = {
   bytesPerSecond: 1e8,
   estimatedSeconds: 90,
   lostHosts: ["kvm1"],
+  tiers: [],
   vms: [plannedVm],
 };
 const progress = { event: "vm", time: "2026-01-31T12:00:00Z", id: 7, name: "db", phase: "copying" };
 const result = {
   event: "result",
   ok: true,
+  startedAt: "2026-01-31T12:00:00Z",
+  finishedAt: "2026-01-31T12:01:20Z",
   seconds: 80,
   tiers: [],
-  vms: [{ ...vm, status: "responding" }],
+  vms: [{ ...vm, rtoSeconds: 80, status: "responding" }],
 };
 
 const parse = (args: string) => parseStackArguments(vmBackupSpec, args.split(" "), {});

@@ -189,10 +189,10 @@ describe("the preflight checks of quickstart", () => {
     const reference = "opennebula:7.4.0-0123456789ab";
     const status = { nodeInfo: { kubeletVersion: "v1.34.1+k3s1" } };
     const cluster = { node: { status } };
-    const config = { "opennebula-kubernetes:image": { reference } };
-    expect(await needsImage(config, cluster, host)).to.equal(true);
+    const inputs = { image: { reference } };
+    expect(await needsImage(inputs, cluster, host)).to.equal(true);
     host.answers["k3s ctr"] = `sha256:1\ndocker.io/library/${reference}`;
-    expect(await needsImage(config, cluster, host)).to.equal(false);
+    expect(await needsImage(inputs, cluster, host)).to.equal(false);
   });
 
   describe("of the SSH server", () => {
