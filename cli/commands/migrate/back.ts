@@ -166,28 +166,33 @@ export class Rollback {
 
   /** Leaves each server with the complete data of the pod, or else with its own. */
   private async prepareServers(handover: Handover, needsData: boolean): Promise<void> {
-    const { destination, log } = this.context;
-    const { hold = "", migration = hold } = handover;
-    for (const found of handover.servers) {
-      if (needsData && hasLoaded(found, hold)) continue;
-      // Earlier releases left no note of a load.
-      const isPartial = found.startedLoads.includes(hold) && (isFenced(found) || !found.isRunning);
-      const load = found.load ?? (isPartial ? hold : undefined);
-      if (!needsData && load === undefined) continue;
-      await call(found, "stop", needsData ? hold : migration);
-      if (load !== undefined && (!needsData || load !== hold)) await call(found, "revert", load);
-      if (!needsData) continue;
-      const server = await readServer(found);
-      // A new installation has accepted writes until now.
-      if (found.isEmpty && !server.isEmpty && load === undefined) {
-        await call(server, "start", hold);
-        checkHandover({ ...handover, servers: [server] });
-      }
-      log(`Copying the images and the database to ${server.place}.`);
-      if (load !== hold) await pushDatastores(destination.prepare, server, log);
-      // The database comes last, because it marks a server as done. A server that has begun to load it has all images.
-      await connect([destination.prepare, "export"], [server, "receive", hold]);
+    for (const server of handover.servers) {
+      if (needsData) await this.loadPodData(server, handover);
+      else await restoreOwnData(server, handover);
     }
+  }
+
+  /** Replaces a server's images and database with those of the pod, unless an earlier run has done so. */
+  private async loadPodData(found: Server, handover: Handover): Promise<void> {
+    const { destination, log } = this.context;
+    const { hold = "" } = handover;
+    if (hasLoaded(found, hold)) return;
+    const load = findStartedLoad(found, hold);
+    const isResumed = load === hold;
+    const isLoadOfOtherRollback = load !== undefined && !isResumed;
+    await call(found, "stop", hold);
+    if (isLoadOfOtherRollback) await call(found, "revert", load);
+    const server = await readServer(found);
+    // A new installation has accepted writes until now.
+    const wasNew = found.isEmpty && load === undefined;
+    if (wasNew && !server.isEmpty) {
+      await call(server, "start", hold);
+      checkHandover({ ...handover, servers: [server] });
+    }
+    log(`Copying the images and the database to ${server.place}.`);
+    // The database comes last, because it marks a server as done. A server that has begun to load it has all images.
+    if (!isResumed) await pushDatastores(destination.prepare, server, log);
+    await connect([destination.prepare, "export"], [server, "receive", hold]);
   }
 
   /** Records the receiver on both sides, before it can start. */
@@ -266,6 +271,25 @@ export class Rollback {
   }
 }
 
+/** Gives a server its own database back, if a rollback has begun to replace it. */
+async function restoreOwnData(
+  server: Server,
+  { hold = "", migration = hold }: Handover,
+): Promise<void> {
+  const load = findStartedLoad(server, hold);
+  if (load === undefined) return;
+  await call(server, "stop", migration);
+  await call(server, "revert", load);
+}
+
+/** Returns the ID of the rollback that has begun to replace a server's database. */
+function findStartedLoad(server: Server, hold: string): string | undefined {
+  if (server.load !== undefined) return server.load;
+  // Earlier releases left no note of a load.
+  if (isServing(server)) return undefined;
+  return server.startedLoads.includes(hold) ? hold : undefined;
+}
+
 /** Gives the hosts the server's drivers, or their VMs its OneGate URL. Returns the failures. */
 async function restoreHosts(server: Server, part: "drivers" | "contexts"): Promise<string[]> {
   const { failures } = await query(v.object({ failures: listOf(v.string()) }), server, part);
@@ -295,10 +319,11 @@ function isUntouched({
   if (servers.length === 0) return statefulSet === undefined && !hasBegun;
   if (!servers.every(isServing)) return false;
   if (!hasData) return hold === undefined && record?.state !== "moved";
-  if (volume === undefined || hasBegun) return false;
-  return (
-    migration !== record?.id && volume.isHandedBack && volume.receiver?.location !== record?.source
-  );
+  if (hasBegun) return false;
+  // The front-end's data must be that of an earlier migration, which was handed to another server.
+  if (migration === record?.id) return false;
+  if (volume?.isHandedBack !== true) return false;
+  return volume.receiver?.location !== record?.source;
 }
 
 /** Throws if the source has the cloud again, although the cloud is to go to another server. */

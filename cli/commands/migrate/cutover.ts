@@ -12,7 +12,7 @@ import type { Destination } from "./destination";
 import { checkDatastores, pullDatastores, seedDatastores } from "./images";
 import { parseInventory } from "./inventory";
 import { appendState, formatCommand } from "./outcome";
-import { checkReceiver, isMigrationId, readVolume } from "./ownership";
+import { checkReceiver, isMigrationId, readVolume, type Volume } from "./ownership";
 import { type Plan, planMigration } from "./plan";
 import { call, callWithInput, type Program } from "./program";
 import type { MigrationRecord } from "./record";
@@ -109,10 +109,7 @@ export class Cutover {
         "This migration's rollback has begun. Run `migrate back` to finish it, and then `migrate inspect`.";
       throw new UsageError("MigrationInProgress", message);
     }
-    const isReturned =
-      volume?.isHandedBack === true &&
-      (volume.receiver !== undefined || servers.every(({ cloud }) => cloud === volume.cloud));
-    if (isMigrationId(live.id) && (volume === undefined || isReturned)) return;
+    if (isMigrationId(live.id) && isVolumeDisposable(volume, servers)) return;
     const message = `Front-end ${this.context.destination.name} has another cloud. Choose another \`name\` or \`namespace\`.`;
     throw new UsageError("StackInUse", message);
   }
@@ -132,9 +129,8 @@ export class Cutover {
         "Every Raft server must be fenced. Remove a failed server with `onezone server-del`, and run `migrate inspect` again.",
       );
     }
-    if (servers.some((each) => each.hasMoved || (isFenced(each) && record.state === "moved"))) {
-      throw createMovedError();
-    }
+    if (servers.some(({ hasMoved }) => hasMoved)) throw createMovedError();
+    if (record.state === "moved" && servers.some(isFenced)) throw createMovedError();
     if (getReplicas(context.statefulSet) !== 1) {
       const message = "A migration starts with one replica. Raise `replicas` after the cutover.";
       throw new UsageError("TooManyReplicas", message);
@@ -208,6 +204,14 @@ export class Cutover {
     }
     return `Both front-ends are down, and the VMs keep running. To end the outage, fix the cause and run:\n  ${cutover}\nAlternatively, start the source again:\n  ${back}`;
   }
+}
+
+/** Returns true if the pod of an earlier migration hasn't passed its restore, or has handed its cloud back. */
+function isVolumeDisposable(volume: Volume | undefined, servers: readonly Server[]): boolean {
+  if (volume === undefined) return true;
+  if (!volume.isHandedBack) return false;
+  if (volume.receiver !== undefined) return true;
+  return servers.every(({ cloud }) => cloud === volume.cloud);
 }
 
 function createMovedError(): UsageError {

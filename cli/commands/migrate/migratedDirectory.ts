@@ -56,29 +56,42 @@ export class MigratedDirectory {
 
   /** Replaces the source's files except those that the user has edited, and returns the inputs `remotes` and `configFiles`. */
   writeFiles(files: readonly CarriedFile[]): FrontEndInputs {
-    const planned = new Map(files.map((file) => [`${file.input}/${file.path}`, file]));
-    const plain = [...planned].filter(([, { secret }]) => !secret);
-    const checksums = plain.map(([name, { bytes }]) => formatChecksum(name, bytes));
-    const known = new Set([...(this.record.files ?? []), ...checksums]);
-    const edited = new Set<string>();
+    const edited = this.findEditedFiles(files);
     for (const name of this.listFiles()) {
-      const isDerived = known.has(formatChecksum(name, readFileSync(this.resolve(name))));
-      if (isDerived || (!("files" in this.record) && planned.has(name))) rmSync(this.resolve(name));
-      else edited.add(name);
+      if (!edited.has(name)) rmSync(this.resolve(name));
     }
-    for (const [name, { bytes, executable }] of plain.filter(([each]) => !edited.has(each))) {
-      mkdirSync(dirname(this.resolve(name)), { recursive: true });
-      writeFileSync(this.resolve(name), bytes, { mode: executable ? 0o755 : 0o644 });
+    const unedited = files.filter((file) => !edited.has(getFileName(file)));
+    for (const file of unedited) {
+      if (!file.secret) this.writeFile(file);
     }
-    this.updateRecord({ files: checksums });
+    this.updateRecord({ files: listChecksums(files) });
     this.kept.push(...[...edited].map((name) => `${this.root}/${name}`));
-    const secrets = files.filter(
-      ({ input, path, secret }) => secret && !edited.has(`${input}/${path}`),
-    );
+    const secrets = unedited.filter(({ secret }) => secret);
     return {
       remotes: this.buildEntries("remotes", secrets),
       configFiles: this.buildEntries("configFiles", secrets),
     };
+  }
+
+  /** Returns the names of the files that the user has added or edited, which must not be deleted or overwritten. */
+  private findEditedFiles(planned: readonly CarriedFile[]): Set<string> {
+    const recorded = this.record.files;
+    const sourceChecksums = new Set([...(recorded ?? []), ...listChecksums(planned)]);
+    const plannedNames = new Set(planned.map(getFileName));
+    const isEdited = (name: string): boolean => {
+      const checksum = formatChecksum(name, readFileSync(this.resolve(name)));
+      if (sourceChecksums.has(checksum)) return false;
+      // Without a record, the user's edits can't be told from the source's, so only added files are kept.
+      if (recorded === undefined) return !plannedNames.has(name);
+      return true;
+    };
+    return new Set(this.listFiles().filter(isEdited));
+  }
+
+  private writeFile(file: CarriedFile): void {
+    const path = this.resolve(getFileName(file));
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, file.bytes, { mode: file.executable ? 0o755 : 0o644 });
   }
 
   private buildEntries(
@@ -125,6 +138,17 @@ function buildSecretEntry({ path, bytes, executable }: CarriedFile): Draft<Remot
   const entry: Draft<RemotesFile> = { path, content: bytes.toString(), secret: true };
   if (executable) entry.executable = true;
   return entry;
+}
+
+function getFileName({ input, path }: CarriedFile): string {
+  return `${input}/${path}`;
+}
+
+/** Lists the checksums of the files that the directory stores. Secret files go into the stack configuration. */
+function listChecksums(files: readonly CarriedFile[]): string[] {
+  return files
+    .filter(({ secret }) => !secret)
+    .map((file) => formatChecksum(getFileName(file), file.bytes));
 }
 
 function formatChecksum(name: string, bytes: Buffer): string {

@@ -63,7 +63,7 @@ export function checkHandover(handover: Handover): boolean {
   checkReceiver(volume?.receiver?.location, location);
   if (!hasData) for (const { successor } of servers) checkReceiver(successor);
   checkUnrecordedReceiver(handover);
-  const needsData = decideOnData(handover);
+  const needsData = needsPodData(handover);
   for (const server of servers) {
     if (needsData) checkReplaceable(server, handover);
     else checkSource(server, handover);
@@ -84,64 +84,103 @@ function getRecordedState({ record, migration }: Handover): MigrationRecord["sta
   return record?.id === migration ? record?.state : undefined;
 }
 
-function decideOnData(handover: Handover): boolean {
+function needsPodData(handover: Handover): boolean {
   const { servers, volume, hasData, discardsChanges, hold } = handover;
   // A server that has started has decided for its peers.
   if (volume?.receiver !== undefined && !servers.every(isFenced)) return volume.receiver.hasData;
   if (servers.some((server) => !isFenced(server) && hasLoaded(server, hold))) return true;
+  if (!hasData) return false;
+  if (discardsChanges) return false;
   const isUnchanged =
     volume?.isUnused === true && servers.every((server) => isFencedSource(server, handover));
-  return hasData && !discardsChanges && !isUnchanged;
+  return !isUnchanged;
 }
 
-// The rollbacks of earlier releases have the prefix "back-", and didn't record their receiver.
+/** Returns true if the pod's volume can't tell which server has received the cloud. */
+function isReceiverUnrecorded({ statefulSet, volume, hold }: Handover): boolean {
+  if (statefulSet === undefined) return true;
+  if (volume?.receiver !== undefined) return false;
+  // The rollbacks of earlier releases have the prefix "back-", and didn't record their receiver.
+  return hold?.startsWith("back-") === true;
+}
+
 function checkUnrecordedReceiver(handover: Handover): void {
-  const { servers, volume, hold, statefulSet, location } = handover;
-  const isUnrecorded =
-    statefulSet === undefined || (hold?.startsWith("back-") === true && !volume?.receiver);
-  if (!isUnrecorded || getRecordedState(handover) !== "returned") return;
-  if (servers.some((each) => hasLoaded(each, hold) || !(isFenced(each) || each.isEmpty))) return;
+  const { servers, hold, location } = handover;
+  if (getRecordedState(handover) !== "returned") return;
+  if (!isReceiverUnrecorded(handover)) return;
+  if (servers.some((server) => hasLoaded(server, hold))) return;
+  const hasActiveCloud = (server: Server) => !isFenced(server) && !server.isEmpty;
+  if (servers.some(hasActiveCloud)) return;
   const message = `This stack has already handed the cloud to another server than ${location}, and a second front-end would corrupt its VMs. To move the cloud again, run \`migrate inspect\` with that server.`;
   throw new CodedError("AlreadyHandedBack", message);
 }
 
 /** Throws unless a server may start with the data that it has. */
 function checkSource(server: Server, handover: Handover): void {
-  const { statefulSet, hasData, volume, discardsChanges, location, record } = handover;
-  if (isFenced(server) && !isFencedSource(server, handover)) {
-    const message = `Another migration has stopped ${server.place}. Run \`migrate back\` in its stack, with the current stack configuration file.`;
-    throw new CodedError("ServerInUse", message);
-  }
-  const isSource = volume ? volume.cloud === server.cloud : location === record?.source;
-  if (!isFenced(server) && !isSource) {
+  if (!isFenced(server)) {
+    if (isSource(server, handover)) return;
     const message = `${server.place} isn't the source of this front-end, and the front-end has no data to hand to it.`;
     throw new UsageError("NotDeployed", `${message} Run \`up\`, or finish the cutover first.`);
   }
-  const mayHaveRun =
-    statefulSet === undefined || server.hasMoved || getRecordedState(handover) === "moved";
-  if (isFenced(server) && !hasData && !discardsChanges && mayHaveRun) {
+  if (!isFencedSource(server, handover)) {
+    const message = `Another migration has stopped ${server.place}. Run \`migrate back\` in its stack, with the current stack configuration file.`;
+    throw new CodedError("ServerInUse", message);
+  }
+  if (handover.hasData || handover.discardsChanges) return;
+  if (mayBeOutdated(server, handover)) {
     const message = `The data of ${server.place} may be outdated, but the front-end isn't deployed with its data. Run \`up\` with its volume or a backup, or pass --discard-changes.`;
     throw new UsageError("NotDeployed", message);
   }
 }
 
+function isSource({ cloud }: Server, { volume, location, record }: Handover): boolean {
+  return volume ? volume.cloud === cloud : location === record?.source;
+}
+
+/** Returns true if the front-end may have run the cloud since the server was fenced. */
+function mayBeOutdated({ hasMoved }: Server, handover: Handover): boolean {
+  if (hasMoved) return true;
+  if (handover.statefulSet === undefined) return true;
+  return getRecordedState(handover) === "moved";
+}
+
 /** Throws unless a server has the pod's data already, or has nothing to lose and can open that data. */
 function checkReplaceable(server: Server, handover: Handover): void {
-  const { fence, load, startedLoads, isRunning, isEmpty, cloud } = server;
-  const { hold, volume, statefulSet = {} } = handover;
-  const isTaken = isMigrationId(fence) && !isFencedSource(server, handover);
-  if (!isTaken && hasLoaded(server, hold)) return;
-  // The rollback's fence alone proves nothing: the server may have been used between its check and its stop.
-  const isPartial =
-    (load !== undefined && (load === hold || cloud === volume?.cloud)) ||
-    // In earlier releases, an interrupted load into MySQL dropped the fence.
-    (startedLoads.includes(hold ?? "") && (fence === undefined ? !isRunning : fence === hold));
-  const isNew = isEmpty && volume?.receiver === undefined;
-  if (isTaken || !(isFencedSource(server, handover) || isPartial || isNew)) {
-    const message = `${server.place} has a cloud that this migration hasn't stopped, and its data would be overwritten. Use --to with a new installation.`;
-    throw new CodedError("ServerInUse", message);
-  }
-  checkCompatibility(server, statefulSet);
+  const isOfOtherMigration = isMigrationId(server.fence) && !isFencedSource(server, handover);
+  if (isOfOtherMigration) throw createOverwriteError(server);
+  if (hasLoaded(server, handover.hold)) return;
+  if (!hasNothingToLose(server, handover)) throw createOverwriteError(server);
+  checkCompatibility(server, handover.statefulSet ?? {});
+}
+
+// The rollback's fence alone proves nothing: the server may have been used between its check and its stop.
+function hasNothingToLose(server: Server, handover: Handover): boolean {
+  if (isFencedSource(server, handover)) return true;
+  if (hasRecordedLoad(server, handover)) return true;
+  if (hasUnrecordedLoad(server, handover)) return true;
+  return server.isEmpty && handover.volume?.receiver === undefined;
+}
+
+/** Returns true if this rollback, or another one of the same cloud, has begun to replace a server's database. */
+function hasRecordedLoad({ load, cloud }: Server, { hold, volume }: Handover): boolean {
+  if (load === undefined) return false;
+  return load === hold || cloud === volume?.cloud;
+}
+
+/** Returns true if this rollback has begun a load with an earlier release, and the server is still stopped. */
+function hasUnrecordedLoad(
+  { startedLoads, fence, isRunning }: Server,
+  { hold }: Handover,
+): boolean {
+  if (!startedLoads.includes(hold ?? "")) return false;
+  // In earlier releases, an interrupted load into MySQL dropped the fence.
+  if (fence === undefined) return !isRunning;
+  return fence === hold;
+}
+
+function createOverwriteError(server: Server): CodedError {
+  const message = `${server.place} has a cloud that this migration hasn't stopped, and its data would be overwritten. Use --to with a new installation.`;
+  return new CodedError("ServerInUse", message);
 }
 
 function checkCompatibility({ place, version, backend }: Server, statefulSet: StatefulSet): void {

@@ -40,11 +40,11 @@ export async function tearDown(
   const settings = cluster && (await StackSettings.find(stack, cluster, context));
   const hasK3s = await isManagedK3s(host, cluster);
   const workloads = await listOtherWorkloads(cluster, settings);
-  if (settings === undefined && (!hasK3s || workloads.length > 0)) {
+  const removesK3s = hasK3s && workloads.length === 0;
+  if (settings === undefined && !removesK3s) {
     return `Nothing to delete: \`quickstart\` hasn't created a stack "${stack}" for this host's cluster.\n`;
   }
   if (cluster && settings) await rejectForeignObjects(cluster, settings);
-  const removesK3s = hasK3s && workloads.length === 0;
   const parts = [
     ...(settings ? [`OpenNebula in namespace ${settings.namespace}, with its VM and images`] : []),
     ...(removesK3s ? ["k3s"] : []),
