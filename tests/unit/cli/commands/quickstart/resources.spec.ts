@@ -6,8 +6,9 @@ import {
   findManagedNamespace,
   releaseVolumes,
   removeVolumes,
+  waitForNamespaceDeletion,
 } from "../../../../../cli/commands/quickstart/resources";
-import type { KubeApi } from "../../../../../cli/lib/kubernetes/client";
+import { ApiError, type KubeApi } from "../../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { FakeOneCommands, readText } from "../../../../support/cli/fakeOneCommands";
 import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
@@ -197,5 +198,27 @@ describe("quickstart teardown", () => {
     expect(await listForeignObjects(api, stack)).to.deep.equal([]);
     await removeVmAndHostFiles(api, stack);
     expect(await isNamespaceShared(api, stack)).to.equal(false);
+  });
+
+  it("updates a terminating namespace once its pods are gone, and tolerates that it is gone too", async () => {
+    const metadata = { name: "quick", uid: "7" };
+    cluster.objects.push(
+      { ...namespace, metadata, status: { phase: "Terminating" } },
+      buildObject("Pod", "quick-0"),
+    );
+    const api = await connect();
+    const applied: JsonObject[] = [];
+    api.apply = (object) => {
+      applied.push(object);
+      cluster.objects.pop();
+      return Promise.reject(new ApiError(409, "uid mismatch"));
+    };
+    expect(await waitForNamespaceDeletion(api, stack, 0.1).catch(String)).to.contain(
+      "still terminating",
+    );
+    expect(applied).to.deep.equal([]);
+    cluster.objects.pop();
+    await waitForNamespaceDeletion(api, stack);
+    expect(applied[0]?.["metadata"]).to.include(metadata).and.have.property("annotations");
   });
 });
