@@ -1,6 +1,6 @@
 require_relative 'support'
 require 'minitest/mock'
-Image.load('operations/reconciler', 'check/interruptions', 'metrics/interruptions', 'metrics/exposition')
+Image.load('operations/reconciler', 'check/interruptions', 'metrics/interruptions', 'metrics/exposition', 'migration/verification')
 
 # Has what operations/driver.rb relies on. Its one action runs the block that it is given.
 class OpenNebulaDriver
@@ -268,6 +268,32 @@ class ReconcilerTest < Minitest::Test
     FileUtils.touch(Operations::Activity::DRAIN_MARKER)
     run_passes(3)
     assert_equal [1, []], [Operations::Report.read.size, @cloud.changes]
+  end
+
+  # Returns the failures of a cutover that has interrupted VM 7, or :waiting.
+  def verify_cutover(state, cluster: '<RESTORED_GAPS>50-200</RESTORED_GAPS>')
+    add_vm(state)
+    @cloud.objects[['cluster', 0]] = "<CLUSTER><TEMPLATE>#{cluster}</TEMPLATE></CLUSTER>"
+    run_passes(1)
+    verification = Migration::Verification.new(@cloud, { 'files' => [], 'vms' => [], 'busyVms' => [7] }, Time.now.to_i)
+    verification.define_singleton_method(:find_unmonitored_hosts) { [] }
+    verification.define_singleton_method(:sleep) { |_| throw :sleep, :waiting }
+    @cloud.stub(:everybodys, ->(kind, *) { kind == 'vm' ? [@cloud.show('vm', 7)] : [] }) { catch(:sleep) { verification.run[:failures] } }
+  end
+
+  def test_a_cutover_waits_until_only_an_operator_can_settle_an_operation
+    assert_equal :waiting, verify_cutover('BACKUP', cluster: '<RESTORED_BACKUP>50</RESTORED_BACKUP>')
+    [{ error: 'no route' }, { processes: ['tar (PID 9)'] }].each do |obstacle|
+      @views = build_views(**obstacle)
+      assert_equal :waiting, verify_cutover('BACKUP')
+    end
+    @views = build_views
+    assert_match(/VM 7, which hasn't settled/, verify_cutover('BACKUP').join)
+  end
+
+  def test_a_cutover_waits_for_the_interrupted_shutdown_of_a_running_vm
+    @views = build_views(nil, 'running')
+    assert_equal :waiting, verify_cutover('SHUTDOWN_POWEROFF')
   end
 
   def test_deletes_only_the_partial_file_of_the_interrupted_image

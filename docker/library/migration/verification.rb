@@ -33,7 +33,7 @@ module Migration
     # Returns the number of objects of each kind, a message for each difference, and one for each interrupted operation that has settled.
     def run
       failures = find_missing_files + find_unmonitored_hosts
-      wait_for_settling { list_interrupted.all? { |operation| operation[:is_settled] || operation[:has_failed] } }
+      wait_for_settling { list_interrupted.all? { |operation| operation.values_at(:is_settled, :has_failed, :is_manual).any? } }
       settled, unsettled = list_interrupted.partition { |operation| operation[:is_settled] }
       failures += unsettled.map { |operation| "#{operation[:text]}, which #{operation[:has_failed] ? 'failed' : "hasn't settled"}. #{operation[:hint]}" }
       notes = settled.map { |operation| "#{operation[:text]}, which is now completed or rolled back. #{operation[:hint]}" }
@@ -53,9 +53,15 @@ module Migration
         states = objects.to_h { |object| ['ID', field].map { |name| object.at_xpath(name).text.to_i } }
         ids.map do |id|
           { text: "the cutover interrupted an operation of #{kind.sub('vm', 'VM')} #{id}", hint: "See `one one#{kind} show #{id}`",
-            is_settled: [nil, *settled].include?(states[id]), has_failed: FAILED[kind].include?(states[id]) }
+            is_settled: [nil, *settled].include?(states[id]), has_failed: FAILED[kind].include?(states[id]), is_manual: manual?(kind, id) }
         end
       end
+    end
+
+    # The reconciler leaves most operations in a restored database to the operator. It reports a VM's backup as a separate kind.
+    def manual?(kind, id)
+      kinds = kind == 'vm' ? %w[vm backup] : [kind]
+      Operations::Report.read.any? { |entry| entry[:manual] && entry[:id] == id && kinds.include?(entry[:kind]) }
     end
 
     def find_missing_files
@@ -104,6 +110,6 @@ if $PROGRAM_NAME == __FILE__
   expected = JSON.parse(File.read(Migration::Verification::EXPECTATIONS))
   verification = Migration::Verification.new(cloud, expected, File.mtime(Migration::Verification::RESTORED).to_i)
   # The reconciler also settles services, networks and marketplace apps. `check` reports those that remain.
-  verification.wait_for_settling { Operations::Report.read.empty? }
+  verification.wait_for_settling { Operations::Report.read.all? { |entry| entry[:manual] } }
   puts JSON.generate(verification.run)
 end

@@ -1,8 +1,10 @@
 require_relative '../runtime/cloud'
 
 module Operations
-  # What to do about an operation: steps to run, or else advice for the operator.
-  Decision = Struct.new(:steps, :advice)
+  # What to do about an operation: steps to run, or else advice for the operator. `postponed` is true if the obstacle can end by itself.
+  Decision = Struct.new(:steps, :advice, :postponed) do
+    def manual? = steps.empty? && !postponed
+  end
 
   # An object in a transient state that no driver is working on. Subclasses define `KIND`, `RESOURCE`, `state` and `decide`, and one method per step.
   class Operation
@@ -54,6 +56,7 @@ module Operations
     def read(path) = @element.at_xpath(path)&.text.to_s
     def plan(*steps) = Decision.new(steps, nil)
     def advise(text) = Decision.new([], text)
+    def postpone(text) = Decision.new([], text, true)
     def format_command(words) = "`#{ONE} #{words}`"
   end
 end

@@ -129,7 +129,7 @@ module Operations
       Command.parallel(operations) do |operation|
         progress = @progress[operation.key]
         previous = progress.decision
-        progress.decision = obstacle ? Decision.new([], "It can't settle yet, because #{obstacle}.") : operation.decide(views[operation], restored_at)
+        progress.decision = obstacle ? Decision.new([], "It can't settle yet, because #{obstacle}.", true) : operation.decide(views[operation], restored_at)
         # A single look can fall between two commands of a script.
         settle(operation, progress) if progress.decision == previous && previous.steps.any?
       rescue Problem, SystemCallError => e
@@ -196,9 +196,15 @@ module Operations
         advice = choose_advice(operation, progress)
         puts "#{sentence} #{advice}" if advice != progress.logged
         progress.logged = advice
-        { kind: operation.kind, id: operation.id, hosts: operation.hosts, sentence: sentence, advice: advice }
+        { kind: operation.kind, id: operation.id, hosts: operation.hosts, sentence: sentence, advice: advice, manual: manual?(progress) }
       end
       Report.write(entries)
+    end
+
+    def manual?(progress)
+      return false unless progress.lost && progress.decision
+
+      progress.decision.manual?
     end
 
     def choose_advice(operation, progress)

@@ -6,7 +6,7 @@ module Operations
     FILE = '/run/one/interrupted.json'.freeze
     KINDS = %w[vm backup image app network service].freeze
 
-    # @return [Array<Hash>] each operation's `kind`, `id`, `hosts`, `sentence` and `advice`
+    # @return [Array<Hash>] each operation's `kind`, `id`, `hosts`, `sentence` and `advice`, and `manual` if only an operator can settle it
     def self.read
       JSON.parse(File.read(FILE), symbolize_names: true)
     rescue Errno::ENOENT

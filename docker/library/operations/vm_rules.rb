@@ -34,7 +34,7 @@ module Operations
         return advise_unreachable(name, view.error) if view.error
 
         work = list_work(view)
-        return advise("It settles once this work on #{name} has ended: #{work.first(5).join(', ')}. If the work hangs, stop it there.") if work.any?
+        return postpone("It settles once this work on #{name} has ended: #{work.first(5).join(', ')}. If the work hangs, stop it there.") if work.any?
       end
       advise("It settles once you unlock the VM with #{format_command("onevm unlock #{id}")}.") if read('LOCK/LOCKED').to_i.positive?
     end
@@ -217,8 +217,8 @@ module Operations
     end
 
     def advise_unreachable(name, reason)
-      advise("It settles once #{name} can be inspected (#{reason}). If that host is gone for good, make sure that it is powered off. " \
-             "#{ask_operator("the VM's domain and disks on the other hosts")}")
+      postpone("It settles once #{name} can be inspected (#{reason}). If that host is gone for good, make sure that it is powered off. " \
+               "#{ask_operator("the VM's domain and disks on the other hosts")}")
     end
 
     def advise_stray_domain
