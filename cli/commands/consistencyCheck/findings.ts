@@ -87,10 +87,7 @@ const repairOutcomeShape = v.object({
   failed: listOf(
     v.object({
       id: stringOrEmpty,
-      reason: v.pipe(
-        stringOrEmpty,
-        v.transform((reason) => reason || "no reason given"),
-      ),
+      reason: v.fallback(v.pipe(v.string(), v.nonEmpty()), "no reason given"),
     }),
   ),
 });

@@ -7,9 +7,10 @@ import { getRecordedInputs } from "../../lib/pulumi/componentValues";
 import { resolveVersion } from "../../lib/pulumi/configuredVersion";
 import type { StackOptions } from "../../lib/pulumi/options";
 import { type Backend, openOrCreateStack } from "../../lib/pulumi/state/backend";
+import { getDeclaredObject } from "../../lib/pulumi/state/deployment";
 import { UsageError } from "../../lib/util/errors";
 import { formatCount, formatList } from "../../lib/util/format";
-import { formatJson, getObject, getObjects } from "../../lib/util/json";
+import { formatJson } from "../../lib/util/json";
 import { readProject } from "../../lib/yaml/project";
 import { parseInventory } from "./inventory";
 import { planMigration } from "./plan";
@@ -109,8 +110,8 @@ async function rejectUsedStack(
     );
   }
   if (record !== undefined) return;
-  const resources = getObjects(await backend.exportState(), "deployment", "resources");
-  if (resources.some((resource) => isFrontEnd(getObject(resource, "inputs")))) {
+  const { resources } = (await backend.exportState()).deployment;
+  if (resources.some((resource) => isFrontEnd(getDeclaredObject(resource)))) {
     throw new UsageError("StackInUse", `${stack} already has a front-end. Use a new stack.`);
   }
   const planned = inputs.listPlanned();

@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import type { Backend } from "../../lib/pulumi/state/backend";
-import { getString, tryParseJson } from "../../lib/util/json";
+import { tryParseJson } from "../../lib/util/json";
 import { checkShape, listOf, recordOf, type Shape, stringOrEmpty } from "../../lib/util/shape";
 import type { Choices } from "./plan";
 
@@ -34,7 +34,7 @@ const recordShape: Shape<MigrationRecord> = v.object({
 });
 
 export function readRecord({ configuration }: Backend): MigrationRecord | undefined {
-  const record = tryParseJson(getString(configuration?.values, recordKey, "value") ?? "");
+  const record = tryParseJson(configuration?.values[recordKey]?.value ?? "");
   if (record === undefined) return undefined;
   return checkShape(recordShape, record, `${recordKey} in the stack configuration`);
 }

@@ -39,7 +39,7 @@ const checkResultShape = v.object({
     }),
   ),
   warnings: listOf(v.string()),
-  failed: listOf(v.object({ reason: stringOrEmpty })),
+  failed: listOf(v.object({ reason: v.fallback(v.string(), "") })),
 });
 
 /** Compares the running front-end with what its source had, and with its hosts. */

@@ -5,9 +5,9 @@ import { listUnrelatedWorkloads } from "../../lib/frontend/workloads";
 import { ApiError, type KubeApi, type ObjectRef, toObjectRef } from "../../lib/kubernetes/client";
 import type { Namespace, PersistentVolume } from "../../lib/kubernetes/kinds";
 import { getAnnotation, getName } from "../../lib/kubernetes/objects";
+import { getRecordedUid } from "../../lib/pulumi/state/deployment";
 import { getErrorMessage } from "../../lib/util/errors";
 import { formatShortList } from "../../lib/util/format";
-import { getString } from "../../lib/util/json";
 import { pollUntil } from "../../lib/util/timeouts";
 import type { StackSettings } from "./stack";
 import { imageNames } from "./vm/appliance";
@@ -136,8 +136,7 @@ export async function findManagedNamespace(
   const uid = found?.metadata?.uid;
   const isKnown = (await settings.listResources()).some(
     (resource) =>
-      resource["type"] === "kubernetes:core/v1:Namespace" &&
-      getString(resource, "outputs", "metadata", "uid") === uid,
+      resource.type === "kubernetes:core/v1:Namespace" && getRecordedUid(resource) === uid,
   );
   return found && isKnown ? toObjectRef(found) : undefined;
 }
@@ -237,9 +236,7 @@ export async function isEnrolled(
 ): Promise<boolean> {
   if ((await findNamespace(api, settings)) === undefined) return false;
   const suffix = `::${settings.name}-hypervisors`;
-  return (await settings.listResources()).some((resource) =>
-    getString(resource, "urn")?.endsWith(suffix),
-  );
+  return (await settings.listResources()).some((resource) => resource.urn.endsWith(suffix));
 }
 
 function connect(api: Pick<KubeApi, "output">, { name, namespace }: ManagedStack): OneClient {

@@ -13,8 +13,9 @@ import {
 } from "../../lib/pulumi/componentValues";
 import { resolveVersion } from "../../lib/pulumi/configuredVersion";
 import { type Backend, findBackend, openOrCreateStack } from "../../lib/pulumi/state/backend";
+import type { StateResource } from "../../lib/pulumi/state/deployment";
 import { UsageError } from "../../lib/util/errors";
-import { getObjects, type JsonObject, replaceDeep } from "../../lib/util/json";
+import { type JsonObject, replaceDeep } from "../../lib/util/json";
 import { readProject } from "../../lib/yaml/project";
 import type { LocalCluster } from "./cluster";
 import type { NetworkRecord } from "./host/network";
@@ -232,8 +233,8 @@ export class StackSettings {
     return formatAuthorizedKey(key);
   }
 
-  async listResources(): Promise<JsonObject[]> {
-    return getObjects(await this.backend.exportState(), "deployment", "resources");
+  async listResources(): Promise<StateResource[]> {
+    return (await this.backend.exportState()).deployment.resources;
   }
 
   /** Removes the state lock that a killed process left. */

@@ -6,16 +6,17 @@ import type { Pod } from "../../lib/kubernetes/kinds";
 import { getName } from "../../lib/kubernetes/objects";
 import { diagnosePod, getContainerStatuses } from "../../lib/kubernetes/pods";
 import { toSingleLine, truncateLines } from "../../lib/terminal/output";
+import { getErrorMessage } from "../../lib/util/errors";
 import { formatCount, formatList } from "../../lib/util/format";
-import { asObject, type Json } from "../../lib/util/json";
-import { matchShape, maybeString, stringOrEmpty } from "../../lib/util/shape";
+import type { Json } from "../../lib/util/json";
+import { checkShape, maybeString, stringOrEmpty } from "../../lib/util/shape";
 import type { Overview } from "./bundle";
 import { type Collector, formatGaps } from "./collector";
 import { checkPath, hostsPath } from "./opennebula";
 
 const maxLines = 30;
 
-// The summary reads only these fields, and a document in another format must not prevent the bundle.
+// The fields that the summary reads.
 const hostsShape = v.array(
   v.object({ name: stringOrEmpty, state: stringOrEmpty, error: maybeString }),
 );
@@ -43,8 +44,8 @@ export function formatSummary(
     Redaction: [formatRedactionWarning(collector) ?? []].flat(),
     Pods: truncateLines(pods.map(describePod).sort(), maxLines * 2),
     Availability: outages,
-    Hosts: describeHosts(documents.get(hostsPath)),
-    "Last consistency check": describeCheck(documents.get(checkPath)),
+    Hosts: describeDocument(documents.get(hostsPath), describeHosts),
+    "Last consistency check": describeDocument(documents.get(checkPath), describeCheck),
     "Latest warning events": describeWarnings(texts.get("events.txt")),
     "Not collected": formatGaps(failures),
     Truncated: formatGaps(truncations),
@@ -86,9 +87,20 @@ function describePod(pod: Pod): string {
   return `${getName(pod)}: ${facts.flat().join(", ")}`;
 }
 
-function describeHosts(document: Json | undefined): readonly string[] {
-  if (document === undefined) return [];
-  const hosts = matchShape(hostsShape, document) ?? [];
+/** Summarizes a collected document. A malformed document is reported, because it must not prevent the bundle. */
+function describeDocument(
+  document: Json | undefined,
+  describe: (document: Json) => readonly string[],
+): readonly string[] {
+  try {
+    return document === undefined ? [] : describe(document);
+  } catch (error) {
+    return [getErrorMessage(error)];
+  }
+}
+
+function describeHosts(document: Json): readonly string[] {
+  const hosts = checkShape(hostsShape, document, hostsPath);
   const problems = hosts
     .filter((host) => !["on", "update"].includes(host.state))
     .map((host) => [host.name, host.state, host.error ?? []].flat().join(": "));
@@ -98,10 +110,9 @@ function describeHosts(document: Json | undefined): readonly string[] {
   ];
 }
 
-function describeCheck(document: Json | undefined): readonly string[] {
-  if (document === undefined) return [];
-  const { findings, notCompared } = parseCheckResult(asObject(document));
-  const { time, error } = matchShape(lastCheckShape, document) ?? {};
+function describeCheck(document: Json): readonly string[] {
+  const { findings, notCompared } = parseCheckResult(document);
+  const { time, error } = checkShape(lastCheckShape, document, checkPath);
   const lines = [
     ...(error === undefined ? [] : [`failed: ${error}`]),
     ...findings.map(({ severity, sentence }) => `${severity}: ${sentence}`),

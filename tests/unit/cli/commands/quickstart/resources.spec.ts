@@ -9,6 +9,7 @@ import {
   waitForNamespaceDeletion,
 } from "../../../../../cli/commands/quickstart/resources";
 import { ApiError, type KubeApi } from "../../../../../cli/lib/kubernetes/client";
+import type { StateResource } from "../../../../../cli/lib/pulumi/state/deployment";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { FakeOneCommands, readText } from "../../../../support/cli/fakeOneCommands";
 import { useFakeApiServer } from "../../../../support/kubernetes/fakeApiServer";
@@ -33,10 +34,15 @@ const buildObject = (kind: string, name: string, labels: JsonObject = {}): JsonO
 describe("quickstart teardown", () => {
   const cluster = useFakeApiServer();
   const namespace = { apiVersion: "v1", kind: "Namespace" };
-  const resources: readonly JsonObject[] = [
+  const resources: readonly StateResource[] = [
     { type: "kubernetes:batch/v1:Job", urn: "urn:pulumi:quick::quick-hypervisors" },
     // The program reads the namespace, and doesn't manage it.
-    { type: "kubernetes:core/v1:Namespace", external: true, outputs: { metadata: { uid: "7" } } },
+    {
+      type: "kubernetes:core/v1:Namespace",
+      urn: "urn:pulumi:quick::quick",
+      external: true,
+      outputs: { metadata: { uid: "7" } },
+    },
   ];
   const stack = {
     name: "quick",
