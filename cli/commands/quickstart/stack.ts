@@ -64,8 +64,9 @@ export class StackSettings {
     const settings = new StackSettings(await openOrCreateStack(pulumi, stack, base));
     const clusterId = await getClusterId(api);
     await settings.rejectIfForeign(clusterId);
-    if (!settings.has(stateKeys.clusterId))
+    if (!settings.has(stateKeys.clusterId)) {
       await settings.write({ [stateKeys.clusterId]: clusterId });
+    }
     return settings;
   }
 
@@ -81,9 +82,9 @@ export class StackSettings {
   }
 
   private async rejectIfForeign(clusterId: string | undefined): Promise<void> {
-    if (this.has(stateKeys.clusterId) && getSetting(this.values, stateKeys.clusterId) === clusterId)
-      return;
-    if (!this.has(stateKeys.clusterId) && (await this.listResources()).length === 0) return;
+    const isClaimed = this.has(stateKeys.clusterId);
+    if (isClaimed && getSetting(this.values, stateKeys.clusterId) === clusterId) return;
+    if (!isClaimed && (await this.listResources()).length === 0) return;
     throw new UsageError(
       "StackNotManaged",
       `The stack "${this.stack}" already exists, and \`quickstart\` didn't create it for this cluster. Choose another name with --stack.`,

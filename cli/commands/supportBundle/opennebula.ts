@@ -75,8 +75,9 @@ async function collectReplica(collector: Collector, api: KubeApi, pod: Pod) {
       runDiagnostics(replicaShape, api, pod, ["sshd", "oned"]),
     ),
   );
-  if (result?.secrets === undefined)
+  if (result?.secrets === undefined) {
     collector.unreadSecrets.add("the passwords on the data volume");
+  }
   if (result === undefined) return undefined;
   const { secrets = {}, errors, files, ...state } = result;
   for (const [file, text] of Object.entries(secrets)) {

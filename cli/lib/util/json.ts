@@ -1,5 +1,4 @@
 import { isObject, type Json, type JsonObject } from "../../../components/util";
-import { asObject, tryParseJson } from "./json";
 
 export {
   asObject,

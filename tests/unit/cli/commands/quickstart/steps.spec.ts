@@ -29,7 +29,7 @@ import { expectRejection } from "../../../../support/mocha/errors";
 import { useTools } from "../../../../support/mocha/tools";
 import { createTempDir } from "../../../../support/util/tempDir";
 
-const buildNode = (address: string) => ({
+const buildNode = (address: string): Node => ({
   apiVersion: "v1",
   kind: "Node",
   metadata: { name: "one" },
@@ -60,7 +60,7 @@ describe("quickstart steps", () => {
 
   it("suggests the firewall rule that lets pods reach this host", async () => {
     const address = getLocalAddress() ?? "";
-    const node: Node = { ...buildNode(address), spec: { podCIDR: "10.42.0.0/24" } };
+    const node = { ...buildNode(address), spec: { podCIDR: "10.42.0.0/24" } };
     cluster.objects.push({
       apiVersion: "discovery.k8s.io/v1",
       kind: "EndpointSlice",
