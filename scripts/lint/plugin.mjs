@@ -53,7 +53,19 @@ const pulumiInternals = createSelectorRule(
   ),
 );
 
+// A read by string path still compiles after the field is renamed.
+const typedJson = createSelectorRule({
+  "ImportSpecifier[imported.name=/^(asObject|get(Array|Objects?|Strings?|Value))$/]":
+    "Give the data a type where it enters: see shape.ts, kinds.ts and componentValues.ts in cli/lib. If the data is arbitrary, exempt the file in .oxlintrc.json.",
+});
+
 export default {
   meta: { name: "project" },
-  rules: { layers, naming, "pulumi-internals": pulumiInternals, "quote-commands": quoteCommands },
+  rules: {
+    layers,
+    naming,
+    "pulumi-internals": pulumiInternals,
+    "quote-commands": quoteCommands,
+    "typed-json": typedJson,
+  },
 };

@@ -2,7 +2,7 @@ import { componentType } from "../../../components/util";
 import { listUnrelatedWorkloads } from "../../lib/frontend/workloads";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { findCommandPod } from "../../lib/kubernetes/frontEnd";
-import type { KubeObject, StatefulSet } from "../../lib/kubernetes/kinds";
+import type { StatefulSet } from "../../lib/kubernetes/kinds";
 import { getName, getNamespace } from "../../lib/kubernetes/objects";
 import { getRecordedOutputs } from "../../lib/pulumi/componentValues";
 import { getDeclaredObject, type StateResource } from "../../lib/pulumi/state/deployment";
