@@ -148,6 +148,15 @@ class ReconcilerTest < Minitest::Test
     end
   end
 
+  def test_repeats_a_boot_only_with_the_packaged_scripts
+    %w[deploy restore].each do |action|
+      { 'custom' => [], 'packaged' => %i[repeat] }.each do |text, steps|
+        write_script("vmm/kvm/#{action}", text)
+        assert_equal steps, decide('BOOT').steps, "#{action}: #{text}"
+      end
+    end
+  end
+
   def test_checks_the_scripts_of_each_disk_and_those_that_they_call
     disk = '<TEMPLATE><DISK><TM_MAD>ssh</TM_MAD></DISK></TEMPLATE>'
     { 'packaged' => %i[repeat], 'custom' => [] }.each do |text, steps|

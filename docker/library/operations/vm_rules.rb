@@ -102,6 +102,9 @@ module Operations
       return plan(:connect_network, :confirm) if @view.state == 'running'
       return advise("The domain is #{@view.state} on #{host}. It settles once you resume or stop #{domain} there with `virsh`.") if @view.domain?
 
+      script = find_unguarded(%w[vmm/kvm], %w[deploy restore])
+      return advise_unguarded(script) if script
+
       # In this state, oned's retry looks for a checkpoint.
       state == 'BOOT_UNDEPLOY' ? plan(:repeat_after_failure) : plan(:repeat)
     end
