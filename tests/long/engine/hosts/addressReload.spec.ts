@@ -32,7 +32,7 @@ const files = "/etc/one/monitord.conf /var/lib/one/remotes/etc/vnm/OpenNebulaNet
 const run = (...args: string[]) => kubectl(["-n", namespace, ...args], { seconds: 600 });
 const queryPods = (path: string) =>
   run("get", "pods", "-l", "statefulset.kubernetes.io/pod-name", "-o", `jsonpath=${path}`);
-const readContainerIds = () => queryPods("{..containerID}");
+const readContainerIds = async () => (await queryPods("{..containerID}")).split(" ").sort().join();
 const readFiles = (pod: string) => execInPod({ namespace, pod, container: "oned" }, `cat ${files}`);
 
 // The tests share one deployment and run in order.
