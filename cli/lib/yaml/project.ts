@@ -5,7 +5,7 @@ import { decodeTextFile, parseConfigYaml } from "../../../components/yaml";
 import { UsageError } from "../util/errors";
 import { isObject, type JsonObject } from "../util/json";
 import { checkAliasExpansion, readSettingsFile } from "../util/limits";
-import { anyJson, maybeString } from "../util/shape";
+import { anyJson, anyObject, maybeString } from "../util/shape";
 import { checkGoYamlCompatibility, checkYamlText, formatYamlError, getYamlHint } from "./mistakes";
 
 const projectFiles = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
@@ -23,7 +23,7 @@ const runtimeOptionsShape = v.object({
 
 const runtimeShape = v.object({
   name: lenientString,
-  options: v.fallback(runtimeOptionsShape, {}),
+  options: v.fallback(anyObject, {}),
 });
 
 const projectShape = v.object({
@@ -44,6 +44,8 @@ export interface Project {
   /** The name of the `runtime`. */
   readonly language: string;
   /** The `runtime.options` section of Pulumi.yaml, unprocessed. */
+  readonly rawOptions: JsonObject;
+  /** The runtime options that the CLI itself reads. */
   readonly options: v.InferOutput<typeof runtimeOptionsShape>;
   /** The program's entry point: the `main` key of Pulumi.yaml, unprocessed. */
   readonly main: string | undefined;
@@ -80,12 +82,14 @@ export function readProject(from: string): Project {
       `${file}: "runtime" is missing. Set the program's language, such as nodejs.`,
     );
   }
-  const options = typeof runtime === "string" ? {} : runtime.options;
+  const rawOptions = typeof runtime === "string" ? {} : runtime.options;
+  const options = v.parse(runtimeOptionsShape, rawOptions);
   const configDir = content.stackConfigDir ?? (typeof config === "string" ? config : ".");
   return {
     name,
     directory,
     language,
+    rawOptions,
     options,
     main: content.main,
     nodeArguments: splitArguments(options.nodeargs ?? ""),

@@ -32,7 +32,7 @@ function buildRequest(launch: ProgramLaunch, address: string): RunRequest {
     .setRootDirectory(project.directory)
     .setProgramDirectory(cwd)
     .setEntryPoint(program)
-    .setOptions(toStruct(project.options));
+    .setOptions(toStruct(project.rawOptions));
   const request = new RunRequest()
     .setProject(project.name)
     .setStack(stack)
