@@ -5,7 +5,7 @@ import type { KubeObject } from "../kubernetes/kinds";
 import { getAnnotation, getKind, getLabel, getName } from "../kubernetes/objects";
 import type { CommandContext } from "../pulumi/commandContext";
 import type { Backend } from "../pulumi/state/backend";
-import { getDeclaredObject, type StateResource } from "../pulumi/state/deployment";
+import { getDeclaredObject, getRecordedUid, type StateResource } from "../pulumi/state/deployment";
 import { formatList } from "../util/format";
 import { findOwningStack, findPulumiEntry } from "./ownership";
 import { buildInterruptedState, importResources } from "./providerState";
@@ -24,17 +24,22 @@ export async function importPendingCreates(
   const pending = state.deployment.pending_operations
     .filter((operation) => operation.type === "creating")
     .map((operation) => operation.resource);
-  const imported: StateResource[] = [];
+  const imported = new Map<string, StateResource>();
   for (const resource of pending.filter(hasFixedName)) {
-    if (recorded.some(({ urn }) => urn === resource.urn)) continue;
+    const entries = recorded.filter(({ urn }) => urn === resource.urn);
+    const replaced = entries.find(({ pendingReplacement }) => pendingReplacement);
+    if (entries.length > 0 && replaced === undefined) continue;
     const live = await api.find(toObjectRef(getDeclaredObject(resource)));
-    if (live !== undefined && (await isCreatedBy(backend, resource, live))) {
-      imported.push(buildInterruptedState(resource, live));
-    }
+    if (live === undefined || !(await isCreatedBy(backend, resource, live))) continue;
+    // With `retainOnDelete`, the live object is still the old one.
+    if (replaced !== undefined && getRecordedUid(replaced) === live.metadata?.uid) continue;
+    // A replacement keeps the old entry's dependencies, which are known to precede it. The next update rewrites them.
+    const { pendingReplacement: _, ...entry } = replaced ?? resource;
+    imported.set(resource.urn, buildInterruptedState({ ...entry, inputs: resource.inputs }, live));
   }
-  if (imported.length === 0) return false;
-  await importResources(backend, state, [...recorded, ...imported], log);
-  const titles = imported
+  if (imported.size === 0) return false;
+  await importResources(backend, state, insertResources(recorded, imported), log);
+  const titles = [...imported.values()]
     .map(getDeclaredObject)
     .map((object) => `${getKind(object)} ${getName(object) ?? ""}`);
   log(`The last \`up\` was killed after creating ${formatList(titles)}. The state is repaired.`);
@@ -46,6 +51,15 @@ export async function importPendingCreates(
     );
   }
   return true;
+}
+
+/** Puts each replacement at the position of its old entry, ahead of its dependents, and appends the other resources. */
+function insertResources(
+  recorded: readonly StateResource[],
+  imported: ReadonlyMap<string, StateResource>,
+): StateResource[] {
+  const updated = recorded.map((old) => (old.pendingReplacement && imported.get(old.urn)) || old);
+  return [...updated, ...[...imported.values()].filter((resource) => !updated.includes(resource))];
 }
 
 /** Returns true for an object of the component that a second attempt would collide with. Patches and generated names don't collide. */

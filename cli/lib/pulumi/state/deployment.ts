@@ -22,6 +22,8 @@ const resourceFields = v.object({
   deletedWith: v.optional(v.string()),
   protect: v.optional(v.boolean()),
   retainOnDelete: v.optional(v.boolean()),
+  /** True if Pulumi has deleted the resource, and hasn't yet recorded its replacement. */
+  pendingReplacement: v.optional(v.boolean()),
   initErrors: v.optional(v.array(v.string())),
   modified: v.optional(v.string()),
 });

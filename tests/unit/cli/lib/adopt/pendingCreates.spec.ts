@@ -24,13 +24,20 @@ describe("importPendingCreates", () => {
     return buildKubeObject("Service", "one", { metadata: merged });
   }
 
-  async function repair(pending: JsonObject[], otherStacks: Record<string, FakeStack> = {}) {
+  async function repair(
+    pending: JsonObject[],
+    otherStacks: Record<string, FakeStack> = {},
+    recorded: JsonObject[] = [],
+  ) {
     const pulumi = new FakePulumiCli();
     const operations = pending.map((pendingResource) => ({
       type: "creating",
       resource: pendingResource,
     }));
-    pulumi.backends["https://cloud"] = { dev: { pending: operations }, ...otherStacks };
+    pulumi.backends["https://cloud"] = {
+      dev: { pending: operations, resources: recorded },
+      ...otherStacks,
+    };
     const backend = new Backend(pulumi, "dev", { cwd: ".", env: {} });
     const said: string[] = [];
     const isChanged = await importPendingCreates(backend, await cluster.api(), (text) => {
@@ -50,6 +57,40 @@ describe("importPendingCreates", () => {
     expect(getObject(resources[0], "outputs", "__inputs")).to.deep.equal(inputs);
     expect(said.join("\n")).to.contain("after creating Service one").and.contain("urn:bucket");
   });
+
+  const replaced = {
+    ...resource,
+    inputs: { ...inputs, spec: { type: "ClusterIP" } },
+    outputs: { metadata: { uid: "u0" } },
+    dependencies: ["urn:first"],
+    pendingReplacement: true,
+  };
+
+  it("records a replacement in place of the deleted object, and keeps the dependency order", async () => {
+    cluster.objects.push(createLive());
+    const recorded: JsonObject[] = [
+      { urn: "urn:first" },
+      replaced,
+      { urn: "urn:dependent", dependencies: [resource.urn] },
+      { urn: "urn:last" },
+    ];
+    const { resources } = await repair([{ ...resource, dependencies: ["urn:last"] }], {}, recorded);
+    expect(resources.map(({ urn }) => urn)).to.deep.equal(recorded.map(({ urn }) => urn));
+    expect(resources[1]).to.deep.include({ inputs, dependencies: ["urn:first"] });
+    expect(resources[1]).to.have.nested.property("outputs.metadata.uid", "u1");
+    expect(resources[1]).not.to.have.property("pendingReplacement");
+  });
+
+  for (const [title, live, entry] of [
+    ["isn't being replaced", [createLive()], resource],
+    ["has no replacement yet", [], replaced],
+    ["was retained", [createLive({ uid: "u0" })], replaced],
+  ] as const) {
+    it(`keeps the entry of an object that ${title}`, async () => {
+      cluster.objects.push(...live);
+      expect(await repair([resource], {}, [entry])).to.include({ isChanged: false });
+    });
+  }
 
   for (const [title, live, otherStacks] of [
     ["were never created", [], {}],
