@@ -50,7 +50,7 @@ export function renderManifest(
   namespace: string | undefined,
   generatedName?: string,
 ): Manifest {
-  const owner = getPlainString(getName(request.inputs)) ?? request.name;
+  const owner = getName(request.inputs) ?? request.name;
   const base = omitEmptyEnvValues(addClaimTemplateKinds(applyDefaults(request.inputs, namespace)));
   const hidden = conceal(base, owner);
   const open = withSecrets ? reveal(base, owner) : hidden;

@@ -1,3 +1,4 @@
+import { getPlainString } from "../util/serialized";
 import type { Condition, Deployment, Job, KubeObject, PodSpec, Secret, StatefulSet } from "./kinds";
 
 export function getKind(object: KubeObject): string {
@@ -5,11 +6,11 @@ export function getKind(object: KubeObject): string {
 }
 
 export function getName(object: KubeObject): string | undefined {
-  return object.metadata?.name || undefined;
+  return getPlainString(object.metadata?.name);
 }
 
 export function getNamespace(object: KubeObject): string | undefined {
-  return object.metadata?.namespace || undefined;
+  return getPlainString(object.metadata?.namespace);
 }
 
 /** Returns an object's name and namespace, where the namespace defaults to "default". */
@@ -52,11 +53,11 @@ export function buildOwnerReference(owner: KubeObject, apiVersion: string, kind:
 }
 
 export function getLabel(object: KubeObject | undefined, key: string): string | undefined {
-  return object?.metadata?.labels?.[key] || undefined;
+  return getPlainString(object?.metadata?.labels?.[key]);
 }
 
 export function getAnnotation(object: KubeObject | undefined, key: string): string | undefined {
-  return object?.metadata?.annotations?.[key] || undefined;
+  return getPlainString(object?.metadata?.annotations?.[key]);
 }
 
 export function isTerminating(object: KubeObject): boolean {

@@ -9,12 +9,8 @@ import { isFrontEnd } from "../kubernetes/frontEnd";
 import type { Kinds, StatefulSet } from "../kubernetes/kinds";
 import { getKind, getName } from "../kubernetes/objects";
 import { type JsonObject, mapObject } from "../util/json";
-import {
-  type FrontEndInputs,
-  getPlainString,
-  getRecordedOutputs,
-  toFrontEndInputs,
-} from "./componentValues";
+import { getPlainString } from "../util/serialized";
+import { type FrontEndInputs, getRecordedOutputs, toFrontEndInputs } from "./componentValues";
 import type { StackOptions } from "./defaultStack";
 
 /** A Kubernetes resource that the stack's program declares. */

@@ -3,7 +3,7 @@ import { isKind, type KubeObject } from "../../kubernetes/kinds";
 import { getName, getNamespace } from "../../kubernetes/objects";
 import { getDeclaredObject, type StateResource } from "../../pulumi/state/deployment";
 import { asObject, isObject, type Json, type JsonObject, mapObject } from "../../util/json";
-import { getKnownObject, getPlainString } from "../../util/serialized";
+import { getKnownObject } from "../../util/serialized";
 import { findPulumiManager } from "../ownership";
 import { toStateSecret } from "./secrets";
 
@@ -19,7 +19,7 @@ export interface ObjectState extends JsonObject {
 
 /** Builds the state of a declared object as the Kubernetes provider would have recorded it. */
 export function buildObjectState(declared: KubeObject, live: KubeObject): ObjectState {
-  const isAutonamed = getPlainString(getName(declared)) === undefined;
+  const isAutonamed = getName(declared) === undefined;
   const shape = isAutonamed ? addAutoName(declared, live) : declared;
   const inputs = asObject(projectLiveValues(mergeStringData(shape), live));
   const { managedFields: _, ...metadata } = live.metadata ?? {};

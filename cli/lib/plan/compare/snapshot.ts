@@ -31,7 +31,6 @@ import {
   replaceDeep,
   sortKeysDeep,
 } from "../../util/json";
-import { getPlainString } from "../../util/serialized";
 import { getResourceKey } from "./resourceKey";
 
 export interface SnapshotResource {
@@ -118,7 +117,7 @@ export function createSnapshot(
     ({ existing, type }) => !existing && type !== "pulumi:pulumi:Stack",
   );
   const converted = managed.map((resource): SnapshotResource => {
-    const isNamed = getPlainString(getName(resource.inputs)) !== undefined;
+    const isNamed = getName(resource.inputs) !== undefined;
     return { ...convert(resource), generatedName: isNamed ? undefined : names.get(resource.urn) };
   });
   return {

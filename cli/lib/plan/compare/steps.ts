@@ -1,7 +1,6 @@
 import { kubernetesProviderType } from "../../kubernetes/cluster";
 import { getName, getNamespace } from "../../kubernetes/objects";
 import { formatList } from "../../util/format";
-import { getPlainString } from "../../util/serialized";
 import { diffFields, type FieldChange } from "./fields";
 import { diffInputs, GeneratedNames, normalizeInputs } from "./generatedValues";
 import { isRenamed, type ResourcePair, ResourceMatcher } from "./identity";
@@ -182,8 +181,8 @@ type Replacement = Pick<PlanStep, "before" | "after" | "changes" | "replacedBy">
  */
 export function isDeletedFirst({ before, after, changes, replacedBy }: Replacement): boolean {
   if (before === undefined || after === undefined) return false;
-  const [oldName, newName] = [before, after].map(({ inputs }) => getPlainString(getName(inputs)));
-  const [from, to] = [before, after].map(({ inputs }) => getPlainString(getNamespace(inputs)));
+  const [oldName, newName] = [before, after].map(({ inputs }) => getName(inputs));
+  const [from, to] = [before, after].map(({ inputs }) => getNamespace(inputs));
   const collides =
     after.type.startsWith("kubernetes:") &&
     !after.type.endsWith("Patch") &&

@@ -2,15 +2,10 @@ import * as v from "valibot";
 import { compareVersions } from "../../../../components/util";
 import { hasPlaceholder } from "../../evaluate/resources/outputs";
 import type { ConfigMap } from "../../kubernetes/kinds";
-import {
-  getKnownObject,
-  getPlainString,
-  type InputPath,
-  listKnownItems,
-  type RecordedInputs,
-} from "../../pulumi/componentValues";
+import type { InputPath, RecordedInputs } from "../../pulumi/componentValues";
 import { formatList, formatShortList } from "../../util/format";
 import { tryParseJson } from "../../util/json";
+import { getKnownObject, getPlainString, listKnownItems } from "../../util/serialized";
 import { listOf, matchShape, maybe, maybeString, numeric } from "../../util/shape";
 import type { PlanStep } from "../compare/step";
 import { findStep, type FrontEndChange, getFieldChanges, getInputStrings } from "../frontEnd";
