@@ -4,15 +4,11 @@ import type { Services } from "../../../components/daemons";
 import type { RemotesFile } from "../../../components/remotes";
 import { hasPlaceholder } from "../../lib/evaluate/resources/outputs";
 import { listInputs } from "../../lib/frontend/inputUses";
-import {
-  type FrontEndInputs,
-  getKnownObject,
-  listKnownItems,
-  type SerializedFields,
-} from "../../lib/pulumi/componentValues";
+import type { FrontEndInputs } from "../../lib/pulumi/componentValues";
 import type { Draft } from "../../lib/pulumi/inputDraft";
 import { UsageError } from "../../lib/util/errors";
 import { type JsonObject, pick } from "../../lib/util/json";
+import { getKnownObject, listKnownItems, type SerializedFields } from "../../lib/util/serialized";
 
 const inheritedKeys = listInputs(({ drill }) => drill);
 

@@ -3,18 +3,13 @@ import { componentType } from "../../../components/util";
 import { revealSecrets } from "../../lib/evaluate/resources/secrets";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { getObjectKey } from "../../lib/kubernetes/objects";
-import {
-  type FrontEndInputs,
-  getKnownObject,
-  getPlainString,
-  type SerializedFields,
-  toFrontEndInputs,
-} from "../../lib/pulumi/componentValues";
+import { type FrontEndInputs, toFrontEndInputs } from "../../lib/pulumi/componentValues";
 import { type DesiredState, listFrontEndStatefulSets } from "../../lib/pulumi/desiredState";
 import type { StackOptions } from "../../lib/pulumi/options";
 import { evaluateWithSecrets } from "../../lib/pulumi/secrets";
 import type { Backend } from "../../lib/pulumi/state/backend";
 import { UsageError } from "../../lib/util/errors";
+import { getKnownObject, getPlainString, type SerializedFields } from "../../lib/util/serialized";
 
 /** The name and namespace of the front-end that a failover would deploy. */
 export interface SecondSite {

@@ -7,15 +7,14 @@ import { packageName } from "../../../components/util";
 import { findStackFile, readRawStackConfig } from "../../lib/evaluate/stackConfig";
 import { listInputs } from "../../lib/frontend/inputUses";
 import {
-  getPlainString,
   getRecordedInputs,
   type InputName,
   type InputPath,
-  type SerializedFields,
 } from "../../lib/pulumi/componentValues";
 import type { Backend } from "../../lib/pulumi/state/backend";
 import { UsageError } from "../../lib/util/errors";
 import { asObject, type JsonObject } from "../../lib/util/json";
+import { getPlainString, type SerializedFields } from "../../lib/util/serialized";
 import { toYaml } from "../../lib/yaml/jsYaml";
 import { type Project, readProject } from "../../lib/yaml/project";
 import { InputMerge } from "./inputMerge";

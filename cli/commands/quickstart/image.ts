@@ -1,11 +1,8 @@
 import { hasImage, loadImage, pinImage, planDelivery } from "../../lib/images/delivery";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import {
-  getKnownObject,
-  getPlainString,
-  type RecordedInputs,
-} from "../../lib/pulumi/componentValues";
+import type { RecordedInputs } from "../../lib/pulumi/componentValues";
 import { provideFrontEndImage, type ImageTarget } from "../../lib/temporary/image";
+import { getKnownObject, getPlainString } from "../../lib/util/serialized";
 import type { LocalCluster } from "./cluster";
 import type { Host } from "./host/host";
 

@@ -1,8 +1,8 @@
 import { formatKubeContext } from "../../../components/kubeClient";
 import { getNodeAddress } from "../../lib/kubernetes/nodes";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import { getPlainString } from "../../lib/pulumi/componentValues";
 import { UsageError } from "../../lib/util/errors";
+import { getPlainString } from "../../lib/util/serialized";
 import type { LocalCluster } from "./cluster";
 import type { Host } from "./host/host";
 import { k3sRanges } from "./host/k3s";

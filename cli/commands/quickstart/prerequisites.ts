@@ -4,10 +4,11 @@ import { findDockerProblem } from "../../lib/images/docker";
 import { readProxy } from "../../lib/images/proxy";
 import { getNodeAddress, isLocalAddress } from "../../lib/kubernetes/nodes";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import { getPlainString, type RecordedInputs } from "../../lib/pulumi/componentValues";
+import type { RecordedInputs } from "../../lib/pulumi/componentValues";
 import { chooseDelivery } from "../../lib/temporary/image";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
 import type { JsonObject } from "../../lib/util/json";
+import { getPlainString } from "../../lib/util/serialized";
 import { findCluster, type LocalCluster } from "./cluster";
 import {
   type Architecture,

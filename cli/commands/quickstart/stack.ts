@@ -5,17 +5,13 @@ import { findStackFile, readRawStackConfig } from "../../lib/evaluate/stackConfi
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { getClusterId } from "../../lib/kubernetes/cluster";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
-import {
-  getPlainString,
-  type InputName,
-  listKnownItems,
-  type RecordedInputs,
-} from "../../lib/pulumi/componentValues";
+import type { InputName, RecordedInputs } from "../../lib/pulumi/componentValues";
 import { resolveVersion } from "../../lib/pulumi/configuredVersion";
 import { type Backend, findBackend, openOrCreateStack } from "../../lib/pulumi/state/backend";
 import type { StateResource } from "../../lib/pulumi/state/deployment";
 import { UsageError } from "../../lib/util/errors";
 import { type JsonObject, replaceDeep } from "../../lib/util/json";
+import { getPlainString, listKnownItems } from "../../lib/util/serialized";
 import { readProject } from "../../lib/yaml/project";
 import type { LocalCluster } from "./cluster";
 import type { NetworkRecord } from "./host/network";

@@ -5,7 +5,6 @@ import { shell } from "../../../components/util";
 import type { FrontEndPod } from "../../lib/frontend/replicas";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import type { CommandResult } from "../../lib/pulumi/commandContext";
-import { getPlainString, type SerializedFields } from "../../lib/pulumi/componentValues";
 import { formatPlan, formatProgress, formatResult, isPending } from "../../lib/siteRestore/format";
 import {
   cleanUpSiteRestore,
@@ -25,6 +24,7 @@ import { readCopySource, readRestoreSource } from "../../lib/siteRestore/sources
 import { type Prompter, requireConfirmation } from "../../lib/terminal/prompt";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
 import { formatJson, isObject, type JsonObject } from "../../lib/util/json";
+import { getPlainString, type SerializedFields } from "../../lib/util/serialized";
 import { load, YAMLException } from "../../lib/yaml/jsYaml";
 import type { SiteRestoreLine } from "./siteRestoreOptions";
 

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { getNodeAddress, isLocalAddress } from "../../../lib/kubernetes/nodes";
 import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
-import { getPlainString } from "../../../lib/pulumi/componentValues";
+import { getPlainString } from "../../../lib/util/serialized";
 import { type LocalCluster, waitForCluster } from "../cluster";
 import { getHypervisorKey } from "../inputs";
 import type { StackSettings } from "../stack";

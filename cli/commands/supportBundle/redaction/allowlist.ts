@@ -1,7 +1,7 @@
 import type { Setting } from "../../../../components/configuration";
 import type { EnvVar } from "../../../lib/kubernetes/kinds";
 import { getName } from "../../../lib/kubernetes/objects";
-import { getPlainString, type SerializedFields } from "../../../lib/pulumi/componentValues";
+import type { InputName } from "../../../lib/pulumi/componentValues";
 import {
   isObject,
   type Json,
@@ -10,6 +10,7 @@ import {
   replaceDeep,
   tryParseJson,
 } from "../../../lib/util/json";
+import { getPlainString, type SerializedFields } from "../../../lib/util/serialized";
 import { isSecretName, mask, omitted } from "./notations";
 import * as names from "./publicNames";
 import { extractFromScript, parseSetting } from "./secrets";
@@ -22,6 +23,8 @@ const variable = matchWhole(names.variables);
 const annotation = matchWhole(names.annotations);
 const settingKey = matchWhole(`(?:.*/)?:?${names.settingKeys}`);
 const templateAttribute = matchWhole(names.templateAttributes);
+
+const settingsInput: InputName = "settings";
 
 /** Maps whose keys a user or driver chooses, so that a key says nothing about its value. */
 const customMap =
@@ -75,14 +78,14 @@ export class Allowlist {
 
   private filterSettings(text: string): Json {
     const settings = text.trim().split("\n").map(parseSetting);
-    return this.filter(settings, inputField, ["settings"]);
+    return this.filter(settings, inputField, [settingsInput]);
   }
 
   private filter(document: Json, publicField: RegExp, start: readonly string[] = []): Json {
     const visit = (part: Json, path: readonly string[]): Json | undefined => {
       const keys = path.filter((key) => !/^\d+$/.test(key));
       const field = keys.at(-1) ?? "";
-      if (isObject(part) && "value" in part && /^(env|settings)$/.test(field)) {
+      if (isObject(part) && "value" in part && ["env", settingsInput].includes(field)) {
         return { ...part, value: this.filterNamedValue(part) };
       }
       if (typeof part === "object" || part === "" || part === mask) return undefined;
