@@ -5,13 +5,6 @@ import type { OpenNebula } from "../../../components/opennebula";
 import { isObject, type Json, type JsonObject } from "../util/json";
 import type { Resolved, SerializedFields } from "../util/serialized";
 
-export {
-  getKnownObject,
-  getPlainString,
-  listKnownItems,
-  type SerializedFields,
-} from "../util/serialized";
-
 /** A front-end's inputs, with each secret revealed or masked by a string. */
 export type FrontEndInputs = SerializedFields<OpenNebulaArgs>;
 
