@@ -90,7 +90,9 @@ module Operations
       pid
     end
 
-    def read_parent(pid) = File.read("/proc/#{pid}/status")[/^PPid:\s*(\d+)/, 1].to_i
+    def read_parent(pid)
+      File.read("/proc/#{pid}/status")[/^PPid:\s*(\d+)/, 1].to_i
+    end
   end
 end
 

@@ -167,7 +167,6 @@ module Operations
       @progress[operation.key] = Progress.new(now + QUEUE_SECONDS)
     end
 
-    # A retry during a drain would hold the drain.
     def may_change?(operation)
       return false if operation.reload.key != operation.key
       return false unless operation.idle?(Activity.new)
