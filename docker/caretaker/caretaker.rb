@@ -7,6 +7,7 @@ module Caretaker
     'check' => %w[check check],
     'recover' => %w[recovery],
     'enrol' => %w[enrolment enrol],
+    'deliver' => %w[enrolment deliver],
     'leave' => %w[enrolment leave],
     'test-paths' => %w[paths],
     'mount' => %w[mounts mount],

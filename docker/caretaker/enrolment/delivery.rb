@@ -48,6 +48,11 @@ module Enrolment
       @kept.of(host.id) != @current
     end
 
+    # The pod removes these digests when it applies changed addresses.
+    def lacks_addresses?(host)
+      @kept.of(host.id).values_at('network', 'monitor').include?(nil)
+    end
+
     # Returns the reasons, by host, of those that can't be reached. Yields each host that is synchronized, and whether its monitoring
     # was restarted.
     def bring(hosts, away = [])

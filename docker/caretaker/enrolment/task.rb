@@ -36,6 +36,16 @@ module Enrolment
       Lock.hold('enrolment', 'waiting for another enrollment to finish') { outdated? || follow }
     end
 
+    command 'deliver', 'brings changed addresses to the hosts that no enrollment has updated'
+    def deliver
+      Lock.hold('enrolment', 'waiting for an enrollment to finish') do
+        delivery, updated = Delivery.new, []
+        pending, others = Hosts.new.partition { |host| delivery.lacks_addresses?(host) }
+        failed = delivery.bring(pending, others) { |host, _| updated << host }
+        report(failed.merge(Connectivity.update_proxies(updated)).transform_keys(&:name), true)
+      end
+    end
+
     command 'leave', 'stops monitoring on the hosts before the front-end is uninstalled',
             '--later' => 'defers this until the pod stops; prints the unresponsive hosts',
             '--keys' => 'also removes the front-end\'s SSH key from the hosts'

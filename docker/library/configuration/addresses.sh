@@ -3,6 +3,7 @@
 
 load configuration/onecfg configuration/settings identity/credentials
 
+readonly NETWORK_CONF=/var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf
 readonly DECLARED_ADDRESSES=/etc/opennebula/addresses/addresses.json
 # Exists only in a pod that follows the ConfigMap. It has the two files before any patch, their other settings, and the applied values.
 readonly ADDRESSES_RUN=/run/one/addresses

@@ -8,7 +8,6 @@ readonly ONED_CONF=/etc/one/oned.conf
 readonly MONITORD_CONF=/etc/one/monitord.conf
 # Optional key for encrypted monitoring data.
 readonly MONITOR_KEY=/etc/opennebula/monitor-key/private-key
-readonly NETWORK_CONF=/var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf
 
 # print_setting FILE KEY KIND VALUE: KIND is "text" for YAML values and numbers, "quoted" for strings in oned's format, or "json". Skips an
 # empty value.

@@ -166,9 +166,27 @@ describe("Changing `tproxy` and `monitorAddress` without a restart", function ()
     await expectEverywhere("");
   });
 
+  it("reaches the hosts without an enrollment Job", async () => {
+    const path = "{.data.addresses\\.json}";
+    const text = await run("get", "configmap", "one-addresses", "-o", `jsonpath=${path}`);
+    const data = { "addresses.json": `${text.trim().replaceAll(cloud.address, hostname)}\n` };
+    await run("patch", "configmap", "one-addresses", "-p", JSON.stringify({ data }));
+    await run("annotate", "pod", "one-0", "example.net/refresh=now");
+    const hasArrived = () =>
+      expectEverywhere("", hostname).then(
+        () => true,
+        () => false,
+      );
+    await eventually("the agents have the address", hasArrived, 180, 5000);
+    await up(buildInputs("first"));
+  });
+
   it("starts a pod with the previous values after a rejected update", async () => {
     const wrong = { monitorAddress: cloud.server.host.address, enrolment: { preflight: true } };
-    expect(await up(wrong).then(() => "", String)).to.contain("keeps its addresses");
+    const mistyped = { monitorAddress: hostname, image: { reference: "missing/image:1" } };
+    expect(await up(mistyped).then(() => "", String)).to.contain("can't run in this cluster");
+    const image = { reference: (await getTestImage()).reference };
+    expect(await up({ ...wrong, image }).then(() => "", String)).to.contain("keeps its addresses");
     const previous = await readFiles("one-0");
     await run("delete", "pod", "one-0");
     await run("rollout", "status", "statefulset/one");
