@@ -26,12 +26,13 @@ import type { Network } from "./network";
 import {
   buildDrainPart,
   buildTimeZonePart,
-  createHostAddresses,
+  commitHostAddresses,
   createStartJob,
   createStatefulSet,
   type HostAddressesPart,
   type PodCore,
   type PodPart,
+  stageHostAddresses,
 } from "./pod";
 import { createPreflight, type Preflight, preflightComponent } from "./preflight";
 import { createFiles, type FilesPart } from "./remotes";
@@ -106,7 +107,7 @@ export function createPodFeatures(
   { replicas, restore }: Record<"replicas" | "restore", PodPart>,
 ): PodFeatures {
   const { patch, remotes, configFiles } = createConfigurationFiles(afterPreflight, settings);
-  const hostAddresses = createHostAddresses(afterPreflight, settings, network, {
+  const hostAddresses = stageHostAddresses(afterPreflight, settings, network, {
     reference: runtime.image,
     isOwn: isOwnImage(settings.image, settings.version),
     apiVersion: imageApiVersion,
@@ -135,7 +136,7 @@ export function createPodFeatures(
     migratorsLogin.podPart,
     buildExtrasPart(settings.pod, runtime),
   ];
-  const prerequisites = [tls.certificate, migratorsLogin.secret, hostAddresses.configMap];
+  const prerequisites = [tls.certificate, migratorsLogin.secret, hostAddresses.staged];
   return { podParts, prerequisites, hostAddresses, remotes, tls, backupResult, copyResult };
 }
 
@@ -147,6 +148,8 @@ export interface CoreResources extends PodCore {
 
 export interface Workload {
   readonly statefulSet: k8s.apps.v1.StatefulSet;
+  /** The ConfigMap with the values of `monitorAddress` and `tproxy` that are in effect. */
+  readonly addresses: k8s.core.v1.ConfigMap;
   /** The Job that completes when the pods are ready. */
   readonly start: k8s.batch.v1.Job;
 }
@@ -156,7 +159,7 @@ export function createWorkload(
   { scope, afterPreflight, runtime, settings }: PhaseContext,
   guards: Guards,
   core: CoreResources,
-  { podParts, prerequisites }: PodFeatures,
+  { podParts, prerequisites, hostAddresses }: PodFeatures,
 ): Workload {
   const { headlessService } = core.network;
   const afterChecks = withDependencies(
@@ -176,6 +179,7 @@ export function createWorkload(
   );
   return {
     statefulSet: pods.statefulSet,
+    addresses: commitHostAddresses(scope, hostAddresses, pods.statefulSet),
     start: createStartJob(afterChecks, runtime, pods, settings),
   };
 }

@@ -20,7 +20,7 @@ import {
   serializeProxyEntries,
   type TransparentProxySettings,
 } from "../network";
-import { buildSshClient, type FrontEnd, type HostAddressesPart } from "../pod";
+import { buildSshClient, type FrontEnd } from "../pod";
 import { getIfKnown, mapInput, withDefault } from "../validation";
 import { createJob, type Runtime } from "../workload";
 import type { EnrollmentSettings } from "./enrollmentSettings";
@@ -34,7 +34,7 @@ export const enrollmentComponent = "enrolment";
 
 export interface EnrollmentDependencies extends Pick<FrontEnd, "statefulSet"> {
   readonly network: Network;
-  readonly hostAddresses: Pick<HostAddressesPart, "configMap">;
+  readonly addresses: k8s.core.v1.ConfigMap;
   readonly secrets: CredentialSecrets;
   /** Names of the objects that hold the custom remote scripts. A name changes with its object's content. */
   readonly remotes: { readonly names: readonly pulumi.Input<string>[] };
@@ -166,7 +166,7 @@ export function createEnrollmentJob(
         // After a killed update and a revert, only the UID shows that the hosts may have had other addresses.
         {
           name: "OPENNEBULA_ROLLOUT",
-          value: withDefault(frontEnd.hostAddresses.configMap.metadata.uid, ""),
+          value: withDefault(frontEnd.addresses.metadata.uid, ""),
         },
       ],
       volumes: [{ name: planMount.name, configMap: { name: plan.metadata.name } }, ...keys],

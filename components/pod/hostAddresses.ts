@@ -51,12 +51,14 @@ export interface ImageFacts {
 
 /** The part of the pod that receives the addresses. */
 export interface HostAddressesPart extends PodPart {
-  /** The ConfigMap whose values are in effect. Each change gives it another UID. */
-  readonly configMap: k8s.core.v1.ConfigMap;
+  /** The ConfigMap that the pods read while the current one doesn't exist. */
+  readonly staged: k8s.core.v1.ConfigMap;
+  /** The content of both ConfigMaps. */
+  readonly text: pulumi.Output<string>;
 }
 
-/** Creates the ConfigMaps with the addresses. Unless the image is known to follow them, a change restarts the pods. */
-export function createHostAddresses(
+/** Stages the addresses. Unless the image is known to follow the ConfigMaps, a change restarts the pods. */
+export function stageHostAddresses(
   scope: Scope,
   settings: NetworkSettings,
   network: Network,
@@ -67,7 +69,6 @@ export function createHostAddresses(
   // Pulumi deletes a ConfigMap with a fixed name before it runs the guards and creates the replacement. With two, which
   // are replaced in turn, a pod can still start after a rejected or killed update.
   const staged = createConfigMap(scope, addressesSuffix.staged, text);
-  const configMap = createConfigMap(withDependencies(scope, staged), addressesSuffix.current, text);
   // The last source that exists wins. With Outputs as names, Pulumi could delete the StatefulSet along with a ConfigMap.
   const sources = Object.values(addressesSuffix).map((suffix) => ({
     configMap: { name: scope.name + suffix, optional: true },
@@ -84,11 +85,21 @@ export function createHostAddresses(
     buildVariable(proxyVariable, serializeProxyEntries(settings, network)),
   ];
   return {
-    configMap,
+    staged,
+    text,
     volumes: [{ name: mount.name, projected: { defaultMode: 0o440, sources } }],
     prepare: { env, volumeMounts: [mount] },
     sshd: { volumeMounts: [mount] },
   };
+}
+
+/** Puts the staged addresses into effect once the StatefulSet's guards have accepted the update. Each change has another UID. */
+export function commitHostAddresses(
+  scope: Scope,
+  { text }: HostAddressesPart,
+  statefulSet: k8s.apps.v1.StatefulSet,
+): k8s.core.v1.ConfigMap {
+  return createConfigMap(withDependencies(scope, statefulSet), addressesSuffix.current, text);
 }
 
 function createConfigMap(scope: Scope, suffix: string, text: pulumi.Input<string>) {

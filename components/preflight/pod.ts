@@ -108,7 +108,9 @@ export function createPreflight(
 async function readImageApiVersion(steps: readonly Step[]): Promise<number | undefined> {
   const status = pulumi
     .output(steps)
-    .apply((resources) => resources.flat().find(k8s.core.v1.Pod.isInstance)?.status);
+    .apply(
+      (resources) => resources.flat().find((step) => k8s.core.v1.Pod.isInstance(step))?.status,
+    );
   const version = await awaitKnownString(
     pulumi
       .output(status)
