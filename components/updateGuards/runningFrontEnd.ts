@@ -73,7 +73,8 @@ export async function rejectUnmigratedDatabase(
   inputs: HookInputs,
 ): Promise<void> {
   const [backendBefore, backend] = getVariableChange(inputs, "prepare", "DB_BACKEND");
-  if (backendBefore || typeof backend !== "string") return;
+  // With SQLite, the variable is empty.
+  if (backendBefore || typeof backend !== "string" || backend === "") return;
   const [, migrateFrom] = getVariableChange(inputs, "prepare", "DB_MIGRATE_FROM");
   if (migrateFrom && valueAt(inputs.newInputs, ["spec", "replicas"]) === 1) return;
   const [restoreBefore, restore] = getVariableChange(inputs, "restore", "RESTORE_REQUEST");

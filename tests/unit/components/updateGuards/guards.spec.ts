@@ -75,7 +75,10 @@ describe("guards that read the cluster", () => {
 
   it("reject leaving the data of a running front-end in SQLite", async () => {
     const withEnv = (replicas: number, ...names: string[]) => {
-      const env = names.map((name) => ({ name: `OPENNEBULA_DB_${name}`, value: "set" }));
+      const env = ["BACKEND", "MIGRATE_FROM"].map((name) => ({
+        name: `OPENNEBULA_DB_${name}`,
+        value: names.includes(name) ? "set" : "",
+      }));
       return {
         spec: { replicas, template: { spec: { initContainers: [{ name: "prepare", env }] } } },
       };
