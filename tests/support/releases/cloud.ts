@@ -26,7 +26,12 @@ export function resetCloud(cluster: FakeApiServer, stack: DesiredState, health: 
     status: { conditions: [{ type: "Ready", status: "True" }], containerStatuses },
   });
   const jobPod = buildKubeObject("Pod", "job", { metadata: { ownerReferences: [{}] } });
-  const result = { event: "result", ok: health === "healthy", tiers: [], vms: [] };
+  const times = {
+    startedAt: "2026-12-01T09:59:00Z",
+    finishedAt: "2026-12-01T10:00:00Z",
+    seconds: 60,
+  };
+  const result = { event: "result", ...times, ok: health === "healthy", tiers: [], vms: [] };
   cluster.logs.set("job", `2026-12-01T10:00:00Z ${JSON.stringify(result)}\n`);
   cluster.objects.splice(0, Infinity, ...objects, pod, jobPod);
   const conditions = [{ type: health === "healthy" ? "Complete" : "Failed", status: "True" }];
@@ -44,10 +49,22 @@ function buildAnswers(health: Health, input: JsonObject): Record<string, object>
     undo: { since: 0, changes: [user], steps: [user], problems: ok ? [] : ["The name is taken."] },
     "site-restore": {
       ok,
+      ...{ time: "2026-12-01T10:00:00Z", source: "s3:vms", sameCloud: true, isolated: null },
+      ...{ bytes: 0, bytesPerSecond: 1, estimatedSeconds: 0 },
       lostHosts: [],
       tiers: [],
       warnings: [],
-      vms: [{ ...vm, datastores: [], networks: [], action: ok ? "restore" : "blocked" }],
+      vms: [
+        {
+          ...vm,
+          bytes: 0,
+          backupAgeSeconds: 0,
+          start: true,
+          datastores: [],
+          networks: [],
+          action: ok ? "restore" : "blocked",
+        },
+      ],
     },
     failover: {
       vms: [{ ...vm, action: ok ? "move" : "blocked" }],

@@ -12,6 +12,7 @@ import {
   type JsonObject,
   tryParseJson,
 } from "../../../cli/lib/util/json";
+import { addressesKey, addressesSuffix, fromConfigMap } from "../../../components/pod";
 import { componentType, packageName } from "../../../components/util";
 import { type RecordedResource, runWithMocks } from "../mocks";
 import { projectRoot } from "../projectFiles";
@@ -86,7 +87,7 @@ export async function observeProgram(release: Release, program: Program): Promis
     .filter(({ type, name }) => type.startsWith("kubernetes:") && !name.endsWith("-settings"))
     .map(({ type, name, revealedInputs }) => {
       const key = `${type.replace(/.*:/, "")} ${name}`;
-      return [key, observeObject(revealedInputs)] as const;
+      return [key, observeObject(revealedInputs, readAddressVariables(resources))] as const;
     });
   return {
     outputs: await resolveOutput(Object.fromEntries(outputs)),
@@ -109,7 +110,18 @@ function listSettings({ revealedInputs }: RecordedResource): [string, unknown][]
 /** Changes with every field of the pod. */
 const rolloutChecksum = "OPENNEBULA_ROLLOUT";
 
-function observeObject(object: JsonObject): object {
+/** Returns the values that a pod takes from the addresses' ConfigMap, by the variables that they replace. */
+function readAddressVariables(resources: readonly RecordedResource[]): JsonObject {
+  const configMap = resources.find(({ name }) => name.endsWith(addressesSuffix.current));
+  const addresses = tryParseJson(getString(configMap?.revealedInputs, "data", addressesKey) ?? "");
+  const entries = getObjects(addresses, "tproxy");
+  return {
+    OPENNEBULA_MONITOR_ADDRESS: getString(addresses, "monitorAddress") ?? "",
+    OPENNEBULA_TPROXY: entries.length === 0 ? "" : JSON.stringify(entries),
+  };
+}
+
+function observeObject(object: JsonObject, addresses: JsonObject): object {
   const spec = getObject(object, "spec");
   const workload = "jobTemplate" in spec ? getObject(spec, "jobTemplate", "spec") : spec;
   const containers = ["initContainers", "containers"].flatMap((key) =>
@@ -124,7 +136,9 @@ function observeObject(object: JsonObject): object {
     env: keyByName(containers, (container) =>
       keyByName(
         getObjects(container, "env"),
-        ({ name, value }) => name === rolloutChecksum || value,
+        ({ name, value }) =>
+          name === rolloutChecksum ||
+          (value === fromConfigMap ? addresses[getString(name) ?? ""] : value),
       ),
     ),
     ports: keyByName(getObjects(spec, "ports"), ({ targetPort: _, ...port }) => port),
