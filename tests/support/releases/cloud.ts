@@ -66,6 +66,7 @@ function buildAnswers(health: Health, input: JsonObject): Record<string, object>
         },
       ],
     },
+    cleanup: { vms: 1, images: 0, networks: 1 },
     failover: {
       vms: [{ ...vm, action: ok ? "move" : "blocked" }],
       leftBehind: [{ name: "image:1", text: "image 1", blocking }],
@@ -76,10 +77,11 @@ function buildAnswers(health: Health, input: JsonObject): Record<string, object>
 
 /** Creates a replacement for `KubeApi.run` that answers as the front-end's pod. */
 export function createPodStub(health: Health): KubeApi["run"] {
-  return (_pod, _container, [program, command = ""], { stdin, stdout }) => {
+  return (_pod, _container, [program, command = "", action], { stdin, stdout }) => {
     const input = command === "failover" ? (JSON.parse(String(stdin?.read())) as JsonObject) : {};
     const hosts = ["kvm1", "kvm2", "kvm7"].map((name, id) => ({ id, name, state: "MONITORED" }));
-    const answer = program === "ruby" ? hosts : buildAnswers(health, input)[command];
+    const key = action === "cleanup" ? action : command;
+    const answer = program === "ruby" ? hosts : buildAnswers(health, input)[key];
     if (answer !== undefined) stdout.write(`${JSON.stringify(answer)}\n`);
     return Promise.resolve(answer !== undefined || health === "healthy" ? 0 : 1);
   };
