@@ -14,6 +14,7 @@ import {
 import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import { pushDatabaseImage } from "../../support/image/auxiliaryImages";
 import { eventually } from "../../support/image/docker";
+import { getConfiguredRepository } from "../../support/image/packageRepository";
 import {
   applyManifests,
   kubectl,
@@ -69,9 +70,12 @@ async function probePort(host: string, port: number, event: "connect" | "data"):
 
 describe("Sunstone at a public URL, with cert-manager and real ingress controllers,", function () {
   this.timeout(420_000);
-  describe("with three replicas,", () => {
-    describeRoutes(3);
-  });
+  // The stub starts a database client for each Raft call, which is too slow for an election.
+  if (getConfiguredRepository() !== undefined) {
+    describe("with three replicas,", () => {
+      describeRoutes(3);
+    });
+  }
   describe("with one replica,", () => {
     describeRoutes(1);
   });
