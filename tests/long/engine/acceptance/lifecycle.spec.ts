@@ -29,8 +29,8 @@ describe("The life of a cloud with a busy tenant", function () {
 
   const readQemuPid = () => cloud.hosts[0].runAsRoot("pgrep -f '[g]uest=one-0,'");
   const readPodUid = () => readJsonPath("{.metadata.uid}", "pod", "-n", "one", "one-0");
-  const readContainerIds = () =>
-    readJsonPath("{.status..containerID}", "pod", "-n", "one", "one-0");
+  const readContainerIds = async () =>
+    (await readJsonPath("{..containerID}", "pod", "-n", "one", "one-0")).split(" ").sort().join();
   const reachesOneGate = async (port: number) => (await request(port)).includes('"ID":"0"');
 
   /** Adds a `tproxy` entry that forwards the guests' port 8080 to OneGate. */
