@@ -201,8 +201,8 @@ describe("The plan of a migration", () => {
         ],
       },
     });
-    expect(inputs["hypervisors"]).to.have.nested.property("[0].address", "192.0.2.5");
-    expect(inputs["hypervisors"]).not.to.have.nested.property("[1].address");
+    expect(inputs.hypervisors).to.have.nested.property("[0].address", "192.0.2.5");
+    expect(inputs.hypervisors).not.to.have.nested.property("[1].address");
   });
 
   it("mounts the datastore's directory of an NFS export", () => {
@@ -216,7 +216,7 @@ describe("The plan of a migration", () => {
     );
     const [volume] = datastores.shared.flatMap((each) => buildNfsVolume(each, "one"));
     expect(datastores.copied).to.deep.equal([]);
-    expect(volume?.["spec"]).to.deep.include({
+    expect(volume?.spec).to.deep.include({
       nfs: { server: "nas", path: "/export/100" },
       mountOptions: ["vers=4.2"],
     });
@@ -256,7 +256,7 @@ describe("The plan of a migration", () => {
         toFile("/etc/one/monitord.conf", "DB = [ CONNECTIONS = 25 ]", "DB = [ CONNECTIONS = 15 ]"),
       ],
     });
-    expect(inputs["settings"]).to.deep.equal([
+    expect(inputs.settings).to.deep.equal([
       { file: "/etc/one/oned.conf", path: "DB/COMPARE_BINARY", action: "ins", value: "yes" },
       { file: "/etc/one/monitord.conf", path: "DB/CONNECTIONS", action: "set", value: "25" },
     ]);
