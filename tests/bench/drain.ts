@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { copyFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { callAsOneadmin } from "../image/support/xmlRpc";
@@ -61,6 +61,8 @@ async function measure(runs: number): Promise<readonly string[]> {
 async function applyReleaseManifests(frontEnd: TestFrontEnd): Promise<void> {
   const bin = join(await compileCommit(release), "bin");
   const { directory, stack } = frontEnd.writeStack();
+  // Today's project file declares keys that the release rejects.
+  copyFileSync(join(bin, "../Pulumi.yaml"), join(directory, "Pulumi.yaml"));
   const out = createTempDir();
   const flags = [
     "--stack",
