@@ -2,7 +2,7 @@
 # Replace each uppercase placeholder with `npx opennebula-kubernetes pulumi config set --stack cloud --secret --path …`.
 config:
   opennebula-kubernetes:name: one
-  opennebula-kubernetes:protect: true # deploy false before `destroy`
+  # opennebula-kubernetes:protect: true # recommended: makes `destroy` fail until you deploy without it
   opennebula-kubernetes:version: 7.4.0
   opennebula-kubernetes:image:
     reference: registry.example.net/cloud/opennebula@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
