@@ -27,7 +27,10 @@ describe("`monitorAddress` and `tproxy` in a running pod", () => {
     await pod.complete("prepare", following);
     const initial = await readFiles();
     await declare(both);
-    await pod.complete("addresses");
+    // The values may be Pulumi secrets.
+    expect(await pod.complete("addresses"))
+      .to.contain("applied")
+      .and.not.contain(both.monitorAddress);
     const changed = await readFiles();
     expect(changed)
       .to.contain('"192.0.2.5"')

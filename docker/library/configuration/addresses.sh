@@ -59,14 +59,14 @@ apply_declared_addresses() {
   cp -a "$ADDRESSES_RUN/unpatched" "$root"
   print_host_address_lines "$addresses" | cat - "$ADDRESSES_RUN/lines" >"$TMPDIR/lines"
   if [[ -s $TMPDIR/lines ]] && ! run_onecfg_patch "$TMPDIR/lines" "$root"; then
-    say "onecfg rejected $addresses: $(get_onecfg_error). Correct \`monitorAddress\` or \`tproxy\`."
+    say "onecfg rejected the new addresses: $(get_onecfg_error). Correct \`monitorAddress\` or \`tproxy\`."
     return 1
   fi
   # If this process is killed between the two files, no value counts as applied, not even the previous one.
   write_secret "$APPLIED_ADDRESSES" <<<null
   for key in "${!ADDRESS_FILES[@]}"; do replace_address_file "$key" "$root"; done
   write_secret "$APPLIED_ADDRESSES" <<<"$addresses"
-  say "applied $addresses"
+  say "applied the new \`monitorAddress\` and \`tproxy\`"
 }
 
 # replace_address_file KEY ROOT: renames, because drivers read the file at any time
