@@ -102,8 +102,8 @@ export function getVolumeOutcome(resources: readonly StateResource[]): VolumeOut
   const managed = resources.filter((resource) => resource.external !== true);
   const objects = managed.map((resource) => ({
     type: resource.type.replace(/Patch$/, ""),
-    name: getPlainString(getName(getDeclaredObject(resource))) ?? "",
-    namespace: getPlainString(getNamespace(getDeclaredObject(resource))) ?? "default",
+    name: getName(getDeclaredObject(resource)) ?? "",
+    namespace: getNamespace(getDeclaredObject(resource)) ?? "default",
     parent: resource.parent,
     // Deleting a Patch resource leaves the Kubernetes object in place.
     isKept: resource.retainOnDelete === true || resource.type.endsWith("Patch"),

@@ -1,5 +1,5 @@
-import * as v from "valibot";
 // The JSON that the `site-restore` entrypoint command reads and prints. See docker/caretaker/site-restore.
+import * as v from "valibot";
 import { type JsonObject, tryParseJson } from "../util/json";
 import { assertShape } from "../util/shape";
 
