@@ -2,13 +2,13 @@ import { hasOwnerLabels, getPodName } from "../../../components/kubernetes";
 import { packageName, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
 import { listUnrelatedWorkloads } from "../../lib/frontend/workloads";
-import { ApiError, type KubeApi, type ObjectRef, toObjectRef } from "../../lib/kubernetes/client";
+import { type KubeApi, type ObjectRef, toObjectRef } from "../../lib/kubernetes/client";
 import type { Namespace, PersistentVolume } from "../../lib/kubernetes/kinds";
 import { getAnnotation, getName } from "../../lib/kubernetes/objects";
 import { getRecordedUid } from "../../lib/pulumi/state/deployment";
+import { waitUntilGone } from "../../lib/temporary/namespace";
 import { getErrorMessage } from "../../lib/util/errors";
 import { formatShortList } from "../../lib/util/format";
-import { pollUntil } from "../../lib/util/timeouts";
 import type { StackSettings } from "./stack";
 import { imageNames } from "./vm/appliance";
 import { OneClient, selectOwned } from "./vm/client";
@@ -199,34 +199,10 @@ export async function waitForNamespaceDeletion(
   { namespace }: Pick<StackSettings, "namespace">,
   seconds = 600,
 ): Promise<void> {
-  const ref = { apiVersion: "v1", kind: "Namespace", name: namespace } as const;
-  const isGone = async () => {
-    const found = await api.find(ref);
-    if (found?.status?.phase !== "Terminating") return true;
-    await wakeNamespaceController(api, found);
-    return false;
-  };
-  if (await pollUntil(seconds, 500, isGone)) return;
+  if (await waitUntilGone(api, namespace, seconds)) return;
   throw new Error(
     `The namespace ${namespace} is still terminating. Run \`${shell`kubectl describe namespace ${namespace}`}\` to see what blocks it.`,
   );
-}
-
-/**
- * Annotates a terminating namespace once its pods are gone. Unless the namespace changes, Kubernetes looks at it again
- * only after half of the pods' longest grace period, which is 211 s with the default `drainTimeoutSeconds`.
- */
-async function wakeNamespaceController(api: KubeApi, namespace: Namespace): Promise<void> {
-  const annotation = `${packageName}/pods-deleted`;
-  if (getAnnotation(namespace, annotation) !== undefined) return;
-  const { name = "", uid = "" } = namespace.metadata ?? {};
-  if ((await api.list("v1", "Pod", name)).length > 0) return;
-  // With the UID, a namespace that is gone by now causes a conflict, instead of being created again.
-  const metadata = { name, uid, annotations: { [annotation]: "true" } };
-  await api.apply({ apiVersion: "v1", kind: "Namespace", metadata }).catch((error: unknown) => {
-    const isGone = error instanceof ApiError && error.code === 409;
-    if (!isGone) throw error;
-  });
 }
 
 /** Returns true if `up` has enrolled the hypervisor, and the cloud's namespace isn't being deleted. */

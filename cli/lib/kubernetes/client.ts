@@ -144,8 +144,8 @@ export class KubeApi {
   }
 
   /** Creates or updates an object with server-side apply. */
-  async apply(object: JsonObject): Promise<void> {
-    await this.patch(object, { fieldManager });
+  async apply(object: JsonObject, manager = fieldManager): Promise<void> {
+    await this.patch(object, { fieldManager: manager });
   }
 
   /** Deletes an object if it exists. The pods of a Job are orphaned unless a propagation policy is given. */

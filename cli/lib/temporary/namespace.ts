@@ -1,5 +1,6 @@
-import type { ObjectRef, KubeApi } from "../kubernetes/client";
-import type { PersistentVolumeClaim } from "../kubernetes/kinds";
+import { packageName } from "../../../components/util";
+import { ApiError, type ObjectRef, type KubeApi } from "../kubernetes/client";
+import type { Namespace, PersistentVolumeClaim } from "../kubernetes/kinds";
 import { getAnnotation } from "../kubernetes/objects";
 import { pollUntil, succeeds } from "../util/timeouts";
 
@@ -38,10 +39,32 @@ async function releaseVolume(
 }
 
 /** Waits until a deleted namespace is gone. Returns false if it is still terminating after `seconds`. */
-export async function waitUntilGone(api: Pick<KubeApi, "find">, name: string, seconds: number) {
-  const isGone = async () =>
-    (await api.find({ apiVersion: "v1", kind: "Namespace", name })) === undefined;
+export async function waitUntilGone(api: KubeApi, name: string, seconds: number): Promise<boolean> {
+  const isGone = async () => {
+    const found = await api.find({ apiVersion: "v1", kind: "Namespace", name });
+    if (found?.status?.phase !== "Terminating") return true;
+    await wakeNamespaceController(api, found).catch((error: unknown) => {
+      // The namespace is gone by now, or the RoleBinding that allowed the request is. The deletion needs neither request.
+      if (!(error instanceof ApiError && [403, 409].includes(error.code))) throw error;
+    });
+    return false;
+  };
   return (await pollUntil(seconds, 500, isGone)) === true;
+}
+
+/**
+ * Annotates a terminating namespace once its pods are gone. Unless the namespace changes, Kubernetes looks at it again
+ * only after half of the pods' longest grace period, which is 211 s with the default `drainTimeoutSeconds`.
+ */
+async function wakeNamespaceController(api: KubeApi, namespace: Namespace): Promise<void> {
+  const annotation = `${packageName}/pods-deleted`;
+  if (getAnnotation(namespace, annotation) !== undefined) return;
+  const { name = "", uid = "" } = namespace.metadata ?? {};
+  if ((await api.list("v1", "Pod", name)).length > 0) return;
+  // With the UID, a namespace that is gone by now causes a conflict, instead of being created again.
+  const metadata = { name, uid, annotations: { [annotation]: "true" } };
+  // The default field manager owns the namespace's labels, and would remove them.
+  await api.apply({ apiVersion: "v1", kind: "Namespace", metadata }, `${packageName}-deletion`);
 }
 
 /** Copies an image pull Secret into a temporary namespace. Returns false if the Secret doesn't exist. */

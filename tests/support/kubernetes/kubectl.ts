@@ -160,7 +160,7 @@ export function useNamespace(prefix: string, labels: object = {}): string {
 
 /** Deletes a namespace, and waits until it is gone. Its retained volumes stay. */
 export async function deleteNamespace(name: string): Promise<void> {
-  await kubectl(["delete", "namespace", name, "--wait=false"]);
+  await kubectl(["delete", "namespace", name, "--ignore-not-found", "--wait=false"]);
   // The controller checks again after half of the pods' termination grace period, or when the namespace changes.
   const annotate = () => ["annotate", "--overwrite", "namespace", name, `polled=${Date.now()}`];
   const isGone = async (): Promise<boolean> => {

@@ -6,7 +6,12 @@ import { coreServices, lowCpuServices, slowProbes } from "../../../support/clust
 import { buildEngineEnv, EngineProject } from "../../../support/engine/engineProject";
 import { eventually } from "../../../support/image/docker";
 import { getTestImage } from "../../../support/image/testImage";
-import { kubectl, removeNamespace, waitForJob } from "../../../support/kubernetes/kubectl";
+import {
+  deleteNamespace,
+  kubectl,
+  removeNamespace,
+  waitForJob,
+} from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { projectRoot } from "../../../support/projectFiles";
@@ -143,7 +148,7 @@ export class Site {
 
   /** Deletes the namespace, and waits until it is gone. */
   async removeNamespace(): Promise<void> {
-    await kubectl(["delete", "namespace", this.namespace, "--ignore-not-found"], { seconds: 310 });
+    await deleteNamespace(this.namespace);
   }
 
   /** Deletes the hosts with their disks, the namespace with its volumes, and the project with its state. */
