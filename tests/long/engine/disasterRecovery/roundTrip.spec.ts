@@ -4,7 +4,7 @@ import { eventually } from "../../../support/image/docker";
 import { kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
-import { skipBecause } from "../../../support/mocha/skip";
+import { skipAfterFailure, skipBecause } from "../../../support/mocha/skip";
 import { findExecutableOnPath } from "../../../support/util/findExecutable";
 import { readManualCommands, translateForClone } from "../../../support/util/manualCommands";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
@@ -33,6 +33,7 @@ const running = ["db-0", "web-0"];
 // The tests share both sites and run in order. app-0 is powered off throughout, and web-1 has opted out of backups.
 describe("disaster recovery's round trip, with the manual's commands", function () {
   this.timeout(3_600_000);
+  skipAfterFailure(this);
   const remains = new Cleanup();
   /** The sites, the VMs before the first loss, and a time between their first two backups. */
   const state = {} as sites.TwoSites & { originals: Vm[]; earlier: string; requestCount: number };
