@@ -1,0 +1,72 @@
+import { expect } from "chai";
+import { KubeApi } from "../../cli/lib/kubernetes/client";
+import { waitUntilGone } from "../../cli/lib/temporary/namespace";
+import { resolveKubeContext } from "../../components/kubeClient/context";
+import { eventually } from "../support/image/docker";
+import { kubectl, useNamespace, watchUntil } from "../support/kubernetes/kubectl";
+import { skipAfterFailure } from "../support/mocha/skip";
+
+describe("Waiting for a deleted namespace", function () {
+  skipAfterFailure(this);
+  const namespace = useNamespace("deletion");
+  const ref = { apiVersion: "v1", kind: "Namespace", name: namespace } as const;
+  const labels = { "example.net/owner": "test" };
+  /** A user who may only read this namespace. */
+  const reader = `${namespace}-reader`;
+  let api: KubeApi;
+
+  async function releasePod(): Promise<void> {
+    if ((await api.list("v1", "Pod", namespace)).length === 0) return;
+    const patch = JSON.stringify({ metadata: { finalizers: null } });
+    await kubectl(["patch", "pod", "-n", namespace, "slow", "--type=merge", "-p", patch]);
+  }
+
+  before("delete a namespace whose pod stops long before its grace period ends", async () => {
+    api = await KubeApi.open(resolveKubeContext({}, { cwd: ".", env: process.env }));
+    const rule = ["--verb=get", "--resource=namespaces", `--resource-name=${namespace}`];
+    await kubectl(["create", "clusterrole", reader, ...rule]);
+    const binding = [`--clusterrole=${reader}`, `--user=${reader}`];
+    await kubectl(["create", "clusterrolebinding", reader, ...binding]);
+    await api.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace, labels } });
+    await kubectl(["create", "serviceaccount", "-n", namespace, "slow"]);
+    await api.apply({
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "slow", namespace, finalizers: ["example.net/test"] },
+      spec: {
+        schedulerName: "none",
+        serviceAccountName: "slow",
+        terminationGracePeriodSeconds: 600,
+        containers: [{ name: "unused", image: "unused" }],
+      },
+    });
+    await api.remove(ref);
+    await watchUntil(
+      "the controller sees the pod",
+      Boolean,
+      120,
+      "{.status.conditions}",
+      "namespace",
+      namespace,
+    );
+  });
+  after(releasePod);
+  after(() => kubectl(["delete", "clusterrole,clusterrolebinding", reader]));
+
+  it("keeps waiting if the user may not list the pods", async () => {
+    // This also outlasts the controller's second pass, which its own status update causes after 5 s.
+    expect(await waitUntilGone(api.as(reader), namespace, 7)).to.equal(false);
+  });
+
+  it("ends soon after the pod is gone, and keeps the labels until then", async () => {
+    await releasePod();
+    let last = await api.find(ref);
+    const isGone = async () => {
+      const hasEnded = await waitUntilGone(api, namespace, 0.1);
+      last = (await api.find(ref)) ?? last;
+      return hasEnded;
+    };
+    await eventually("the namespace is gone", isGone, 90);
+    expect(last?.metadata?.labels).to.include(labels);
+  });
+});
