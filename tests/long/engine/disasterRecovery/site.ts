@@ -158,7 +158,6 @@ export class Site {
     await this.remains.run();
     this.isDestroyed = true;
     rmSync(this.project.directory, { recursive: true, force: true });
-    const wait = ["wait", "--for=delete", `namespace/${this.namespace}`, "--timeout=300s"];
-    await kubectl(wait, { seconds: 310 });
+    await deleteNamespace(this.namespace);
   }
 }
