@@ -19,7 +19,10 @@ export async function submitPassword(
 /** Logs in to Sunstone, and returns the page with the dashboard. */
 export async function logIn(...args: Parameters<typeof submitPassword>): Promise<Page> {
   const page = await submitPassword(...args);
-  await page.waitForURL(/\/dashboard/);
+  await page.waitForURL(/\/dashboard/).catch(async (error: unknown) => {
+    const text = await page.innerText("body");
+    throw new Error(`The login stopped at ${page.url()}, which shows:\n${text}`, { cause: error });
+  });
   return page;
 }
 
