@@ -51,7 +51,8 @@ describe("A VM's console in Sunstone", function () {
     const off = { enabled: false };
     const cloud = await startRealCloud(remains, 1, {
       ...replicaTestArgs,
-      services: { ...lowCpuServices, hem: off, oneflow: off },
+      // FireEdge keeps its CPU request, so that oned's drivers can't starve it on a busy node.
+      services: { ...lowCpuServices, fireedge: {}, hem: off, oneflow: off },
     });
     [frontEnd, server] = [cloud.frontEnd, requireInitialized(cloud.servers[0])];
     // A rule without a target only counts.
