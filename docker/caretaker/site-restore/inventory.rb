@@ -1,3 +1,4 @@
+require_relative '../runtime/clock'
 require_relative '../runtime/cloud'
 require_relative '../runtime/reality'
 require_relative '../runtime/second_site'
@@ -8,13 +9,17 @@ require_relative 'vm_summary'
 module SiteRestore
   # The VMs and images in this cloud's database when planning starts, including those that an earlier run of the restore created.
   class Inventory
+    extend Clock
+
+    TERMINATION_SECONDS = 120
     ANY_STATE = -2
     BACKUP_IMAGE = '6'.freeze
     # The marker's subject until OpenNebula has assigned the VM an ID.
     UNALLOCATED = 'unallocated'.freeze
 
     # `predecessor` is nil unless a restore has created the VM from the backup of the VM with that ID.
-    Vm = Struct.new(:id, :state, :created_at, :summary, :marker) do
+    Vm = Struct.new(:id, :state, :created_at, :summary, :marker, :lcm_state) do
+      def terminating? = ActiveState::TERMINATING.include?(lcm_state)
       def uuid = summary['uuid'].to_s
       def predecessor = marker&.[]('vm')&.to_i
     end
@@ -23,6 +28,17 @@ module SiteRestore
     # `vms` are the VMs that aren't terminated, by ID. `backup_images` are pairs of an XML element and its children by name. `failover` is the
     # first site's FailoverRecord.
     attr_reader :vms, :backup_images, :image_names, :datastores, :gaps, :failover
+
+    # Reads the inventory once no restored VM is being terminated, or after a timeout. `onevm terminate` returns before the VM is gone, and
+    # until then its original would count as restored.
+    def self.read_after_terminations(cloud, isolated)
+      inventory = new(cloud, isolated)
+      terminating = inventory.restored_vms.select(&:terminating?)
+      return inventory if terminating.empty?
+
+      within(TERMINATION_SECONDS, every: 1) { terminating.keep_if { |vm| inventory.fetch_vm(vm.id).terminating? }.empty? }
+      new(cloud, isolated)
+    end
 
     def initialize(cloud, isolated)
       @cloud = cloud
@@ -84,11 +100,11 @@ module SiteRestore
 
     def read_vm(element)
       fields = Xml.index_children(element)
-      id, state, created_at = %w[ID STATE STIME].map { |name| fields[name].text.to_i }
+      id, state, lcm_state, created_at = %w[ID STATE LCM_STATE STIME].map { |name| fields[name].text.to_i }
       value = Xml.index_children(fields['USER_TEMPLATE'])[Marker::ATTRIBUTE]&.text
       marker = Marker.decode(id, value)
       marker ||= Marker.decode(UNALLOCATED, value) if state == MachineState::HOLD && fields['UID'].text == '0'
-      Vm.new(id, state, created_at, summarize(element), marker)
+      Vm.new(id, state, created_at, summarize(element), marker, lcm_state)
     end
 
     def read_images

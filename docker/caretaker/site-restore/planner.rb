@@ -16,7 +16,7 @@ module SiteRestore
   class Planner
     # Yields the plan while its source is open.
     def self.with_plan(cloud, request)
-      inventory = Inventory.new(cloud, request.isolated)
+      inventory = Inventory.read_after_terminations(cloud, request.isolated)
       plan = ->(source) { yield new(cloud, request, inventory, source).build_plan }
       request.source ? CopySource.open(request, inventory, &plan) : plan.call(PrimarySource.new(cloud, inventory, request.before))
     end
@@ -126,6 +126,7 @@ module SiteRestore
 
     def keep_restored(entry)
       raise Problem, "it was restored as VM #{entry.restored.id}, which is unavailable. #{describe_repeat(entry.restored.id)}" unless present?(entry.restored)
+      raise Problem, "it was restored as VM #{entry.restored.id}, which is still being terminated. Try again when it is gone" if entry.restored.terminating?
       if @request.before && entry.backup_time > @request.before.to_i
         raise Problem, "it was restored as VM #{entry.restored.id} from a later backup. Terminate that VM first"
       end

@@ -26,6 +26,8 @@ module ActiveState
   MIGRATION_FAILURES = [38, 44, 46].freeze
   # The same of a machine that was stopped or undeployed.
   RETURN_FAILURES = [49, 50].freeze
+  # The VM is being terminated: EPILOG, SHUTDOWN and CLEANUP_DELETE.
+  TERMINATING = [11, 12, 23].freeze
   # An operation has failed, and only a user goes on.
   FAILURES = [*BOOT_FAILURE..42, 44, *46..50, 61].freeze
 end

@@ -100,6 +100,17 @@ class SiteRestoreCasesTest < Minitest::Test
     assert_match(/--vm vm12 matches no/, assert_raises(Problem) { plan(source: source, vms: ['vm12']) }.message)
   end
 
+  def test_waits_a_limited_time_for_a_restored_vm_that_is_being_terminated
+    add(10)
+    source = write_catalog(SiteRestore::Marker.cloud_id)
+    vm = restored(@site.restore(source: source), 10)
+    vm.become(ActiveState::TERMINATING.first)
+    done_at = oned.now + (SiteRestore::Inventory::TERMINATION_SECONDS * 1.5)
+    oned.define_singleton_method(:pass) { |seconds| super(seconds).tap { vm.become(0, MachineState::DONE) if now > done_at } }
+    assert_match(/\Ablocked: .* still being terminated/, reasons(source: source).fetch(10))
+    assert_equal({ 10 => 'restore' }, reasons(source: source))
+  end
+
   def test_does_not_bring_back_a_vm_that_lives_on_or_that_an_earlier_site_has_replaced
     @site.add_vm(10)
     oned.find('vm', 10).template['OS'] = { 'UUID' => 'aaaaaaaa-10' }
