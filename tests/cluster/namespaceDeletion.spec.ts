@@ -54,7 +54,7 @@ describe("Waiting for a deleted namespace", function () {
   after(() => kubectl(["delete", "clusterrole,clusterrolebinding", reader]));
 
   it("keeps waiting if the user may not list the pods", async () => {
-    // This also outlasts the controller's second pass, which its own status update causes after 5 s.
+    // The wait also lets the controller go idle, so that the next test has to wake it.
     expect(await waitUntilGone(api.as(reader), namespace, 7)).to.equal(false);
   });
 
