@@ -61,8 +61,9 @@ module UndoCloud
   ).freeze
   ALICE = '<USER><ID>2</ID><GID>1</GID><GROUPS><ID>1</ID></GROUPS><GNAME>users</GNAME><NAME>alice</NAME><PASSWORD>x</PASSWORD></USER>'.freeze
 
-  # The hour before the tests. All begin with the same database and its first copy.
-  BEGINNING = Time.now - 3600
+  # The hour before the tests. All begin with the same database and its first copy. Starting on the hour keeps a test's copies within
+  # one day, and the half second puts `@time.to_i` before the last copy.
+  BEGINNING = Time.at(((Time.now.to_i / 3600) - 1) * 3600, 500, :millisecond)
 
   def setup
     @folder, made = Dir.mktmpdir(nil, Image::MEMORY), "#{Image::ROOT}/undo-cloud"

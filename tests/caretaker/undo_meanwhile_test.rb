@@ -148,7 +148,8 @@ class UndoMeanwhileTest < Minitest::Test
   # A month of copies, and one of a moment when the clock was ten years ahead.
   def test_a_wrong_clock_forgets_nothing
     database = Undo::Database.new("#{@folder}/one.db")
-    later = ->(days) { @memory.add(database, @time + (days * 86_400)) }
+    # The extra second keeps the oldest copy off the retention limit.
+    later = ->(days) { @memory.add(database, @time + (days * 86_401)) }
     1.upto(35, &later)
     left = @memory.files.size
     assert_includes 28..30, left
