@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { KubeApi } from "../../cli/lib/kubernetes/client";
 import { waitUntilGone } from "../../cli/lib/temporary/namespace";
+import { succeeds } from "../../cli/lib/util/timeouts";
 import { resolveKubeContext } from "../../components/kubeClient/context";
 import { eventually } from "../support/image/docker";
 import { kubectl, useNamespace, watchUntil } from "../support/kubernetes/kubectl";
@@ -20,6 +21,9 @@ describe("Waiting for a deleted namespace", function () {
     const patch = JSON.stringify({ metadata: { finalizers: null } });
     await kubectl(["patch", "pod", "-n", namespace, "slow", "--type=merge", "-p", patch]);
   }
+
+  const removeWebhook = () =>
+    kubectl(["delete", "validatingwebhookconfiguration", namespace, "--ignore-not-found"]);
 
   before("delete a namespace whose pod stops long before its grace period ends", async () => {
     api = await KubeApi.open(resolveKubeContext({}, { cwd: ".", env: process.env }));
@@ -50,6 +54,7 @@ describe("Waiting for a deleted namespace", function () {
       namespace,
     );
   });
+  after(removeWebhook);
   after(releasePod);
   after(() => kubectl(["delete", "clusterrole,clusterrolebinding", reader]));
 
@@ -58,8 +63,38 @@ describe("Waiting for a deleted namespace", function () {
     expect(await waitUntilGone(api.as(reader), namespace, 7)).to.equal(false);
   });
 
-  it("ends soon after the pod is gone, and keeps the labels until then", async () => {
+  it("keeps waiting if an admission webhook rejects the annotation", async () => {
+    await api.apply({
+      apiVersion: "admissionregistration.k8s.io/v1",
+      kind: "ValidatingWebhookConfiguration",
+      metadata: { name: namespace },
+      webhooks: [
+        {
+          name: "missing.example.net",
+          clientConfig: { service: { namespace, name: "missing" } },
+          rules: [
+            {
+              apiGroups: [""],
+              apiVersions: ["v1"],
+              resources: ["namespaces"],
+              operations: ["UPDATE"],
+            },
+          ],
+          objectSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } },
+          admissionReviewVersions: ["v1"],
+          sideEffects: "None",
+        },
+      ],
+    });
+    const annotate = ["annotate", "namespace", namespace, "test=true", "--dry-run=server"];
+    const isRejected = async () => !(await succeeds(kubectl(annotate)));
+    await eventually("the webhook is in effect", isRejected, 60);
     await releasePod();
+    expect(await waitUntilGone(api, namespace, 1)).to.equal(false);
+  });
+
+  it("ends soon after the pod is gone, and keeps the labels until then", async () => {
+    await removeWebhook();
     let last = await api.find(ref);
     const isGone = async () => {
       const hasEnded = await waitUntilGone(api, namespace, 0.1);

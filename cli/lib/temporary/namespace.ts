@@ -44,8 +44,8 @@ export async function waitUntilGone(api: KubeApi, name: string, seconds: number)
     const found = await api.find({ apiVersion: "v1", kind: "Namespace", name });
     if (found?.status?.phase !== "Terminating") return true;
     await wakeNamespaceController(api, found).catch((error: unknown) => {
-      // The namespace is gone by now, or the RoleBinding that allowed the request is. The deletion needs neither request.
-      if (!(error instanceof ApiError && [403, 409].includes(error.code))) throw error;
+      // RBAC or an admission policy may reject these requests, which only shorten the wait.
+      if (!(error instanceof ApiError)) throw error;
     });
     return false;
   };
