@@ -29,15 +29,16 @@ module SiteRestore
     # first site's FailoverRecord.
     attr_reader :vms, :backup_images, :image_names, :datastores, :gaps, :failover
 
-    # Reads the inventory once no restored VM is being terminated, or after a timeout. `onevm terminate` returns before the VM is gone, and
-    # until then its original would count as restored.
-    def self.read_after_terminations(cloud, isolated)
-      inventory = new(cloud, isolated)
+    # Reads the inventory once no requested VM's replacement is being terminated, or after a timeout. `onevm terminate` returns before the
+    # VM is gone, and until then its original would count as restored.
+    def self.read_after_terminations(cloud, request)
+      inventory = new(cloud, request.isolated)
       terminating = inventory.restored_vms.select(&:terminating?)
+      terminating.select! { |vm| request.names?(vm.predecessor, vm.summary) } if request.vms.any?
       return inventory if terminating.empty?
 
       within(TERMINATION_SECONDS, every: 1) { terminating.keep_if { |vm| inventory.fetch_vm(vm.id).terminating? }.empty? }
-      new(cloud, isolated)
+      new(cloud, request.isolated)
     end
 
     def initialize(cloud, isolated)

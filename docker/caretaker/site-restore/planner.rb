@@ -16,7 +16,7 @@ module SiteRestore
   class Planner
     # Yields the plan while its source is open.
     def self.with_plan(cloud, request)
-      inventory = Inventory.read_after_terminations(cloud, request.isolated)
+      inventory = Inventory.read_after_terminations(cloud, request)
       plan = ->(source) { yield new(cloud, request, inventory, source).build_plan }
       request.source ? CopySource.open(request, inventory, &plan) : plan.call(PrimarySource.new(cloud, inventory, request.before))
     end

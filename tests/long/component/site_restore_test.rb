@@ -111,6 +111,17 @@ class SiteRestoreCasesTest < Minitest::Test
     assert_equal({ 10 => 'restore' }, reasons(source: source))
   end
 
+  def test_waits_only_for_the_termination_of_a_vm_that_is_named
+    [10, 11].each { |id| add(id) }
+    source = write_catalog(SiteRestore::Marker.cloud_id)
+    vm = restored(@site.restore(source: source), 10)
+    vm.become(ActiveState::TERMINATING.first)
+    oned.define_singleton_method(:pass) { |seconds| super(seconds).tap { vm.become(0, MachineState::DONE) } }
+    assert_equal({ 11 => 'none' }, reasons(source: source, vms: ['vm11']))
+    assert_equal ActiveState::TERMINATING.first, vm.lcm
+    assert_equal({ 10 => 'restore' }, reasons(source: source, vms: ['vm10']))
+  end
+
   def test_does_not_bring_back_a_vm_that_lives_on_or_that_an_earlier_site_has_replaced
     @site.add_vm(10)
     oned.find('vm', 10).template['OS'] = { 'UUID' => 'aaaaaaaa-10' }
