@@ -157,12 +157,13 @@ describe("A VM's console in Sunstone", function () {
   it("connects concurrent consoles each to its own VM", async () => {
     const page = await browser.open(`${origin}/fireedge/sunstone`);
     const vms = [openVm, textVm, openVm, textVm, openVm, textVm];
-    // guacd reports the screen's width first.
+    // guacd reports the screen's width first. It drops a client after 15 s without the keepalive that Sunstone sends.
     const widths = await page.evaluate(`Promise.all([${vms.join()}].map(async (vm) => {
       const { data } = await (await fetch("/fireedge/api/vm/" + vm + "/guacamole/vnc")).json();
       return "${origin.replace("http", "ws")}/fireedge/guacamole?rangeports=5900:65535&token=" + encodeURIComponent(data);
     })).then((urls) => Promise.all(urls.map((url) => new Promise((resolve) => {
       const socket = new WebSocket(url, "guacamole");
+      socket.onopen = () => setInterval(() => socket.send("3.nop;"), 5000);
       socket.onmessage = ({ data }) => {
         const [, width] = /4.size,1.0,3.(\\d+)/.exec(data) ?? [];
         if (width) resolve(Number(width));
