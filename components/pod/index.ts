@@ -1,6 +1,12 @@
 // The front-end pod, its StatefulSet, and the Job that waits for it. Features add containers through `PodPart`.
 export { buildDaemonContainer, type PodCore, podNameVariable } from "./podSpec";
-export { type PodPart, type RolloutGuard, buildTimeZonePart, getPodAnnotations } from "./parts";
+export {
+  type ContainerPart,
+  type PodPart,
+  type RolloutGuard,
+  buildTimeZonePart,
+  getPodAnnotations,
+} from "./parts";
 export { publicRunMount } from "./confinement";
 export { buildDrainPart, getRolloutDrainSeconds, parseDrainSeconds } from "./drain";
 export * from "./hostAddresses";

@@ -50,6 +50,8 @@ export interface RolloutGuard {
 export interface ContainerPart extends LifecycleFields {
   readonly env?: readonly k8s.types.input.core.v1.EnvVar[];
   readonly volumeMounts?: readonly k8s.types.input.core.v1.VolumeMount[];
+  /** Replaces the resources of a daemon's container. */
+  readonly resources?: k8s.types.input.core.v1.ResourceRequirements;
 }
 
 /** Merges container parts, preserving the order of their variables and mounts. */

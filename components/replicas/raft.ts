@@ -1,7 +1,14 @@
+import { isDeepStrictEqual } from "node:util";
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { hostKeyMount } from "../configuration";
-import { buildHealthProbe, getDaemon, type Probes } from "../daemons";
+import {
+  buildHealthProbe,
+  getDaemon,
+  getDaemonSettings,
+  type Probes,
+  type Services,
+} from "../daemons";
 import {
   buildObjectMetadata,
   buildRule,
@@ -14,7 +21,7 @@ import {
   leaderLabel,
   type Scope,
 } from "../kubernetes";
-import { podNameVariable, type PodPart } from "../pod";
+import { type ContainerPart, podNameVariable, type PodPart } from "../pod";
 import type { PodVolumes } from "../storage";
 import { buildContainerSpec, type Runtime } from "../workload";
 import { getSpreadRules } from "./placement";
@@ -26,6 +33,7 @@ type EnvVar = k8s.types.input.core.v1.EnvVar;
 /** Settings of the replicas and their leader election. */
 interface ReplicasSettings extends RolloutSettings {
   readonly raft: RaftSettings;
+  readonly services: Services;
   /** The name of a user-supplied ServiceAccount for the pods. */
   readonly account: pulumi.Input<string> | undefined;
 }
@@ -46,6 +54,7 @@ export function createReplicas(
   }
   const { account, record: configMap } = createRaftObjects(scope, settings);
   const env = buildReplicaEnv(scope, settings);
+  const { raftCpu, oned } = splitCpuRequest(settings.services);
   return {
     spec: {
       serviceAccountName: account,
@@ -64,7 +73,7 @@ export function createReplicas(
           ...identityVariables,
           { name: "OPENNEBULA_RAFT_CONFIGMAP", value: configMap },
         ],
-        resources: { requests: { cpu: "25m", memory: "48Mi" } },
+        resources: { requests: { cpu: raftCpu, memory: "48Mi" } },
         volumeMounts: [...volumes.daemonMounts, accountMount],
       },
     ],
@@ -72,10 +81,22 @@ export function createReplicas(
     prepare: { env },
     daemons: { env },
     oned: {
+      ...oned,
       ...buildReplicaProbes(getDaemon("oned").probes),
       volumeMounts: [publicHostKeyMount],
     },
   };
+}
+
+/**
+ * Moves 100m of oned's default CPU request to the raft container. That container relays every heartbeat, and on a
+ * saturated node it would otherwise starve behind oned's drivers. The sum stays the same, so that pods fit where they did.
+ */
+function splitCpuRequest(services: Services): { raftCpu: string; oned?: ContainerPart } {
+  const { requests } = getDaemon("oned");
+  const isDefault = isDeepStrictEqual(getDaemonSettings(services, "oned").resources, { requests });
+  if (!isDefault) return { raftCpu: "25m" };
+  return { raftCpu: "125m", oned: { resources: { requests: { ...requests, cpu: "150m" } } } };
 }
 
 // The UID distinguishes this pod from a replacement with the same name.
