@@ -39,6 +39,8 @@ export async function createTwoSites(remains: Cleanup): Promise<TwoSites> {
   const secondArgs = {
     database,
     replicas: 3,
+    // The manual's advice for a slow node. Here, both sites and their hosts share the CPUs.
+    raft: { electionTimeoutMilliseconds: 5000, electionStaggerMilliseconds: 1200 },
     storage: replicaTestArgs.storage,
     restore: buildRestoreArgs(store, "first"),
     ...buildBackupArgs(store, "second"),
