@@ -224,10 +224,10 @@ export function buildDaemonContainer(
   return {
     ...buildContainerSpec(name, runtime),
     ...getDaemonProbes(daemon, onFailure),
-    resources,
     ...fields,
     ports: omitIfEmpty(ports),
     env: omitIfEmpty([...(onFailure === FailurePolicy.Warn ? [restartVariable] : []), ...env]),
     volumeMounts,
+    resources: fields.resources ?? resources,
   };
 }
