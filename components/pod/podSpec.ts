@@ -228,6 +228,6 @@ export function buildDaemonContainer(
     ports: omitIfEmpty(ports),
     env: omitIfEmpty([...(onFailure === FailurePolicy.Warn ? [restartVariable] : []), ...env]),
     volumeMounts,
-    resources: fields.resources ?? resources,
+    resources: parts.find((part) => part?.resources !== undefined)?.resources ?? resources,
   };
 }
