@@ -246,7 +246,7 @@ function renderResourceRequests(): string[] {
     "",
     ...renderTable(["Container", "CPU", "Memory"], rows),
     "",
-    "With several replicas, the `raft` container adds 25m and 48Mi. It also takes 100m of `oned`'s CPU request, unless you set `services.oned.resources`.",
+    "With several replicas, the `raft` container adds 25m and 48Mi. It also takes 100m of `oned`'s CPU request, unless `services.oned.resources` differs from the default.",
     "",
   ];
 }
