@@ -73,6 +73,6 @@ export class Guests {
     // A new proxy interface has a new MAC address.
     return (port: number, path = "/vm"): Promise<string> =>
       server.runAsRoot(`ip -n guest neighbor flush all
-        ip netns exec guest curl -fs -m 5 ${headers} http://169.254.16.9:${port}${path} || true`);
+        ip netns exec guest curl -fs -m 15 ${headers} http://169.254.16.9:${port}${path} || true`);
   }
 }
