@@ -70,7 +70,7 @@ export class Guests {
       ip link set guest0 master ${bridge} up && ip -n guest address add ${address}/24 dev eth0
       ip -n guest link set eth0 up && ip -n guest route add 169.254.16.9 dev eth0`);
     const headers = `-H 'X-ONEGATE-TOKEN: ${token}' -H 'X-ONEGATE-VMID: ${id}'`;
-    // A new proxy interface has a new MAC address.
+    // A new proxy interface has a new MAC address. OneGate can be slow to answer on a saturated node.
     return (port: number, path = "/vm"): Promise<string> =>
       server.runAsRoot(`ip -n guest neighbor flush all
         ip netns exec guest curl -fs -m 15 ${headers} http://169.254.16.9:${port}${path} || true`);
