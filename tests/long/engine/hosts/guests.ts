@@ -41,10 +41,8 @@ export class Guests {
     const isRunning = async (): Promise<boolean> => {
       const state = await this.read(id, "LCM_STATE");
       if (failedStates.includes(state)) {
-        // OpenNebula truncates the error.
-        const log = await this.run(`tail -n 20 /var/log/one/${id}.log`).catch(String);
         const error = await this.read(id, "USER_TEMPLATE/ERROR");
-        throw new Error(`VM ${id} failed to start: ${error}\n${log}`);
+        throw new Error(`VM ${id} failed to start: ${error}. See the oned container's log.`);
       }
       return state === "3";
     };
