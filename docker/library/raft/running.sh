@@ -57,12 +57,7 @@ run_replica() {
       supervise_oned env LD_PRELOAD="${PRELOADS[*]}" /usr/bin/oned -f
     } &
     child=$!
-    wait "$child" || code=$?
-    # A trapped signal ends `wait` before oned has exited.
-    while kill -0 "$child" 2>/dev/null; do
-      code=0
-      wait "$child" || code=$?
-    done
+    wait_for_child "$child" || code=$?
     kill -KILL -- "-$child" 2>/dev/null || true
     /bin/bash "$LIBRARY/operations/abort" --all
     exit_if_replaced

@@ -19,9 +19,7 @@ supervise_oned() {
   exec {log}>&-
   kill_hung_oned &
   guard=$!
-  # A signal interrupts `wait`.
-  while kill -0 "$oned" 2>/dev/null; do wait "$oned" || true; done
-  wait "$oned" || code=$?
+  wait_for_child "$oned" || code=$?
   kill "$guard" 2>/dev/null || true
   # The wait for the last lines is limited, because a process that outlives oned may keep the pipe open.
   for ((tries = 0; tries < 100; tries++)); do

@@ -12,6 +12,13 @@ pause() {
   read -rt "$1" -u "$idle_fd" || true
 }
 
+# wait_for_child PID: returns a background job's exit code, whichever trapped signals arrive meanwhile
+wait_for_child() {
+  # A signal that interrupts `wait` just as the child exits makes Bash lose the exit code. The next `wait` then blocks.
+  while kill -0 "$1" 2>/dev/null; do pause 0.1; done
+  wait "$1"
+}
+
 # wait_for DESCRIPTION COMMAND...: retries until the command succeeds, and exits on timeout
 wait_for() {
   local description=$1 start=$SECONDS

@@ -63,4 +63,29 @@ describe("The supervisor of oned", () => {
     const { code, stderr } = await supervise(oned);
     expect([code, stderr]).to.deep.equal([0, "stopped\n"]);
   });
+
+  // A stopping replica kills its oned just before the kubelet sends SIGTERM. Only some rounds hit that moment.
+  it("exits if SIGTERM arrives as oned dies, while the gate still runs", async () => {
+    const { code, stdout, stderr } = await scripts.script(
+      `. $LIBRARY/load runtime/supervisor
+      kill_hung_oned() { :; }
+      mkfifo $TMPDIR/started
+      set -m
+      for ((round = 0; round < 30; round++)); do
+        {
+          { sleep 20; echo "round $round hangs"; } &
+          supervise_oned bash -c 'echo $$ >$TMPDIR/started; exec sleep 60'
+        } &
+        supervisor=$!
+        read -r oned <$TMPDIR/started
+        pause 0.05
+        kill -KILL $oned
+        pause 0.000$((round % 10))
+        kill -TERM $supervisor || true
+        wait $supervisor || true
+        kill -KILL -- -$supervisor
+      done`,
+    );
+    expect([code, stdout], stderr).to.deep.equal([0, ""]);
+  });
 });
