@@ -5,6 +5,7 @@ import {
   loadBalancerIpAnnotation,
 } from "../../support/cluster/loadBalancer";
 import { captureFailure, EngineProject } from "../../support/engine/engineProject";
+import { describeProvider } from "../../support/engine/plugins";
 import type { ExternalHost } from "../../support/hosts/externalHost";
 import { getWorkstationAddress } from "../../support/hosts/testbed";
 import { findInImage } from "../../support/image/findInImage";
@@ -97,10 +98,12 @@ describe("`pulumi up` with a package repository that requires a login", () => {
 
   async function expectNoLeak(): Promise<void> {
     const kinds = "pods,jobs,cronjobs,statefulsets,configmaps,events";
+    const state = project.readBackendFiles();
+    const isStub = (await describeProvider("docker")) === "stub";
     const texts = {
       output,
-      // The stub of the Docker provider copies build arguments to its outputs, which the real provider doesn't have.
-      state: project.readBackendFiles().replaceAll(/"FTP_PROXY": ?"(\\.|[^"\\])*"/g, ""),
+      // The stub of the Docker provider copies build arguments to its outputs.
+      state: isStub ? state.replaceAll(/"FTP_PROXY": ?"(\\.|[^"\\])*"/g, "") : state,
       inputs: JSON.stringify(readStateResources().map(({ inputs }) => inputs)),
       config: project.configText,
       objects: await kubectl(["get", "-n", name, kinds, "-o", "json"]),

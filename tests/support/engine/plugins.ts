@@ -30,7 +30,8 @@ export async function selectProviderSdks(): Promise<Record<string, string>> {
   return sdks;
 }
 
-function describeProvider(name: string): Promise<string> {
+/** Returns a provider's version, or else "stub" or "missing". */
+export function describeProvider(name: string): Promise<string> {
   // The engine prefers PATH to its plugin cache.
   const executable =
     findExecutableOnPath(`pulumi-resource-${name}`, process.env) ??
