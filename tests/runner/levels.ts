@@ -31,7 +31,7 @@ const jobs = availableParallelism() + 1;
 export const levels: readonly Level[] = [
   { name: "static", timeoutSeconds: 600, jobs },
   { name: "component", timeoutSeconds: 600, jobs },
-  { name: "unit", timeoutSeconds: 600, jobs },
+  { name: "unit", timeoutSeconds: 600, jobs, slowSpecs: ["docker/caretaker/minitest"] },
   {
     name: "image",
     timeoutSeconds: 900,
