@@ -75,9 +75,17 @@ describe("lifecycle of a front-end with several replicas", function () {
     expect(await writers.findLost()).to.deep.equal([]);
   }
 
+  /** Runs `pulumi up` under write load, and expects that no replica hangs until the kubelet kills it. */
   async function update(step: string): Promise<void> {
+    const path = "{.spec.template.spec.terminationGracePeriodSeconds}";
     await whileWriting(step, async () => {
+      const start = performance.now();
       await project.stack.up();
+      const seconds = (performance.now() - start) / 1000;
+      const gracePeriod = Number(await readJsonPath(path, "statefulset", "-n", name, name));
+      expect(seconds, "the update's seconds, against a pod's grace period").to.be.below(
+        gracePeriod,
+      );
     });
   }
 
