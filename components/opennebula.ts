@@ -15,7 +15,7 @@ import { listExternalServers } from "./externalServers";
 import { buildDatastoreAccess } from "./extras";
 import { type HypervisorState, listFencingRoles } from "./hypervisors";
 import { listMigratorsMounts } from "./image";
-import { createScope } from "./kubernetes";
+import { createScope, withHooks } from "./kubernetes";
 import { createNetwork } from "./network";
 import { buildOutputs, type ProviderConfig, type ResourceNames } from "./outputs";
 import {
@@ -31,8 +31,9 @@ import { resolveSettings } from "./resolve";
 import { markSecretArgs } from "./secretArgs";
 import { createVolumes } from "./storage";
 import { createSunstoneRouting } from "./sunstone";
-import { createAddressGuard, Guards } from "./updateGuards";
+import { createAddressGuard, createMoveDrain, Guards } from "./updateGuards";
 import { componentType } from "./util";
+import { beforeUpdate } from "./validation";
 import { collectWarnings } from "./warnings";
 import { createRuntime } from "./workload";
 
@@ -111,7 +112,9 @@ export class OpenNebula extends pulumi.ComponentResource {
 
     const volumes = createVolumes(scope, settings, buildDatastoreAccess(settings.pod).volumeMounts);
     const database = createDatabase(afterPreflight, runtime, settings);
-    const network = createNetwork(afterPreflight, runtime, settings, listExternalServers(settings));
+    const move = createMoveDrain(scope, settings);
+    const afterDrain = withHooks(afterPreflight, beforeUpdate(`${name}-drains`, move.drain));
+    const network = createNetwork(afterDrain, runtime, settings, listExternalServers(settings));
     createSunstoneRouting(scope, settings);
     const replicas = createReplicas(scope, runtime, volumes, withPodServiceAccount(settings));
 
@@ -136,6 +139,7 @@ export class OpenNebula extends pulumi.ComponentResource {
       generatedVmPassword,
     });
     guards.finish(scope, workload.start);
+    pulumi.all([workload.start, ...network.services].map(({ id }) => id)).apply(move.stop);
 
     const outputs: Outputs = { ...buildOutputs(context, frontEnd), ...jobs };
     Object.assign(this, outputs);

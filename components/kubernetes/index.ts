@@ -15,6 +15,7 @@ export {
   resolveScopeArgs,
 } from "./namespace";
 export * from "./issuer";
+export { findLeaderPod } from "./leader";
 export * from "./metadata";
 export type { Plain } from "./plain";
 export { scheduleRule, getMaxIntervalSeconds, isEverDue, spreadSchedule } from "./schedule";

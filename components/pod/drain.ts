@@ -17,6 +17,14 @@ const library = "/usr/local/lib/opennebula-kubernetes";
 /** The hook of the containers beside oned, which keep serving until its drain has ended. */
 export const drainWaitLifecycle = buildPreStop(formatOptionalScript("await-drain"));
 
+/** The command in oned's container that pauses VM placement, and prints the running actions. */
+export const pauseCommand = [
+  "/bin/sh",
+  "-c",
+  '[ -e "$0" ] || { echo "its image is of an earlier release" >&2; exit 1; }; exec /bin/bash "$0"',
+  `${library}/operations/pause`,
+];
+
 /** Builds oned's preStop hook, and the grace period that covers it. */
 export function buildDrainPart(settings: DrainSettings): PodPart {
   const { replicas, drainTimeoutSeconds, database } = settings;

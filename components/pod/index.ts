@@ -8,7 +8,13 @@ export {
   getPodAnnotations,
 } from "./parts";
 export { publicRunMount } from "./confinement";
-export { buildDrainPart, getRolloutDrainSeconds, parseDrainSeconds } from "./drain";
+export {
+  buildDrainPart,
+  type DrainSettings,
+  getRolloutDrainSeconds,
+  parseDrainSeconds,
+  pauseCommand,
+} from "./drain";
 export * from "./hostAddresses";
 export { createStartJob, startComponent } from "./startJob";
 export { createStatefulSet, type FrontEnd } from "./statefulset";

@@ -1,10 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
-  type Cluster,
   connectToNamespace,
+  findLeaderPod,
   findLive,
-  getClientSelector,
-  getObjectPath,
   type LiveFrontEnd,
   type Scope,
   withDependencies,
@@ -20,7 +18,7 @@ import {
 import { addressesKey, addressesSuffix } from "../pod";
 import { awaitKnownString } from "../pulumiInternals";
 import { getErrorMessage, GuardError, tryParseJson } from "../util";
-import { arrayAt, beforeChange, stringAt, valueAt } from "../validation";
+import { arrayAt, beforeChange, stringAt } from "../validation";
 import { getInitVariable } from "./inputChanges/restore";
 
 interface AddressGuardSettings extends NetworkSettings {
@@ -90,7 +88,7 @@ export async function findPathRegressions(
   const json = await awaitKnownString(proposal.addresses);
   if (json === undefined) return [];
   try {
-    const pod = await findLeader(cluster, namespace, frontEnd.name, statefulSet);
+    const pod = await findLeaderPod(cluster, frontEnd.name, namespace);
     const command = ["sh", "-c", script, json];
     const output = await cluster.exec({ pod, container: "sshd", command, timeoutSeconds: 600 });
     return arrayAt(JSON.parse(output), ["regressions"]).map(String);
@@ -117,16 +115,4 @@ function formatAddressVariables(statefulSet: unknown): string {
   const entries = getInitVariable(statefulSet, "prepare", "TPROXY");
   const tproxy = typeof entries === "string" ? tryParseJson(entries) : undefined;
   return JSON.stringify({ monitorAddress, tproxy: tproxy ?? [] });
-}
-
-/** Returns the API path of the pod that the Services lead to. */
-async function findLeader(cluster: Cluster, namespace: string, name: string, statefulSet: unknown) {
-  const replicas = Number(valueAt(statefulSet, ["spec", "replicas"]));
-  const labels = Object.entries(getClientSelector({ name, replicas }));
-  const selector = encodeURIComponent(labels.map((label) => label.join("=")).join());
-  const pods = getObjectPath("Pod", undefined, namespace);
-  const { object } = await cluster.get(`${pods}?labelSelector=${selector}`);
-  const leader = stringAt(arrayAt(object, ["items"])[0], ["metadata", "name"]);
-  if (leader === undefined) throw new Error("it has no leader pod");
-  return getObjectPath("Pod", leader, namespace);
 }

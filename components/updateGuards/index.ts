@@ -1,5 +1,6 @@
 // Guards that reject unsafe updates. Pulumi runs them in the preview, and again in the update.
 export { createAddressGuard } from "./addresses";
+export { createMoveDrain } from "./addressMove";
 export { Guards, guardTypePrefix, getVolumeRecordName } from "./guards";
 export { listUpdateRejections } from "./inputChanges/checks";
 export { listClaimRescueCommands, listOtherClaims } from "./lostVolumes";

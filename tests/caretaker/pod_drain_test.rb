@@ -36,6 +36,19 @@ class PodDrainTest < Minitest::Test
     assert_includes start_script('drain', '0').value, 'warning: interrupting image 3 (cp) after 0 s'
   end
 
+  def test_pauses_placement_for_a_while_and_prints_until_the_drivers_are_quiet
+    Activity.publish('tm', [[7, :TRANSFER]])
+    assert_equal ["VM 7 (transfer)\n\n", true], [start_script('pause').value, Activity.draining?]
+    Activity.publish('tm', [])
+    # As between two drivers, however slowly the script starts.
+    FileUtils.touch(Dir["#{Activity::DIRECTORY}/*"], mtime: Time.now + 60)
+    assert_equal "\n", start_script('pause').value
+    age_lists
+    assert_empty start_script('pause').value
+    FileUtils.touch(Activity::PAUSE_MARKER, mtime: Time.now - Activity::PAUSE_SECONDS)
+    refute Activity.draining?
+  end
+
   def test_kills_and_ignores_only_the_work_of_a_driver_that_has_exited
     drivers = [Process.wait(spawn('true')), Process.pid]
     scripts = drivers.map { |pid| Process.detach(spawn({ 'OPENNEBULA_DRIVER' => pid.to_s }, 'sleep', '60', pgroup: true)) }

@@ -5,7 +5,7 @@ import { getPortNumber } from "../../daemons";
 import { getLookupOptions, type Scope } from "../../kubernetes";
 import { createUnknownString } from "../../pulumiInternals";
 import { CodedError } from "../../util";
-import { type HookInputs, isSameAt, valueAt } from "../../validation";
+import { arrayAt, type HookInputs, isSameAt, valueAt } from "../../validation";
 import { type ExposeSettings, hasExternalIps, ServiceType } from "./expose";
 
 type Status = pulumi.Unwrap<k8s.types.input.core.v1.ServiceStatus>;
@@ -86,6 +86,24 @@ export function claimsNewAddresses({ oldInputs, newInputs }: HookInputs): boolea
   if (valueAt(oldInputs, ["spec"]) === undefined) return true;
   return ["type", "externalIPs"].some(
     (field) => isSameAt(["spec", field], oldInputs, newInputs) === false,
+  );
+}
+
+// Every load balancer has its own annotation for requesting an address, so this matches the ends of their keys.
+const addressKey = /(ips|ipv4|address(es|-pool)?|eip-allocations|pip-name)$/i;
+
+/** Returns true if an update may take a load balancer address or an external IP from a Service. */
+export function mayReleaseAddress({ oldInputs, newInputs }: HookInputs): boolean {
+  const isChanged = (...path: string[]) => isSameAt(path, oldInputs, newInputs) !== true;
+  const kept = arrayAt(newInputs, ["spec", "externalIPs"]);
+  if (arrayAt(oldInputs, ["spec", "externalIPs"]).some((ip) => !kept.includes(ip))) return true;
+  if (valueAt(oldInputs, ["spec", "type"]) !== ServiceType.LoadBalancer) return false;
+  const keys = [oldInputs, newInputs].flatMap((inputs) =>
+    Object.keys(valueAt(inputs, ["metadata", "annotations"]) ?? {}),
+  );
+  return (
+    isChanged("spec", "type") ||
+    keys.some((key) => addressKey.test(key) && isChanged("metadata", "annotations", key))
   );
 }
 

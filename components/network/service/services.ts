@@ -12,7 +12,7 @@ import {
   skipAwait,
   waitFor,
 } from "../../kubernetes";
-import { beforeChange } from "../../validation";
+import { beforeChange, mergeHooks } from "../../validation";
 import type { NetworkSettings } from "../settings";
 import { hasIngressOrGateway, findPasswordlessAuth } from "../trustedProxy";
 import { listAnnotationWarnings } from "./annotations";
@@ -87,7 +87,7 @@ export function createServices(scope: Scope, settings: NetworkSettings): k8s.cor
     const service = isUdp ? `${name}-udp` : name;
     const metadata = { ...buildObjectMetadata(service, scope), annotations };
     const spec = buildExternalServiceSpec(settings, protocol);
-    const hooks = isUdp ? opts.hooks : { ...opts.hooks, ...createNodeSshHook(settings) };
+    const hooks = isUdp ? opts.hooks : mergeHooks(opts.hooks, createNodeSshHook(settings));
     return new k8s.core.v1.Service(service, { metadata, spec }, { ...opts, hooks });
   });
   for (const { spec } of services) {

@@ -9,7 +9,7 @@ module Operations
     DIRECTORY = '/run/one/actions'.freeze
     # Exists from the start of a drain until the oned container starts again.
     DRAIN_MARKER = '/run/one/public/draining'.freeze
-    # A follower that drains this leader renews this file, which then pauses placement for some seconds.
+    # A follower that drains this leader renews this file, as does `pause`. It then pauses placement for some seconds.
     PAUSE_MARKER = '/run/one/placement-paused'.freeze
     PAUSE_SECONDS = 30
     # As in activity.sh.

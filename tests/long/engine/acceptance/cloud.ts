@@ -3,6 +3,7 @@ import type { OnedAccess } from "../../../image/support/xmlRpc";
 import { findFreeLoadBalancerIp } from "../../../support/cluster/loadBalancer";
 import { waitForLeaderPod } from "../../../support/cluster/replicaSettings";
 import type { PackedProject } from "../../../support/engine/packedProject";
+import { eventually } from "../../../support/image/docker";
 import { execInPod, removeNamespace } from "../../../support/kubernetes/kubectl";
 import type { Cleanup } from "../../../support/mocha/cleanup";
 import { getTestRegistry } from "../../../support/mocha/prerequisites";
@@ -51,6 +52,21 @@ export class ReadmeCloud {
     this.address = requireInitialized(await findFreeLoadBalancerIp());
     for (const { host } of this.hosts) host.addHostsEntry(hostname, this.address);
     this.set({ hostname });
+  }
+
+  /** Waits until a host is about to copy a disk from this name, and holds it there. Returns the function that releases it. */
+  async holdTransfer(hostname: string): Promise<() => Promise<unknown>> {
+    const runOnHosts = (script: string) =>
+      Promise.all(this.hosts.map((host) => host.runAsRoot(script)));
+    await runOnHosts(`cat >/usr/local/bin/ssh <<'END'
+#!/bin/sh
+case "$*" in "-n ${hostname} "*tar*) touch /tmp/held; while [ -e "$0" ]; do sleep 0.2; done ;; esac
+exec /usr/bin/ssh "$@"
+END
+chmod 755 /usr/local/bin/ssh`);
+    const isHeld = async () => (await runOnHosts("find /tmp -maxdepth 1 -name held")).some(Boolean);
+    await eventually("a transfer is held", isHeld, 240, 1000);
+    return () => runOnHosts("rm -f /usr/local/bin/ssh /tmp/held");
   }
 
   /** Replaces inputs in the program. A string is TypeScript, as in the manual. */

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { callAsOneadmin } from "../../../image/support/xmlRpc";
 import { lowCpuServices, waitForLeaderPod } from "../../../support/cluster/replicaSettings";
@@ -50,7 +51,8 @@ describe("The life of a cloud with a busy tenant", function () {
   /** Updates the cloud, and asserts that none of the tenant's operations fails. */
   async function expectHarmlessUpdate(): Promise<void> {
     tenant.errors.clear();
-    expect(await cloud.up()).not.to.match(pathWarning);
+    const output = await cloud.up();
+    expect(output).not.to.match(pathWarning).and.not.to.contain("without a complete drain");
     await expectWorkingCloud();
     expect([...tenant.errors]).to.deep.equal([]);
   }
@@ -169,7 +171,16 @@ describe("The life of a cloud with a busy tenant", function () {
     const uid = await readPodUid();
     await cloud.moveTo("cloud.example.net");
     forwardToOneGate("cloud.example.net");
-    await expectHarmlessUpdate();
+    // This transfer needs the old address until well after the update has begun to move the Service.
+    const release = await cloud.holdTransfer("one.example.net");
+    const isPaused = async () =>
+      (await cloud.run("find /run/one -maxdepth 1 -name placement-paused")) !== "";
+    await Promise.all([
+      expectHarmlessUpdate(),
+      eventually("VM placement is paused", isPaused, 300, 2000)
+        .then(() => sleep(15_000))
+        .finally(release),
+    ]);
     expect(await readPodUid()).not.to.equal(uid);
     expect(await request(8080)).to.contain('"ID":"0"');
   });

@@ -3,6 +3,7 @@ import {
   findAwsUdpWarning,
   listNodeSshWarnings,
   claimsNewAddresses,
+  mayReleaseAddress,
 } from "../../../../../components/network/service/loadBalancer";
 import type { Expose } from "../../../../../index";
 import { resolveTestSettings } from "../../../../support/pulumi/frontEndPod";
@@ -40,6 +41,48 @@ describe("the warning about SSH access to nodes", () => {
     expect(changesFrom({ type: "ClusterIP" })).to.equal(true);
     expect(changesFrom({ ...spec, externalIPs: ["192.0.2.1"] })).to.equal(true);
     expect(changesFrom({ ...spec, ports: [{}] })).to.equal(false);
+  });
+});
+
+describe("an update of a Service", () => {
+  const balanced = (annotations: object = {}) => ({
+    metadata: { annotations },
+    spec: { type: "LoadBalancer" },
+  });
+  const external = (...externalIPs: string[]) => ({ spec: { type: "ClusterIP", externalIPs } });
+  const releases = (oldInputs: object, newInputs: object) =>
+    mayReleaseAddress({ oldInputs: { ...oldInputs }, newInputs: { ...newInputs } });
+
+  for (const key of [
+    "metallb.io/loadBalancerIPs",
+    "metallb.io/address-pool",
+    "kube-vip.io/loadbalancerIPs",
+    "lbipam.cilium.io/ips",
+    "networking.gke.io/load-balancer-ip-addresses",
+    "service.beta.kubernetes.io/aws-load-balancer-eip-allocations",
+    "service.beta.kubernetes.io/azure-load-balancer-ipv4",
+    "service.beta.kubernetes.io/azure-pip-name",
+  ]) {
+    it(`may release the address if ${key} is changed, added or removed`, () => {
+      const [none, first, second] = [
+        balanced(),
+        balanced({ [key]: "a" }),
+        balanced({ [key]: "b" }),
+      ];
+      const changes = [releases(first, second), releases(none, first), releases(first, none)];
+      expect(changes).to.deep.equal([true, true, true]);
+      expect(releases(first, balanced({ [key]: "a", "example.com/commit": "b" }))).to.equal(false);
+    });
+  }
+
+  it("releases the address with the load balancer or an external IP", () => {
+    expect(releases(balanced(), external())).to.equal(true);
+    expect(releases(external("192.0.2.1"), external("192.0.2.2"))).to.equal(true);
+  });
+
+  it("releases none if it only adds one", () => {
+    expect(releases(external(), balanced({ "lbipam.cilium.io/ips": "a" }))).to.equal(false);
+    expect(releases(external("192.0.2.1"), external("192.0.2.2", "192.0.2.1"))).to.equal(false);
   });
 });
 
