@@ -67,13 +67,18 @@ interface ResourceChange {
 function mergeEvents(events: readonly StepEventMetadata[]): ResourceChange[] {
   const oldStates = new Map<string, StepEventStateMetadata>();
   const newStates = new Map<string, StepEventStateMetadata>();
+  // The event that deletes a replaced resource has no diff, so its secrets would look unchanged.
+  const engineDiffs = new Map<string, Pick<StepEventMetadata, "detailedDiff" | "diffs">>();
   for (const step of events) {
+    const { detailedDiff, diffs } = step;
+    if (listChangedPaths(step).length > 0) engineDiffs.set(step.urn, { detailedDiff, diffs });
     if (step.old) oldStates.set(step.old.urn, step.old);
     if (step.new) newStates.set(step.new.urn, step.new);
   }
   const changed = new Map<string, ResourceChange>();
-  for (const step of events) {
-    if (step.op === "read") continue;
+  for (const event of events) {
+    if (event.op === "read") continue;
+    const step = { ...event, ...engineDiffs.get(event.urn) };
     const known = changed.get(step.urn);
     const oldFrontEnd = findFrontEndName(step.old?.urn ?? "", oldStates);
     const newFrontEnd = findFrontEndName(step.new?.urn ?? "", newStates);

@@ -9,13 +9,14 @@ import { runForOutput } from "../../../support/util/runCommand";
 const namespace = "engine-view-test";
 const canaries = ["canary-of-what-is-deployed", "canary-of-the-head"] as const;
 
-// The transform stops Pulumi from waiting for pods, and from replacing Jobs and pods that aren't ready.
+// The transform stops Pulumi from waiting for pods, and from replacing Jobs and pods that aren't ready. It
+// waits for the preflight pod, whose report of the image's release determines the StatefulSet.
 const program = `
 const { OpenNebula } = require("${packageRoot()}");
 const pulumi = require("@pulumi/pulumi");
 const args = new pulumi.Config().requireObject("args");
 const unawaited = { "pulumi.com/skipAwait": "true", "pulumi.com/replaceUnready": "false" };
-const skip = ({ type, props, opts }) => type.startsWith("kubernetes:")
+const skip = ({ type, props, opts }) => type.startsWith("kubernetes:") && type !== "kubernetes:core/v1:Pod"
   ? { opts, props: { ...props, status: undefined, metadata: { ...props.metadata, annotations: { ...props.metadata?.annotations, ...unawaited } } } }
   : undefined;
 new OpenNebula("one", args, { transforms: [skip] });
@@ -85,7 +86,7 @@ describe("diff --engine", function () {
   it("reports a changed secret without its value", async () => {
     commitArgs(withPassword(canaries[1]));
     const { code, stdout, stderr } = await runDiff();
-    expect(code, stderr).to.equal(4);
+    expect(code, stdout + stderr).to.equal(4);
     expect(stdout).to.contain("the old oneadmin password");
     for (const canary of canaries) expect(stdout + stderr).not.to.contain(canary);
   });

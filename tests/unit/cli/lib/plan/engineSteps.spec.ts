@@ -110,6 +110,21 @@ describe("convertEngineSteps", () => {
     expect(plan.steps[0]?.replacedBy).to.deep.equal(keys);
   });
 
+  it("names the changed key of a replaced Secret, whichever event comes last", () => {
+    const secret = state("Secret", { data: { [signatureKey]: signatures.secret } });
+    const detailedDiff = {
+      "data.password": { diffKind: DiffKind.updateReplace, inputDiff: false },
+    };
+    const replacement = step("replace", secret, secret, { detailedDiff });
+    const deletion = step("delete-replaced", secret, undefined);
+    for (const plan of [
+      planFromEvents(replacement, deletion),
+      planFromEvents(deletion, replacement),
+    ]) {
+      expect(listFieldChanges(plan)).to.deep.equal(["stringData.password: secret, changed"]);
+    }
+  });
+
   it("reports an unchanged resource with a new name as a rename", () => {
     const plan = planFromEvents(step("same", state("Service"), state("Service", {}, "other")));
     expect(listStepNames(plan)).to.deep.equal(["rename Service other"]);
