@@ -99,8 +99,11 @@ export class TypicalChangeStack {
   rename(name: string, args: object): void {
     const program = join(this.project.directory, "stack", "index.ts");
     const text = readFileSync(program, "utf8");
-    const aliases = `{ aliases: [{ name: "${this.name}" }] }`;
-    writeFileSync(program, text.replace("(name, args)", `(name, args, ${aliases})`));
+    const options = `{ ...options, aliases: [{ name: "${this.name}" }] }`;
+    const aliased = text.replace("(name, args, options)", `(name, args, ${options})`);
+    if (aliased === text)
+      throw new Error(`Failed to add an alias to ${program}. Update this edit.`);
+    writeFileSync(program, aliased);
     this.configure({ ...args, name, namespace: this.name });
   }
 
