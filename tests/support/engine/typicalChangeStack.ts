@@ -101,8 +101,9 @@ export class TypicalChangeStack {
     const text = readFileSync(program, "utf8");
     const options = `{ ...options, aliases: [{ name: "${this.name}" }] }`;
     const aliased = text.replace("(name, args, options)", `(name, args, ${options})`);
-    if (aliased === text)
+    if (aliased === text) {
       throw new Error(`Failed to add an alias to ${program}. Update this edit.`);
+    }
     writeFileSync(program, aliased);
     this.configure({ ...args, name, namespace: this.name });
   }
