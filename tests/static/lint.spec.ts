@@ -19,6 +19,9 @@ interface Linter {
   readonly faulty?: readonly [name: string, text: string, finding: RegExp];
 }
 
+// RuboCop can take ten minutes while the containers of other levels occupy the CPUs.
+const timeoutSeconds = 1200;
+
 const ruffOptions = ["--no-cache", "--isolated", "--line-length=120"];
 
 const linters: readonly Linter[] = [
@@ -62,7 +65,7 @@ function lint(
   [name, ...options]: Linter["command"],
   files: readonly string[] = [],
 ): Promise<CommandResult> {
-  return runCommand(name, [...options, ...files], { cwd: projectRoot, seconds: 580 });
+  return runCommand(name, [...options, ...files], { cwd: projectRoot, seconds: timeoutSeconds });
 }
 
 function expectSuccess({ code, stdout, stderr }: CommandResult): void {
@@ -70,7 +73,7 @@ function expectSuccess({ code, stdout, stderr }: CommandResult): void {
 }
 
 describe("lint", function () {
-  this.timeout(600_000);
+  this.timeout((timeoutSeconds + 20) * 1000);
   const directory = useTempDir();
 
   it("passes `npm run lint`", async () => {
