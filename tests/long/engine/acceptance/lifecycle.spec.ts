@@ -122,13 +122,14 @@ describe("The life of a cloud with a busy tenant", function () {
     expect(used).to.have.deep.members(Object.entries(await selectProviderSdks()));
   });
 
-  it("previews no changes in a second checkout", async () => {
+  it("type-checks the program and previews no changes in a second checkout", async () => {
     await cloud.project.commit();
     const checkout = createTempDir();
     await cloud.type(`umask 002
       git clone . '${checkout}'
       cd '${checkout}'
       npm ci
+      unset PULUMI_NODEJS_TRANSPILE_ONLY
       pulumi preview --stack test --diff --expect-no-changes`);
   });
 

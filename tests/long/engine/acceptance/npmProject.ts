@@ -7,6 +7,15 @@ import { projectRoot, readInstalledVersion } from "../../../support/projectFiles
 
 /** A project whose dependencies npm installs, with the SDK versions that match the installed providers. */
 export class NpmProject extends PackedProject {
+  /** Every preview and update starts the program again, so it skips the type check and caches compiled JavaScript. */
+  override get env(): NodeJS.ProcessEnv {
+    return {
+      ...super.env,
+      PULUMI_NODEJS_TRANSPILE_ONLY: "true",
+      NODE_COMPILE_CACHE: this.resolve("cache", "node"),
+    };
+  }
+
   override async install(checkout = projectRoot): Promise<void> {
     // Releases can share a version number, so only the archive's name tells npm that the package has changed.
     const archive = `${basename(checkout)}.tgz`;

@@ -59,7 +59,7 @@ export class Tenant {
         this.status = String(error);
         this.failedCalls.add(this.status);
       });
-      await sleep(2000);
+      await sleep(1000);
     }
   }
 
