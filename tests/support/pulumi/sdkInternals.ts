@@ -1,3 +1,4 @@
+import { createRequire } from "node:module";
 import * as pulumi from "@pulumi/pulumi";
 import * as state from "@pulumi/pulumi/runtime/state";
 
@@ -19,7 +20,8 @@ interface OutputInternals<T> {
 const sdk = pulumi as unknown as SdkInternals;
 
 // Skip the SDK's slow source map lookup of the stack trace for each resource.
-Object.assign(pulumi.Resource, { callsites: () => [] });
+const stackTrace = createRequire(__filename)("@pulumi/pulumi/runtime/stackTrace") as object;
+Object.assign(stackTrace, { getStackTrace: () => [] });
 
 /** Returns an Output that is unknown during the preview. */
 export function createUnknownOutput(): pulumi.Output<string> {
