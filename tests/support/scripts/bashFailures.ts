@@ -17,9 +17,12 @@ const summaryCommands = /(^|_)cause$/;
 /** shfmt's operator for `>(...)`, which consumes output instead of producing a value. */
 const outputOperator = 67;
 
-function listNodes(node: Json | undefined): JsonObject[] {
-  if (Array.isArray(node)) return node.flatMap(listNodes);
-  return isObject(node) ? [node, ...Object.values(node).flatMap(listNodes)] : [];
+function listNodes(node: Json | undefined, found: JsonObject[] = []): JsonObject[] {
+  if (isObject(node)) found.push(node);
+  if (isObject(node) || Array.isArray(node)) {
+    for (const child of Object.values(node)) listNodes(child, found);
+  }
+  return found;
 }
 
 const getType = (node: Json | undefined): string => getStringAt(node, "Type");
@@ -37,14 +40,14 @@ const listCommands = (node: Json | undefined): string[] =>
 
 /** Returns the infallible commands, and the functions that run nothing else. */
 function listInfallible(trees: readonly Json[]): Set<string> {
-  const functions = listNodes([...trees]).filter((node) => getType(node) === "FuncDecl");
+  const functions = listNodes([...trees])
+    .filter((node) => getType(node) === "FuncDecl")
+    .map((node) => [getStringAt(node, "Name.Value"), listCommands(node["Body"])] as const);
   const found = new Set(infallibleCommands);
   for (let size = 0; size < found.size;) {
     size = found.size;
-    for (const { Name: name, Body: body } of functions) {
-      if (listCommands(body).every((each) => found.has(each))) {
-        found.add(getStringAt(name, "Value"));
-      }
+    for (const [name, commands] of functions) {
+      if (commands.every((each) => found.has(each))) found.add(name);
     }
   }
   return found;
