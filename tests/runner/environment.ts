@@ -39,12 +39,16 @@ export function isolateEnvironment(env: NodeJS.ProcessEnv, access: Access): Node
   };
 }
 
-/** Returns the variables for an empty home directory. npm keeps the user's configuration and cache. */
+/** Returns the variables for an empty home directory. npm keeps the user's configuration and cache, and RuboCop its cache. */
 function createEmptyHome(): NodeJS.ProcessEnv {
   const cache = join(homedir(), ".npm");
   const userconfig = join(homedir(), ".npmrc");
+  const userCache = join(homedir(), ".cache");
   return {
     HOME: createTempDir(),
+    // Many specs start Node.js and load the same modules. Node.js 20 has no such cache.
+    NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] ?? createTempDir(),
+    ...(canAccess(userCache, constants.W_OK) ? { RUBOCOP_CACHE_ROOT: userCache } : {}),
     ...(canAccess(cache, constants.W_OK) ? { npm_config_cache: cache } : {}),
     ...(canAccess(userconfig, constants.R_OK) ? { npm_config_userconfig: userconfig } : {}),
   };

@@ -19,7 +19,7 @@ interface Linter {
   readonly faulty?: readonly [name: string, text: string, finding: RegExp];
 }
 
-// RuboCop can take ten minutes while the containers of other levels occupy the CPUs.
+// Without its cache, RuboCop can take ten minutes while the containers of other levels occupy the CPUs.
 const timeoutSeconds = 1200;
 
 const ruffOptions = ["--no-cache", "--isolated", "--line-length=120"];
@@ -30,7 +30,7 @@ const linters: readonly Linter[] = [
     listFiles: listShellScripts,
   },
   { command: ["shfmt", "-i", "2", "-d"], listFiles: listShellScripts },
-  { command: ["rubocop", "--cache=false", "--format=clang"], listFiles: () => ["."] },
+  { command: ["rubocop", "--format=clang"], listFiles: () => ["."] },
   { command: ["hadolint"], listFiles: listDockerfiles },
   { command: ["actionlint"], listFiles: listWorkflows },
   {
