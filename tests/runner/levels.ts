@@ -45,7 +45,7 @@ export const levels: readonly Level[] = [
     jobs: 2,
     findSkipReason: getClusterSkipReason,
     resource: "cluster",
-    slowSpecs: ["externalHost", "frontEnd", "nodeFailure"],
+    slowSpecs: ["externalHost", "frontEnd"],
   },
   {
     name: "engine",

@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import { getLoadBalancerSkipReason } from "../support/cluster/loadBalancer";
-import { serverDescription } from "../support/cluster/replicaSettings";
-import { getTestbedSkipReason } from "../support/hosts/testbed";
-import { Cleanup } from "../support/mocha/cleanup";
-import { skipBecause } from "../support/mocha/skip";
-import { createFault } from "../support/nodeFaults/faults";
-import { Scenario } from "../support/nodeFaults/scenario";
+import { getLoadBalancerSkipReason } from "../../support/cluster/loadBalancer";
+import { serverDescription } from "../../support/cluster/replicaSettings";
+import { getTestbedSkipReason } from "../../support/hosts/testbed";
+import { Cleanup } from "../../support/mocha/cleanup";
+import { skipBecause } from "../../support/mocha/skip";
+import { createFault } from "../../support/nodeFaults/faults";
+import { Scenario } from "../../support/nodeFaults/scenario";
 
-// This runs beside other tests, so it sets no time limits. tests/long/cluster/faults/nodes.spec.ts does.
+// This also runs with stub packages and on kind. faults/nodes.spec.ts has more faults, and time limits.
 describe(`three replicas of ${serverDescription} on three nodes`, () => {
   const remains = new Cleanup();
   let scenario: Scenario;
