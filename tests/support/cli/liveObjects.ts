@@ -29,9 +29,7 @@ function toLiveObject(object: JsonObject): JsonObject {
 
 /** Returns the live objects of a deployed stack. Their generated name suffixes differ from those of the evaluation. */
 export function buildLiveObjects({ resources }: DesiredState): JsonObject[] {
-  const objects = structuredClone(resources).flatMap(({ object }) =>
-    object ? [toLiveObject(object)] : [],
-  );
+  const objects = resources.flatMap(({ object }) => (object ? [toLiveObject(object)] : []));
   const text = JSON.stringify(objects).replaceAll(
     /-([0-9a-f]{8})(?=")/g,
     (_, hash: string) => `-${hash.split("").reverse().join("")}`,
