@@ -51,7 +51,7 @@ class TproxySyncTest < Minitest::Test
   end
 
   def test_a_new_address_reaches_the_map_and_the_daemon_once
-    assert_equal ['port 5030 on br0 is forwarded to 192.0.2.1:5030 instead of 192.0.2.2:5030'], sync([entry('192.0.2.2')]).list_differences
+    assert_equal ['port 5030 on br0 is forwarded to another target'], sync([entry('192.0.2.2')]).list_differences
     2.times { assert_empty correct([entry('192.0.2.2')]) }
     assert_equal [{ 5030 => ['192.0.2.2', 5030] }, 1], [@host.targets, @host.restarts]
   end

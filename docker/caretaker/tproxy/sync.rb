@@ -9,6 +9,14 @@ module Tproxy
   class System
     BRIDGE = /\A[\w.-]{1,15}\z/
     DAEMON_TIMEOUT_SECONDS = 20
+    # Sends the frames of the listed ports to the local proxy, whichever MAC address the guest has cached. Entries outlast those caches.
+    REDIRECTION = <<~NFT.freeze
+      add table bridge one_tproxy
+      add map bridge one_tproxy arrivals { type iface_index : ether_addr; timeout 30m; }
+      add chain bridge one_tproxy arrivals { type filter hook prerouting priority filter; }
+      flush chain bridge one_tproxy arrivals
+      add rule bridge one_tproxy arrivals ip daddr 169.254.16.9 ether daddr set iif map @arrivals
+    NFT
 
     # `remotes` is the directory with OpenNebula's drivers.
     def initialize(remotes)
@@ -38,11 +46,28 @@ module Tproxy
 
     # `vlan_id` is the outer VLAN of a QinQ bridge, which filters the traffic of its ports.
     def write_map(bridge, targets, vlan_id)
-      return driver.disable_tproxy({ bridge: bridge }, []) if targets.empty? || !bridge?(bridge)
+      return remove_proxy(bridge) if targets.empty? || !bridge?(bridge)
 
       endpoints = targets.map { |port, (address, remote_port)| { service_port: port, remote_addr: address, remote_port: remote_port } }
       driver.enable_tproxy({ bridge: bridge }, endpoints)
       system('sudo', '-n', 'bridge', 'vlan', 'add', 'dev', "#{bridge}b", 'vid', vlan_id.to_s, 'pvid', 'untagged') or raise 'bridge vlan add failed' if vlan_id
+      redirect_ports('one-*', bridge)
+    end
+
+    # Each proxy has its own MAC address, so a guest that has used another one is cut off until its ARP entry expires.
+    def redirect_ports(pattern, only_bridge = nil)
+      ports = Dir.glob("/sys/class/net/#{pattern}/master").group_by { |link| File.basename(File.readlink(link)) }
+      elements = ports.flat_map do |bridge, links|
+        next [] unless [nil, bridge].include?(only_bridge) && File.exist?("/run/netns/one_tproxy_#{bridge}")
+
+        address = driver.ip_netns_exec(bridge, "ip -j link show dev #{bridge}a", expect_json: true).first.first.fetch('address')
+        links.map { |link| "#{Integer(File.read("#{File.dirname(link)}/ifindex"))} : #{address}" }
+      end
+      driver.nft("#{REDIRECTION}add element bridge one_tproxy arrivals { #{elements.join(', ')} }\n") if elements.any?
+    rescue Errno::ENOENT, Errno::ENODEV, Errno::EINVAL
+      # A VM has stopped meanwhile.
+      retry if (attempts = attempts.to_i + 1) < 3
+      raise
     end
 
     # One daemon connects to the targets, and one for each bridge accepts the VMs' connections.
@@ -72,6 +97,11 @@ module Tproxy
     end
 
     private
+
+    def remove_proxy(bridge)
+      driver.nft("#{REDIRECTION}flush map bridge one_tproxy arrivals\n")
+      driver.disable_tproxy({ bridge: bridge }, [])
+    end
 
     def read_map(name)
       out, = Open3.capture2('sudo', '-n', 'nft', '-j', 'list', 'map', 'ip', 'one_tproxy', name)
@@ -173,7 +203,8 @@ module Tproxy
         next "#{subject} isn't forwarded" unless actual.key?(port)
         next if @addresses[port].include?(actual[port].first) && actual[port].last == wanted[port].last
 
-        "#{subject} is forwarded to #{actual[port].join(':')} instead of #{wanted[port].join(':')}"
+        # The addresses may be Pulumi secrets.
+        "#{subject} is forwarded to another target"
       end.compact
     end
 
@@ -210,5 +241,9 @@ end
 
 if $PROGRAM_NAME == __FILE__
   ENV['PATH'] = "#{ENV.fetch('PATH')}:/usr/sbin:/sbin"
-  Tproxy.run(defined?(DATA) ? JSON.parse(DATA.read) : { 'remotes' => File.dirname(__dir__) })
+  if ENV.key?('ARRIVED_DOMAIN')
+    Tproxy::System.new(File.dirname(__dir__)).redirect_ports("#{ENV.fetch('ARRIVED_DOMAIN')}-*")
+  else
+    Tproxy.run(defined?(DATA) ? JSON.parse(DATA.read) : { 'remotes' => File.dirname(__dir__) })
+  end
 end
