@@ -4,6 +4,7 @@ require_relative '../runtime/commands'
 require_relative 'guard'
 require_relative 'look'
 require_relative 'network_paths'
+require_relative 'ready_reports'
 require_relative 'repair'
 
 module Check
@@ -43,11 +44,15 @@ module Check
         findings = [*look.findings, *network&.findings].sort.select { |finding| wanted?(finding, **only) }
         { version: VERSION, machines: look.picture.machines.size, hypervisors: look.picture.hosts.size, seconds: look.seconds,
           findings: shown(findings, result, locked), notCompared: look.picture.silent.sort.map { |host, reason| { host: host, reason: reason } },
-          **(network ? { warnings: network.list_warnings(look.picture.silent.keys) } : {}), **(repair ? told(result) : {}) }
+          **(network ? { warnings: list_warnings(network, look.picture) } : {}), **(repair ? told(result) : {}) }
       end
     end
 
     private
+
+    def list_warnings(network, picture)
+      network.list_warnings(picture.silent.keys) + ReadyReports.new(@cloud, picture.machines).list_warnings
+    end
 
     # What changes something is done by one check at a time. Yields false if another one goes on for too long.
     def one_at_a_time(changes)

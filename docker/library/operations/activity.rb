@@ -29,6 +29,17 @@ module Operations
         File.rename(draft, "#{DIRECTORY}/#{driver}.#{Process.pid}")
       end
 
+      # Lists a VM's guest as booting, until guests.rb removes it. The line names no object, so the VM itself counts as idle.
+      # @param id [Integer]
+      def publish_guest(id)
+        File.write("#{DIRECTORY}/guest-#{id}.#{Process.pid}", "the READY report of VM #{id}\n")
+      end
+
+      # @return [Array<Array(Integer, String)>] the VM and the file of each booting guest
+      def list_guests
+        Dir["#{DIRECTORY}/guest-*"].map { |file| [Integer(File.basename(file)[/\d+/]), file] }
+      end
+
       # Returns true if a driver lists this VM. Unlike an instance, this works in any container.
       # @param id [Integer]
       def lists_vm?(id)
@@ -80,6 +91,8 @@ module Operations
       @drivers = files.map { |file| File.basename(file, '.*') }
       @lines = files.map { |file| File.read(file) }.join
       @objects = @lines.scan(/^\w+ \d+/).to_set
+    rescue Errno::ENOENT
+      retry
     end
 
     # Returns true if a driver has this action, for any object.

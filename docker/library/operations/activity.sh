@@ -32,7 +32,7 @@ list_actions() {
   local file
   for file in "$ACTIONS"/*; do
     if is_driver_alive "$file"; then
-      cat "$file" || true
+      cat "$file" 2>/dev/null || true
     fi
   done
 }

@@ -23,7 +23,9 @@ module Operations
       def call(id, *arguments)
         running[Thread.current] = [id.to_i, name]
         sleep PERIOD until Lease.read_term
-        original.call(id, *arguments)
+        result = original.call(id, *arguments)
+        Activity.publish_guest(id.to_i) if name == :DEPLOY && arguments.first.to_s.unpack1('m').include?('<REPORT_READY>')
+        result
       ensure
         running.delete(Thread.current)
       end

@@ -20,13 +20,15 @@ module Operations
     # @param activity [Activity]
     # @param elected_at [Integer]
     def interrupted?(vms, activity, elected_at)
-      members = list(body, 'roles').flat_map { |role| list(role, 'nodes') }.map { |node| node['deploy_id'] }.grep(Integer)
       @awaited = members & vms
       return true if @awaited.any?
       return false unless stalled_since?(elected_at)
 
       members.all? { |vm| activity.idle?('VM', vm) } && !pending?(members)
     end
+
+    # @return [Array<Integer>] the VMs that must report READY before the service continues
+    def list_gated_vms = body['ready_status_gate'] && %w[DEPLOYING SCALING].include?(state) ? members : []
 
     def decide(*)
       return advise("It continues once VM #{@awaited.join(', ')} has settled.") if @awaited.any?
@@ -46,6 +48,7 @@ module Operations
     end
 
     def list(parent, name) = Array(parent[name]).grep(Hash)
+    def members = list(body, 'roles').flat_map { |role| list(role, 'nodes') }.map { |node| node['deploy_id'] }.grep(Integer)
 
     def stalled_since?(elected_at)
       advanced_at = [body['start_time'], *list(body, 'log').map { |entry| entry['timestamp'] }].grep(Integer).max.to_i

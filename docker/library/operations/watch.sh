@@ -11,9 +11,18 @@ readonly RECONCILE_PERIOD=120
 watch_operations() {
   rm -rf "$ACTIONS" "$DRAIN_MARKER" "$REPORT" "$LEDGER"
   keep_reconciling &
+  watch_guests &
   if [[ -n ${OPENNEBULA_DB_DRAIN_LOCK:-} ]]; then
     hold_database &
   fi
+}
+
+# watch_guests: starts no process while no guest boots
+watch_guests() {
+  while pause 1; do
+    compgen -G "$ACTIONS/guest-*" >/dev/null || continue
+    /usr/bin/ruby "$LIBRARY/operations/guests.rb" || say "failed to follow the booting guests, for the reason above"
+  done
 }
 
 # read_term: sets `term`, which is empty unless this pod leads
