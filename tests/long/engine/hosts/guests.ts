@@ -18,11 +18,11 @@ export class Guests {
   ) {}
 
   /** Creates the network, and a qcow2 image, which a host fetches from `hostname`. */
-  async prepare({ host }: KvmHost): Promise<void> {
+  async prepare({ host }: KvmHost, network = "VN_MAD=bridge"): Promise<void> {
     const guest = readFileSync(join(host.root, "usr/share/guest")).toString("base64");
     await this.run(`base64 -d <<<${guest} >/var/tmp/guest && truncate -s 2M /var/tmp/guest
       qemu-img convert -O qcow2 /var/tmp/guest /var/tmp/guest.qcow2
-      printf '%s\\n' NAME=private VN_MAD=bridge BRIDGE=${bridge} 'AR=[TYPE=IP4,IP=10.77.0.10,SIZE=50]' | onevnet create`);
+      printf '%s\\n' NAME=private ${network} BRIDGE=${bridge} 'AR=[TYPE=IP4,IP=10.77.0.10,SIZE=50]' | onevnet create`);
     // oned may not have measured the datastore yet.
     await this.run(
       "oneimage create -d default --name guest --path /var/tmp/guest.qcow2 --no_check_capacity",
@@ -64,13 +64,16 @@ export class Guests {
       this.read(id, "TEMPLATE/NIC/IP"),
       this.run(`cat /var/lib/one/vms/${id}/token.txt`),
     ]);
-    await server.runAsRoot(`ip netns add guest && ip link add guest0 type veth peer name eth0 netns guest
-      ip link set guest0 master ${bridge} up && ip -n guest address add ${address}/24 dev eth0
+    // The host recognizes a VM's ports by their names.
+    const tap = `one-${id}-9`;
+    await server.runAsRoot(`ip netns add guest && ip link add ${tap} type veth peer name eth0 netns guest
+      ip link set ${tap} master ${bridge} up && ip -n guest address add ${address}/24 dev eth0
       ip -n guest link set eth0 up && ip -n guest route add 169.254.16.9 dev eth0`);
     const headers = `-H 'X-ONEGATE-TOKEN: ${token}' -H 'X-ONEGATE-VMID: ${id}'`;
-    // A new proxy interface has a new MAC address. OneGate can be slow to answer on a saturated node.
+    // OneGate can be slow to answer on a saturated node.
     return (port: number, path = "/vm"): Promise<string> =>
-      server.runAsRoot(`ip -n guest neighbor flush all
-        ip netns exec guest curl -fs -m 15 ${headers} http://169.254.16.9:${port}${path} || true`);
+      server.runAsRoot(
+        `ip netns exec guest curl -fs -m 15 ${headers} http://169.254.16.9:${port}${path} || true`,
+      );
   }
 }

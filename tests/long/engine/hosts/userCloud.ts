@@ -70,6 +70,17 @@ export class UserCloud {
     return cloud;
   }
 
+  /** Boots another host, and declares it for the next `up`. VMs can migrate between the two. */
+  async addSecondHost(remains: Cleanup): Promise<KvmHost> {
+    const hosts = [this.server, await addServer(remains, 1, createDatastoreDirectory())] as const;
+    hosts[1].host.addHostsEntry(hostname, this.address);
+    for (const { host } of hosts) {
+      for (const other of hosts) host.addHostsEntry(other.host.name, other.host.address);
+    }
+    this.args = { ...this.args, hypervisors: hosts.map((host) => host.toHypervisorArgs()) };
+    return hosts[1];
+  }
+
   /** Selects a new address for the next `up`, and makes the host resolve these names to it. */
   async moveLoadBalancer(...names: readonly string[]): Promise<void> {
     this.address = requireInitialized(
@@ -122,8 +133,17 @@ export class UserCloud {
 
   /** Runs `check` in the pod, and returns the IDs of its findings. */
   async check(...args: readonly string[]): Promise<string[]> {
+    return (await this.runCheck(args)).findings.map(({ id }) => id);
+  }
+
+  /** Runs `check` in the pod, and returns its warnings. */
+  async listWarnings(): Promise<string[]> {
+    return (await this.runCheck([])).warnings ?? [];
+  }
+
+  private async runCheck(args: readonly string[]) {
     const sshd = { namespace: this.namespace, pod: "one-0", container: "sshd" };
     const answer = await execInPod(sshd, `entrypoint check ${args.join(" ")}`);
-    return (JSON.parse(answer) as { findings: { id: string }[] }).findings.map(({ id }) => id);
+    return JSON.parse(answer) as { findings: { id: string }[]; warnings?: string[] };
   }
 }

@@ -22,8 +22,7 @@ import { closeServer } from "../../../support/servers/fakeHttpServer";
 import { runForOutput } from "../../../support/util/runCommand";
 import { sampleKeys } from "../../../support/util/sampleKeys";
 import type { KvmHost } from "../../cluster/faults/kvmHost";
-import { addServer, createDatastoreDirectory } from "../../cluster/faults/realCloud";
-import { hostname, UserCloud } from "../hosts/userCloud";
+import { UserCloud } from "../hosts/userCloud";
 
 export const password = "A-password-of-the-busy-cloud";
 
@@ -55,11 +54,7 @@ export class BusyCloud {
   /** Boots the hosts and serves the disk. */
   static async create(remains: Cleanup, namespace: string): Promise<BusyCloud> {
     const stack = await UserCloud.create(remains, namespace);
-    const hosts = [stack.server, await addServer(remains, 1, createDatastoreDirectory())] as const;
-    hosts[1].host.addHostsEntry(hostname, stack.address);
-    for (const { host } of hosts) {
-      for (const other of hosts) host.addHostsEntry(other.host.name, other.host.address);
-    }
+    const hosts = [stack.server, await stack.addSecondHost(remains)] as const;
     const cloud = new BusyCloud(stack, hosts);
     const source = readFileSync(join(projectRoot, "tests/outside-host/acpi-guest.asm"), "base64");
     const assemble = `cd /tmp; base64 -d <<<${source} >guest.asm; nasm -o guest guest.asm; base64 guest`;
@@ -76,7 +71,6 @@ export class BusyCloud {
         storage: { size: "2Gi", datastores: { size: "2Gi", accessMode: "ReadWriteMany" } },
         services: exposedServices,
         settings: [...slowProbes(30, "STATE_VM", "EXEC_VM"), parallelActions],
-        hypervisors: this.hosts.map((host) => host.toHypervisorArgs()),
         ...args,
       },
       "--skip-preview",
