@@ -1,4 +1,4 @@
-import { cpSync } from "node:fs";
+import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { isAtLeast } from "../../../components/util";
 import { getTestRegistry } from "../mocha/prerequisites";
@@ -87,8 +87,11 @@ async function copyBuildContext(commit?: string): Promise<string> {
   const directory = createTempDir();
   cpSync(join(root, "docker"), directory, { recursive: true });
   await runForOutput("chmod", ["-R", "g+w", directory]);
-  // build/ isn't part of the image. Giving it the component's file modes lets both builds share the package layers.
-  await runForOutput("chmod", ["-R", "g-w", join(directory, "build")]);
+  // Giving the package layer's files the component's modes lets both builds share that layer.
+  const packageFiles = ["build", "caretaker/enrolment/package-login"].map((path) =>
+    join(directory, path),
+  );
+  await runForOutput("chmod", ["-R", "g-w", ...packageFiles.filter((path) => existsSync(path))]);
   return directory;
 }
 
