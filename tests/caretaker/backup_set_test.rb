@@ -38,6 +38,17 @@ class BackupSetTest < Minitest::Test
     assert_equal [*1..6], list_copied
   end
 
+  def test_a_large_database_is_rewritten_with_all_rows_except_the_oldest_samples
+    system('sqlite3', "#{@home}/one.db", <<~SQL, exception: true)
+      CREATE TABLE vm_monitoring (last_poll, body); CREATE TABLE host_monitoring (last_mon_time); INSERT INTO host_monitoring VALUES (10), (20);
+      INSERT INTO vm_monitoring SELECT value, zeroblob(500000) FROM generate_series(3000, 46000, 600);
+    SQL
+    script = '. "$LIBRARY/load" backup/set database/restore-sql; SET=$HOME; copy_database; sqlite3 "$SET/database.sqlite" "PRAGMA page_size"
+      update_sqlite_file "$SET/database.sqlite" true
+      sqlite3 "$SET/database.sqlite" "PRAGMA page_size; SELECT COUNT(*) FROM vm_pool; SELECT MIN(last_poll) FROM vm_monitoring; SELECT * FROM host_monitoring"'
+    assert_equal %w[65536 4096 5 3600 10 20], Open3.capture2e({ 'HOME' => @home }, 'bash', '-c', script).first.split
+  end
+
   private
 
   def list_copied(meanwhile = ':')

@@ -3,6 +3,17 @@
 
 load database/live identity/credentials
 
+# Each monitoring table and its time column.
+readonly MONITORING_TABLES=(vm_monitoring:last_poll host_monitoring:last_mon_time)
+# From this size on, a SQLite database is rewritten for deduplication.
+readonly LARGE_DATABASE_BYTES=33554432
+
+# print_monitoring_start TABLE COLUMN: prints an SQL query for the time of the first sample to keep. The oldest samples expire all the time,
+# which would shift all others within the backup. Omitting those of the first hour, if there are over three, shifts them once an hour.
+print_monitoring_start() {
+  echo "SELECT CASE WHEN MAX($2) - MIN($2) > 10800 THEN MIN($2) - MIN($2) % 3600 + 3600 ELSE 0 END FROM $1"
+}
+
 # reject_incomplete_database: the server's database is incomplete during a migration or upgrade
 reject_incomplete_database() {
   local found=upgraded
@@ -17,10 +28,32 @@ reject_incomplete_database() {
 
 # dump_server: an update may restart the server before or during the dump. If the server stays down, the next query reports why.
 dump_server() {
-  local deadline=$((SECONDS + 120))
+  local deadline=$((SECONDS + 120)) each start ignored=()
+  local -A conditions=()
   until ask_live "SELECT 1" &>/dev/null || ((SECONDS >= deadline)); do sleep 2; done
   reject_incomplete_database
-  dump_live >"$SET/database.sql"
+  # Ordered by their keys, new samples would change every part of these tables. If a query fails, the first dump has its table.
+  for each in "${MONITORING_TABLES[@]}"; do
+    start=$(ask_live "$(print_monitoring_start "${each%:*}" "${each#*:}")" 2>/dev/null) || start=0
+    ((start > 0)) || continue
+    conditions[${each%:*}]="${each#*:} >= $start ORDER BY ${each#*:}, 1"
+    ignored+=("--ignore-table=$(</run/one/database.cnf.name).${each%:*}")
+  done
+  dump_live "${ignored[@]}" >"$SET/database.sql" || return
+  for each in "${!conditions[@]}"; do
+    dump_live "--where=${conditions[$each]}" "$each" >>"$SET/database.sql" || return
+  done
+}
+
+# rewrite_sqlite_file FILE: restic stores only the parts of a file that have changed, but oned's writes are spread over the whole file.
+# Rewritten with the largest page size, each table is contiguous, and its rows don't contain the numbers of overflow pages.
+rewrite_sqlite_file() {
+  local each statements=
+  (($(stat -c %s "$1") >= LARGE_DATABASE_BYTES)) || return 0
+  for each in "${MONITORING_TABLES[@]}"; do
+    statements+="DELETE FROM ${each%:*} WHERE ${each#*:} < ($(print_monitoring_start "${each%:*}" "${each#*:}"));"
+  done
+  sqlite3 -bail "$1" "PRAGMA synchronous = OFF; $statements PRAGMA page_size = 65536; VACUUM INTO '$1.new'" && mv -f "$1.new" "$1"
 }
 
 # The copy is consistent even while oned writes.
@@ -41,6 +74,7 @@ copy_database() {
     # A corrupt database must not displace good backups either.
     corruption=$(sqlite3 -bail "$SET/database.sqlite" "PRAGMA quick_check(1)" 2>&1) || true
     [[ $corruption == ok ]] || stop "the database is corrupt: $(tail -n 1 <<<"$corruption"). Restore a backup with restore.force: true."
+    rewrite_sqlite_file "$SET/database.sqlite" || stop "failed to rewrite the database copy, for the reason above. The node needs free space for two copies."
   fi
 }
 

@@ -34,9 +34,12 @@ get_restore_marker() {
   ask_live "SELECT body FROM cluster_pool WHERE oid = 0" | sed -nE 's/.*<RESTORED_BACKUP>(<!\[CDATA\[)?([0-9]+).*/\2/p'
 }
 
-# dump_live: is consistent under concurrent writes. Dumping tablespaces would require another privilege.
+# dump_live [ARGUMENT...]: takes options and tables, and is consistent under concurrent writes. Dumping tablespaces would require another
+# privilege.
+# shellcheck disable=SC2120
 dump_live() {
-  live_client mysqldump --single-transaction --quick --skip-lock-tables --no-tablespaces --hex-blob
+  mysqldump --defaults-file=/run/one/database.cnf --single-transaction --quick --skip-lock-tables --no-tablespaces --hex-blob \
+    "$(</run/one/database.cnf.name)" "$@"
 }
 
 # copy_sqlite FILE: is consistent under concurrent writes, which wait while the file is read once. `VACUUM INTO` would block them several
