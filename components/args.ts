@@ -185,6 +185,12 @@ export interface OpenNebulaArgs {
   vmBackup?: VmBackup;
   /** Showback (VM cost reports), calculated by a CronJob over SSH. Default: once a day. @group Users and credentials */
   showback?: Showback;
+  /**
+   * Number of days to keep a terminated VM's record, including its accounting, from 1 to 36500. Older records are
+   * permanently deleted on the schedule of `showback`, also if that is disabled. Calculated costs stay. Default: keep
+   * all. Pod restart: no. @group Availability and data
+   */
+  terminatedVmRetentionDays?: number;
   /** Restores the front-end from a backup. Default: none. @group Availability and data */
   restore?: Restore;
   /**

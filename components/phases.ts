@@ -210,6 +210,6 @@ export function createMaintenanceJobs(
     backups,
     keptPasswords: withRetainedPasswords(afterStart),
   });
-  createShowback(afterStart, runtime, settings.showback, frontEnd);
+  createShowback(afterStart, runtime, settings, frontEnd);
   return { hypervisorStates, lastBackup: backups.last, backupPassword };
 }

@@ -28,7 +28,7 @@ import {
 import { resolvePodArgs } from "./pod";
 import { resolveFiles } from "./remotes";
 import { checkReplicas, resolveReplicaArgs } from "./replicas";
-import { checkShowbackCosts, resolveShowback } from "./showback";
+import { checkShowbackCosts, resolveRetention, resolveShowback } from "./showback";
 import { resolveStorage } from "./storage";
 import { checkSunstone, resolvePublicUrl } from "./sunstone";
 import { checkPublicNames, resolveTls } from "./tls";
@@ -108,6 +108,7 @@ function resolveArguments(problems: Problems, name: string, args: OpenNebulaArgs
     restore: resolveRestore(problems, args.restore, args.backup, name),
     vmBackup,
     showback: resolveShowback(problems, args.showback),
+    terminatedVmRetentionDays: resolveRetention(problems, args),
     metrics: resolveMetrics(problems, args.metrics),
     internetProxy: resolveInternetProxy(problems, args.internetProxy),
     ...resolveNetwork(problems, args),

@@ -25,7 +25,9 @@ const minApiVersions: Readonly<Record<string, number>> = {
   "recovery.lease": 3,
   "restore.asOf": 2,
   [x509Setting]: 9,
+  terminatedVmRetentionDays: 11,
   "vmBackup.copy": 2,
+  "vmBackup.terminatedVmRetentionDays": 11,
   "vmBackup.timeoutSeconds": 2,
 };
 

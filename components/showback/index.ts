@@ -1,9 +1,15 @@
-// Showback (VM cost reports): default prices, and the CronJob that calculates costs.
+// Showback (VM cost reports): default prices, and the CronJob that calculates costs and then purges old records.
 
 import { rejectConflictingSettings, type ResolvedSetting, SettingAction } from "../configuration";
 import { scheduleRule, type Scope } from "../kubernetes";
 import { buildSshClient, type SshServer } from "../pod";
-import { checkFields, type Problems, type Rule, type WithDefaults } from "../validation";
+import {
+  checkFields,
+  type Problems,
+  retentionRule,
+  type Rule,
+  type WithDefaults,
+} from "../validation";
 import { createCronJob, type Runtime } from "../workload";
 
 /** Monthly VM cost reports, shown by `oneshowback list` and Sunstone. Costs are 0 until you set prices. */
@@ -28,25 +34,43 @@ export function resolveShowback(problems: Problems, showback: Showback = {}): Sh
   return checkFields(problems, "showback", settings, { schedule: scheduleRule });
 }
 
+/** Validates `terminatedVmRetentionDays`. */
+export function resolveRetention(
+  problems: Problems,
+  { terminatedVmRetentionDays }: { readonly terminatedVmRetentionDays?: number },
+): number | undefined {
+  const rules = { terminatedVmRetentionDays: retentionRule };
+  return checkFields(problems, "", { terminatedVmRetentionDays }, rules).terminatedVmRetentionDays;
+}
+
 const component = "showback";
 
 /** Deadline of the showback Job. It is long, because a large cloud can have many months of costs to calculate. */
 const deadlineSeconds = 6 * 3600;
 
-/** Creates the CronJob that runs the calculation on the leader pod over SSH. */
+/** Creates the CronJob that calculates costs and purges terminated VMs, on the leader pod over SSH. */
 export function createShowback(
   scope: Scope,
   runtime: Runtime,
-  { enabled, schedule }: ShowbackSettings,
+  settings: { readonly showback: ShowbackSettings; readonly terminatedVmRetentionDays?: number },
   frontEnd: SshServer,
 ): void {
-  if (!enabled) return;
+  const { enabled, schedule } = settings.showback;
+  const days = settings.terminatedVmRetentionDays;
+  if (!enabled && days === undefined) return;
+  const env =
+    days === undefined
+      ? []
+      : [
+          { name: "OPENNEBULA_SHOWBACK", value: String(enabled) },
+          { name: "OPENNEBULA_PURGE_DAYS", value: String(days) },
+        ];
   const job = {
     role: "showback",
     component,
     deadline: deadlineSeconds,
     requests: { cpu: "10m", memory: "32Mi" },
-    ...buildSshClient(scope, frontEnd),
+    ...buildSshClient(scope, frontEnd, { env }),
   };
   createCronJob(scope, runtime, job, { suffix: "showback", schedule, failedJobsHistoryLimit: 1 });
 }

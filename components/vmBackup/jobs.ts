@@ -89,14 +89,17 @@ export function createVmBackup(
 /** Creates the settings for the vm-backup command. They contain keys and the password, so they go in a Secret. */
 function createSettingsSecret(
   scope: Scope,
-  { repository: { s3 }, keepLast, timeoutSeconds, onlyMarked, trial }: VmBackupSettings,
+  vmBackup: VmBackupSettings,
   { network }: VmBackupDependencies,
   password: pulumi.Output<string>,
   certificatePath: pulumi.Output<string>,
 ): pulumi.Output<string> {
+  const { keepLast, terminatedVmRetentionDays, timeoutSeconds, onlyMarked, trial } = vmBackup;
+  const { s3 } = vmBackup.repository;
   const settings = pulumi.jsonStringify({
     password,
     keepLast,
+    terminatedVmRetentionDays,
     machines: onlyMarked ? "marked" : "all",
     timeoutSeconds,
     ...(!trial.enabled && { trial: false }),

@@ -8,7 +8,13 @@ import { scheduleRule } from "../kubernetes";
 import { resolveBackupTarget, type S3Bucket } from "../repository";
 import { AccessMode, resolveVolumeStrictly, type VolumeSettings } from "../storage";
 import { isAtLeast } from "../util";
-import { checkFields, type Problems, wholeNumberRule, type WithDefaults } from "../validation";
+import {
+  checkFields,
+  type Problems,
+  retentionRule,
+  wholeNumberRule,
+  type WithDefaults,
+} from "../validation";
 
 /**
  * Scheduled VM backups. The component creates and manages a restic datastore and a backup job in OpenNebula. Removing
@@ -26,6 +32,11 @@ export interface VmBackup {
   schedule?: string;
   /** Number of backups to keep per VM, from 1 to 10000. Older backups are deleted after each run. Default: 7. */
   keepLast?: number;
+  /**
+   * Number of days to keep a VM's backups after its termination, from 1 to 36500. The next run then permanently deletes
+   * all that aren't locked. Default: keep them. Pod restart: no.
+   */
+  terminatedVmRetentionDays?: number;
   /**
    * Timeout for one VM's backup, from 600 to 80000 seconds. The backup is then canceled so that other VMs can proceed.
    * Default: 43200, which is 12 hours.
@@ -112,6 +123,7 @@ export function resolveVmBackup(
     ...checkFields(problems, "vmBackup", vmBackup, {
       schedule: scheduleRule,
       keepLast: wholeNumberRule("a number of backups", 1, 10_000),
+      terminatedVmRetentionDays: retentionRule,
       timeoutSeconds: wholeNumberRule("a timeout", 600, 80_000, "seconds"),
     }),
     repository: resolveVmRepository(problems, repository, related),

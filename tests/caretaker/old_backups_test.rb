@@ -134,6 +134,46 @@ class OldBackupsTest < Minitest::Test
     assert_equal [4, 5, 6], left
   end
 
+  def terminate(days_ago)
+    @oned.objects['vm'][7].fields.update('STATE' => 6, 'ETIME' => Time.now.to_i - (days_ago * DAY))
+  end
+
+  def expire(days)
+    capture_io { assert_empty VmBackup::OldBackups.new(@cloud, keep: KEEP, jobs: [100], datastore: @place, terminated_days: days).delete }
+    left
+  end
+
+  def test_backups_of_a_terminated_vm_expire_only_after_the_period
+    1.upto(2) { |number| night(number, Time.now.to_i - YEAR) }
+    assert_equal [1, 2], expire(1)
+    terminate(30)
+    assert_equal [[1, 2], [1, 2]], [expire(nil), expire(31)]
+    @oned.objects['image'][1].fields['LOCK'] = { 'LOCKED' => 1 }
+    assert_equal [1], expire(29)
+  end
+
+  def test_the_time_of_the_termination_outlasts_a_purge
+    night(1, Time.now.to_i - YEAR)
+    terminate(30)
+    expire(90)
+    @oned.objects['vm'].delete(7)
+    assert_equal [[1], []], [expire(31), expire(29)]
+  end
+
+  def test_the_period_starts_when_a_vm_is_first_found_purged
+    night(1, Time.now.to_i - YEAR)
+    @oned.objects['vm'].delete(7)
+    assert_equal [[1], [1]], [expire(1), expire(1)]
+  end
+
+  def test_a_recreated_vm_keeps_its_backups
+    night(1, Time.now.to_i - YEAR)
+    terminate(30)
+    expire(90)
+    @oned.objects['vm'][7].fields['STATE'] = 8
+    assert_equal [1], expire(1)
+  end
+
   def test_a_restored_database_deletes_nothing
     @cloud.update('cluster', 0, Reality::MARK => 1_700_000_000)
     1.upto(5) { |number| night(number, Time.now.to_i) }

@@ -48,6 +48,7 @@ const inputUses: Record<keyof OpenNebulaArgs, InputUse> = {
   backup: { drill: false, twin: false, migrate: false, plan: "feature" },
   vmBackup: { drill: false, twin: false, migrate: false, plan: "feature" },
   showback: { drill: false, twin: false, migrate: false, plan: "fields" },
+  terminatedVmRetentionDays: { drill: false, twin: false, migrate: false, plan: "value" },
   restore: { drill: false, twin: false, migrate: true, plan: "feature" },
   federation: { drill: false, twin: false, migrate: true, plan: "feature" },
   metrics: { drill: false, twin: false, migrate: false, plan: "feature" },

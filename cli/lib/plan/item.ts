@@ -15,6 +15,7 @@ const codesByCategory = {
     "PvcReplaced",
     "PvcReleased",
     "PvcDeleted",
+    "HistoryDeleted",
   ],
   loss: [
     "FrontEndDeleted",

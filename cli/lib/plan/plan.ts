@@ -34,6 +34,7 @@ import {
   preflightPodRule,
 } from "./rules/resources";
 import { restartRule, versionChangeRule } from "./rules/restart";
+import { historyRule } from "./rules/retention";
 import { storageRule } from "./rules/storage";
 import { tlsRule } from "./rules/tls";
 import { describeBranches, findAssumedSteps, qualifyItems } from "./uncertainty/assumptions";
@@ -128,6 +129,7 @@ const updateRules: readonly PlanRule[] = [
   preflightPodRule,
   placeholderRule,
   recoveryRule,
+  historyRule,
   featuresRule,
 ];
 

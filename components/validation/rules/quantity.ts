@@ -100,3 +100,6 @@ export function wholeNumberRule(
       ? undefined
       : `is not ${description}. Use ${number} from ${min} to ${max}.`;
 }
+
+/** Rule for the number of days that data is kept. */
+export const retentionRule = wholeNumberRule("a retention period", 1, 36_500, "days");

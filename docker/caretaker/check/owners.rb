@@ -25,7 +25,7 @@ module Check
 
     # Its storage doesn't say how old it is.
     def volume(item)
-      "OpenNebula has no record of their VMs, so they may belong to another cloud or be newer than a restored backup" if Stores.history(@cloud, item.machine).empty?
+      "OpenNebula has no record of their VMs, so they may belong to a purged VM or another cloud, or be newer than a restored backup" if Stores.history(@cloud, item.machine).empty?
     end
 
     # Nothing is left of an image that was deleted.
@@ -44,6 +44,8 @@ module Check
 
     def folder(item)
       datastore, id = item.place.split('/')
+      return 'OpenNebula has no record of their VM, so they may belong to a purged VM or another cloud' unless @cloud.exists?('vm', id.to_i)
+
       records = Stores.history(@cloud, id.to_i).select do |record|
         record.at_xpath('DS_ID')&.text == datastore &&
           (@mounted.include?(datastore) || [record.at_xpath('HOSTNAME')&.text, Hypervisors::FRONT_END].include?(item.host))

@@ -46,6 +46,11 @@ module VmBackup
       number('TEMPLATE/BACKUP_JOB_ID')
     end
 
+    # See Expiry.
+    def terminated_at
+      number('TEMPLATE/VM_TERMINATED_AT')&.nonzero?
+    end
+
     # The name of its repository in the datastore.
     def repository
       job ? "job_#{job}" : machine.to_s

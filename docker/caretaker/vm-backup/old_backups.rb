@@ -4,6 +4,7 @@ require_relative '../runtime/reality'
 require_relative 'attempt'
 require_relative 'backups'
 require_relative 'datastore'
+require_relative 'expiry'
 require_relative 'repository_users'
 require_relative 'reserve'
 require_relative 'saved_machine'
@@ -20,8 +21,9 @@ module VmBackup
 
     # KEEP is the number of backups that stay for each machine. JOBS are our jobs' numbers: backups of users' own jobs
     # stay. So do those in another datastore than this one, if it is given: there, backups went formerly.
-    def initialize(cloud, keep:, jobs:, datastore: nil)
+    def initialize(cloud, keep:, jobs:, datastore: nil, terminated_days: nil)
       @cloud, @keep, @jobs, @datastore = cloud, keep, jobs, datastore
+      @expiry = Expiry.new(cloud, terminated_days) if terminated_days
     end
 
     # Reasons why backups can't be deleted, by repository. Repositories in USED, as datastore and repository, are tidied up in
@@ -30,6 +32,7 @@ module VmBackup
       doubt = Reality.unknown(@cloud)
       return puts("old backups are kept because #{doubt}") || {} if doubt
 
+      @expiry&.record_terminations(images)
       kept, old = surplus(images).partition { |image| needed?(image) }
       puts "old backups are kept because they are locked or being restored: images #{kept.map(&:id).join(', ')}" unless kept.empty?
       (old.map(&:place) | used).filter_map do |place|
@@ -44,7 +47,8 @@ module VmBackup
     # as a whole.
     def surplus(images)
       broken, good = images.partition(&:half_deleted?)
-      broken + good.group_by(&:machine).values.flat_map { |all| older(all) }.select { |image| [nil, image.datastore].include?(@datastore) }
+      old = good.group_by(&:machine).values.flat_map { |all| older(all) } | @expiry&.select_expired(good).to_a
+      broken + old.select { |image| [nil, image.datastore].include?(@datastore) }
     end
 
     private

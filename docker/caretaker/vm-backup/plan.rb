@@ -17,11 +17,11 @@ module VmBackup
     # Seconds for the backup of a machine, if the component doesn't say.
     TIMEOUT = 43_200
 
-    attr_reader :password, :keep_last, :timeout
+    attr_reader :password, :keep_last, :timeout, :terminated_days
 
     def initialize(given)
       @password, @keep_last, @selection = given.fetch_values('password', 'keepLast', 'machines')
-      @s3, @server = given.values_at('s3', 'server')
+      @s3, @server, @terminated_days = given.values_at('s3', 'server', 'terminatedVmRetentionDays')
       @trial = given.fetch('trial', true)
       @timeout = given['timeoutSeconds'] || TIMEOUT
       raise Problem, "the repository password contains a ', which OpenNebula's driver doesn't support: choose another backup.password" unless QUOTED.match?(@password)

@@ -212,7 +212,7 @@ module VmBackup
 
     def old_backups(unfinished)
       places = unfinished ? [[@datastore, @job.repository]] : []
-      OldBackups.new(@cloud, keep: @plan.keep_last, jobs: Job.numbers(@cloud), datastore: @datastore).delete(places)
+      OldBackups.new(@cloud, keep: @plan.keep_last, jobs: Job.numbers(@cloud), datastore: @datastore, terminated_days: @plan.terminated_days).delete(places)
     end
   end
 end

@@ -73,6 +73,7 @@ export const features: Readonly<Record<string, Partial<OpenNebulaArgs>>> = {
       oned: { resources: { limits: { memory: "4Gi" } } },
     },
     showback: off,
+    terminatedVmRetentionDays: 365,
   },
   login: {
     login: { ldap: [{ hosts: ["ldap.example.net"], caCertificate, base: "dc=example,dc=net" }] },
