@@ -14,6 +14,7 @@ const benchmarks = [
   "firstVm",
   "up",
   "restore",
+  "history",
   "monitoring",
   "addresses",
   "paths",

@@ -83,6 +83,7 @@ export class Writers {
   readonly outdatedReads: string[] = [];
   /** Number of writes that oned didn't acknowledge. */
   failures = 0;
+  private readonly failureTimes: number[] = [];
   private readonly calls = new Set<Promise<unknown>>();
   private readonly prefix: string;
   private count = 0;
@@ -166,6 +167,13 @@ export class Writers {
     return this.listGaps(time).filter((length) => length > 1);
   }
 
+  /** Returns the number of gaps between acknowledgements in which a write has failed after `time`. */
+  countOutagesSince(time: number): number {
+    const findGap = (failedAt: number) =>
+      this.acknowledged.findIndex((each) => each.time > failedAt);
+    return new Set(this.failureTimes.filter((failedAt) => failedAt > time).map(findGap)).size;
+  }
+
   /** Keeps only the first `count` acknowledgements, because no backup contains the later ones. */
   forgetAfter(count: number): void {
     this.acknowledged.length = count;
@@ -244,6 +252,7 @@ export class Writers {
       return true;
     } catch (error) {
       this.failures += 1;
+      this.failureTimes.push(Date.now());
       this.lastError = String(error);
       record(this.lastError);
       return false;
