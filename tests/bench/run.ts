@@ -13,6 +13,7 @@ const benchmarks = [
   "pod",
   "firstVm",
   "up",
+  "vmStart",
   "restore",
   "history",
   "monitoring",
