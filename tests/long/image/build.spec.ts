@@ -35,7 +35,7 @@ describe("image build", () => {
     // Like a dated tag, this base image has a layer that no earlier build has seen.
     const [base, tag] = ["opennebula-test-base:dated", "opennebula-test:rebuilt"];
     const input = `FROM ${process.env["OPENNEBULA_TEST_BASE_IMAGE"] ?? "debian:12-slim"}\nRUN echo ${Date.now()} >/date`;
-    await docker(["build", "--tag", base, "-"], { input });
+    await docker(["build", "--tag", base, "-"], input);
     const repository = await startRepository();
     try {
       const args = { ...getPackageBuildArgs(repository), BASE_IMAGE: base };
