@@ -16,6 +16,7 @@ import {
   tmpMount,
 } from "../kubernetes";
 import { buildSshClient, type FrontEnd } from "../pod";
+import { libraryDirectory } from "../util";
 import { buildFrontEndAffinity, createCronJob, type JobArgs, type Runtime } from "../workload";
 import { withRetainedPasswords } from "./passwords";
 import {
@@ -160,7 +161,7 @@ function replicateBackups(
 const watchdog = "backup-watchdog";
 
 // Run the watchdog script only if the image has it. Older images don't, and backups work without it.
-const watchdogScript = `[ ! -r /usr/local/lib/opennebula-kubernetes/roles/${watchdog} ] || exec /usr/local/bin/entrypoint ${watchdog}
+const watchdogScript = `[ ! -r ${libraryDirectory}/roles/${watchdog} ] || exec /usr/local/bin/entrypoint ${watchdog}
 echo "This image is of an earlier release, which doesn't detect backups that can't be scheduled."`;
 
 /**

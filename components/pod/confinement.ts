@@ -2,6 +2,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type { Daemon } from "../daemons";
 import { dataVolume, runMount, tmpMount } from "../kubernetes";
+import { libraryDirectory } from "../util";
 
 type VolumeMount = k8s.types.input.core.v1.VolumeMount;
 
@@ -52,7 +53,7 @@ export function buildDaemonFilesVariable(
 export function buildPrepareCommand(daemons: readonly Daemon[], uploads: string): string[] {
   const names = daemons.filter(({ confinement }) => confinement?.home).map(({ name }) => name);
   const script = `mkdir -p ${uploads} || true
-[ ! -e /usr/local/lib/opennebula-kubernetes/roles/broker ] || exec entrypoint "$0"
+[ ! -e ${libraryDirectory}/roles/broker ] || exec entrypoint "$0"
 set -e
 entrypoint "$0"
 rm -rf /data/${homes} /run/${publicRun} /var/tmp/uploads

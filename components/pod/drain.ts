@@ -1,6 +1,7 @@
 // Lets running operations finish before the pod stops. docker/library/operations has the scripts.
 import type * as k8s from "@pulumi/kubernetes";
 import { type DatabaseSettings, drainLock } from "../database";
+import { libraryDirectory } from "../util";
 import type { PodPart } from "./parts";
 
 type Lifecycle = k8s.types.input.core.v1.Lifecycle;
@@ -12,8 +13,6 @@ export interface DrainSettings {
   readonly database?: DatabaseSettings;
 }
 
-const library = "/usr/local/lib/opennebula-kubernetes";
-
 /** The hook of the containers beside oned, which keep serving until its drain has ended. */
 export const drainWaitLifecycle = buildPreStop(formatOptionalScript("await-drain"));
 
@@ -22,7 +21,7 @@ export const pauseCommand = [
   "/bin/sh",
   "-c",
   '[ -e "$0" ] || { echo "its image is of an earlier release" >&2; exit 1; }; exec /bin/bash "$0"',
-  `${library}/operations/pause`,
+  `${libraryDirectory}/operations/pause`,
 ];
 
 /** Builds oned's preStop hook, and the grace period that covers it. */
@@ -31,7 +30,9 @@ export function buildDrainPart(settings: DrainSettings): PodPart {
   const drain = `${formatOptionalScript("drain")} ${drainTimeoutSeconds}`;
   // After the drain, a replica hands over, and waits until the others have all of its Raft log records.
   const [script, stopSeconds] =
-    replicas === 1 ? [drain, 120] : [`${drain}; exec /bin/bash ${library}/raft/leave`, 240];
+    replicas === 1
+      ? [drain, 120]
+      : [`${drain}; exec /bin/bash ${libraryDirectory}/raft/leave`, 240];
   const isBundled = database !== undefined && "bundled" in database;
   return {
     spec: { terminationGracePeriodSeconds: drainTimeoutSeconds + stopSeconds },
@@ -54,7 +55,7 @@ export function parseDrainSeconds(command: string): number {
 
 // Images of earlier releases don't have the scripts.
 function formatOptionalScript(name: string): string {
-  const path = `${library}/operations/${name}`;
+  const path = `${libraryDirectory}/operations/${name}`;
   return `[ ! -e ${path} ] || /bin/bash ${path}`;
 }
 

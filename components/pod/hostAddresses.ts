@@ -16,6 +16,7 @@ import {
   serializeProxyEntries,
 } from "../network";
 import { awaitKnownString } from "../pulumiInternals";
+import { hasCapability } from "../util";
 import { arrayAt, stringAt } from "../validation";
 import type { PodPart } from "./parts";
 
@@ -30,9 +31,6 @@ const addressVariables = ["OPENNEBULA_MONITOR_ADDRESS", "OPENNEBULA_TPROXY"] as 
 
 /** Value of those variables in a pod that follows the ConfigMaps instead. An earlier image rejects it. */
 export const fromConfigMap = "(ConfigMap)";
-
-/** First image API version that follows the ConfigMaps. */
-const reloadVersion = 10;
 
 const mount = { name: "addresses", mountPath: "/etc/opennebula/addresses", readOnly: true };
 
@@ -119,7 +117,7 @@ function createConfigMap(scope: Scope, suffix: string, text: pulumi.Input<string
 export async function canReload(frontEnd: LiveFrontEnd, image: ImageFacts): Promise<boolean> {
   if (image.isOwn) return true;
   const version = await image.apiVersion;
-  if (version !== undefined) return version >= reloadVersion;
+  if (version !== undefined) return hasCapability(version, "addressReload");
   // A preflight pod that is only previewed, or has failed, must not change the pods of an unchanged image.
   const { object } = await findLive(frontEnd, "StatefulSet", frontEnd.name);
   const reference = await awaitKnownString(image.reference);

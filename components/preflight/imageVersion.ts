@@ -1,37 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { findCoreAuthDaemon } from "../configuration";
+import { hasCapability, inputVersions } from "../util";
 import { arrayAt, valueAt } from "../validation";
-
-/** First image API version that confines the daemons and guards Sunstone. */
-export const confinementVersion = 6;
 
 /** The first images with confinement don't give OneFlow and OneGate the files that this setting needs. */
 const x509Setting = "`:core_auth: x509` in settings";
 
-/**
- * Inputs that older images don't support, with the first image API version that does. docker/library/interface holds
- * the current version. Images without that file have version 1.
- */
-const minApiVersions: Readonly<Record<string, number>> = {
-  "backup.copy": 2,
-  configFiles: 7,
-  "database.caCertificate": 5,
-  drainTimeoutSeconds: 8,
-  "hypervisors.sshPort": 2,
-  "keyRotation.fireedgeKeyGeneration": 6,
-  packageLogin: 4,
-  "pod.volumes": 7,
-  recovery: 2,
-  "recovery.lease": 3,
-  "restore.asOf": 2,
-  [x509Setting]: 9,
-  terminatedVmRetentionDays: 11,
-  "vmBackup.copy": 2,
-  "vmBackup.terminatedVmRetentionDays": 11,
-  "vmBackup.timeoutSeconds": 2,
-};
-
-export const imageApiVersionFile = "/usr/local/lib/opennebula-kubernetes/interface";
+const minApiVersions: Readonly<Record<string, number>> = { ...inputVersions, [x509Setting]: 9 };
 
 const versionLine = /^interface (\d+)$/m;
 
@@ -56,7 +31,7 @@ export function listUnsupportedInputs(version: number, args: object): string[] {
       ([path, minVersion]) =>
         minVersion > version &&
         (path === x509Setting
-          ? version >= confinementVersion && selectsX509(args)
+          ? hasCapability(version, "confinement") && selectsX509(args)
           : isSet(args, path.split("."))),
     )
     .map(([path]) => path);

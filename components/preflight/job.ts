@@ -1,9 +1,10 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { buildAutonamedMetadata, getCommonLabels, type Scope } from "../kubernetes";
+import { imageApiVersionFile } from "../util";
 import { mergeHooks, onFailure } from "../validation";
 import { noSidecarLabels, type Runtime } from "../workload";
-import { legacyImageApiVersions, imageApiVersionFile, listUnsupportedInputs } from "./imageVersion";
+import { legacyImageApiVersions, listUnsupportedInputs } from "./imageVersion";
 import { describeOutdatedImage, noPodStopped } from "./outcome";
 import {
   type PreflightPodSettings,

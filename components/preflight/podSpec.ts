@@ -12,6 +12,7 @@ import {
 import type { ExposeSettings } from "../network";
 import type { S3Bucket } from "../repository";
 import { claimSuffix, type StorageSettings, type VolumeSettings } from "../storage";
+import { getLibraryPath, imageApiVersionFile, libraryDirectory } from "../util";
 import { parseQuantity } from "../validation";
 import {
   applyContainerLimits,
@@ -22,7 +23,6 @@ import {
   selectOtherImage,
 } from "../workload";
 import type { ConfigurationCheck } from "./configuration";
-import { imageApiVersionFile } from "./imageVersion";
 import type { ExtraMount } from "./mounts";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -198,10 +198,10 @@ function listRequiredKeys({ tls, ...files }: RequiredObjectSettings): RequiredKe
 export const preflightExitCode = 66;
 
 /** Script in a published image that prints why it can't download the database migrators. Other images include them. */
-const migratorsScript = "/usr/local/lib/opennebula-kubernetes/database/reach-migrators";
+const migratorsScript = getLibraryPath("database/reach-migrators");
 
 /** Script that fails if the repository rejects `packageLogin`. Older images lack it, and fail the API version check. */
-const loginScript = "/usr/local/lib/opennebula-kubernetes/identity/check-package-login";
+const loginScript = getLibraryPath("identity/check-package-login");
 
 const loginCheck = `
 [ ! -r ${loginScript} ] || bash ${loginScript} || exit ${preflightExitCode}`;
@@ -210,7 +210,7 @@ const mountPath = "/needs";
 
 /** Script that starts the daemons with the new configuration. Older images lack it, which `up` warns about. */
 const configurationScript = `
-[ ! -r /usr/local/lib/opennebula-kubernetes/roles/preflight ] || entrypoint preflight || exit ${preflightExitCode}`;
+[ ! -r ${libraryDirectory}/roles/preflight ] || entrypoint preflight || exit ${preflightExitCode}`;
 
 // Script that waits up to 120 s for each required Secret or ConfigMap key, because this update may create it later and
 // the kubelet syncs volumes about once a minute.

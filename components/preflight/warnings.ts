@@ -1,6 +1,6 @@
 import { isExternal } from "../network";
+import { hasCapability } from "../util";
 import { formatViolation } from "../validation";
-import { confinementVersion } from "./imageVersion";
 import { listReportedWarnings, type PreflightPodState, readFrontEndImage } from "./outcome";
 import type { PreflightPodSettings } from "./podSpec";
 
@@ -34,7 +34,7 @@ export function listImageWarnings(
     version < encryptionVersion &&
       traffic.length > 0 &&
       `is from an earlier release, and doesn't encrypt ${traffic.join(", or ")}.`,
-    version < confinementVersion &&
+    !hasCapability(version, "confinement") &&
       "is from an earlier release, in which any user of Sunstone can act as oneadmin, and clients without a login can block the API.",
     version < configurationVersion &&
       hasConfiguration &&

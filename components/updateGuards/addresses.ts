@@ -18,7 +18,7 @@ import {
 } from "../network";
 import { addressesKey, addressesSuffix } from "../pod";
 import { awaitKnownString } from "../pulumiInternals";
-import { getErrorMessage, GuardError, tryParseJson } from "../util";
+import { getErrorMessage, GuardError, libraryDirectory, tryParseJson } from "../util";
 import { arrayAt, beforeChange, stringAt } from "../validation";
 import { getInitVariable } from "./inputChanges/restore";
 
@@ -37,7 +37,7 @@ export interface AddressProposal {
 }
 
 // Images of earlier releases would take the option for an error in a consistency check.
-const script = `[ -d /usr/local/lib/opennebula-kubernetes/paths ] || { echo "its image is of an earlier release" >&2; exit 1; }
+const script = `[ -d ${libraryDirectory}/paths ] || { echo "its image is of an earlier release" >&2; exit 1; }
 exec /usr/local/bin/entrypoint check --addresses "$0"`;
 
 /**

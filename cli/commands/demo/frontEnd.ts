@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { shell } from "../../../components/util";
+import { getLibraryPath, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
 import { readAdminPassword } from "../../lib/frontend/login";
 import { listUnrelatedWorkloads } from "../../lib/frontend/workloads";
@@ -23,7 +23,7 @@ const namespaceRef: ObjectRef<"Namespace"> = {
   kind: "Namespace",
   name: namespace,
 };
-const script = "/usr/local/lib/opennebula-kubernetes/simulation/cloud.rb";
+const script = getLibraryPath("simulation/cloud.rb");
 
 export class DemoFrontEnd {
   constructor(

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { CodedError, shell } from "../../../components/util";
+import { CodedError, libraryDirectory, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
 import type { FrontEndPod } from "../../lib/frontend/replicas";
 import type { KubeApi } from "../../lib/kubernetes/client";
@@ -20,9 +20,8 @@ import { isDeployed } from "./secondSite";
 /** The name under which the site restore marks the drill's VMs, images and networks. */
 export const isolationName = "drill";
 
-const scriptDirectory = "/usr/local/lib/opennebula-kubernetes";
-const leaveCommand = ["ruby", `${scriptDirectory}/caretaker.rb`, "leave"];
-export const datastoresCommand = ["ruby", `${scriptDirectory}/drill/datastores.rb`];
+const leaveCommand = ["ruby", `${libraryDirectory}/caretaker.rb`, "leave"];
+export const datastoresCommand = ["ruby", `${libraryDirectory}/drill/datastores.rb`];
 
 export function getDrillFrontEnd(name: string, namespace: string): FrontEndPod {
   return { name, namespace, pod: { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace } };

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CodedError, packageRoot, poll } from "../../../components/util";
+import { CodedError, libraryDirectory, packageRoot, poll } from "../../../components/util";
 import { entrypoint } from "../../lib/frontend/entrypoint";
 import { unknownCommandExitCode } from "../../lib/frontend/output";
 import type { KubeApi, ObjectRef } from "../../lib/kubernetes/client";
@@ -40,7 +40,7 @@ function buildOverlay(): string {
   const write = (target: string, file = target): string =>
     `printf %s '${readFileSync(join(library, file), "utf8").replaceAll("'", "'\\''")}' >"$LIBRARY/${target}"`;
   return `set -e
-image=/usr/local/lib/opennebula-kubernetes
+image=${libraryDirectory}
 [[ -e $image/roles/migration ]] || exit ${unknownCommandExitCode}
 TMPDIR=$(mktemp -d -p /tmp)
 trap 'rm -rf "$TMPDIR"' EXIT

@@ -1,5 +1,5 @@
 import { hasOwnerLabels, getPodName } from "../../../components/kubernetes";
-import { packageName, shell } from "../../../components/util";
+import { getLibraryPath, packageName, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
 import { listUnrelatedWorkloads } from "../../lib/frontend/workloads";
 import { type KubeApi, type ObjectRef, toObjectRef } from "../../lib/kubernetes/client";
@@ -93,7 +93,7 @@ export async function removeVmAndHostFiles(
   }
   if (vm !== undefined) await terminateVm(client, vm.text("ID"));
   // Stop the host's monitoring agent now. OpenNebula would stop it only later, when the front-end may be gone.
-  await client.run("ruby", "/usr/local/lib/opennebula-kubernetes/caretaker.rb", "leave", "--keys");
+  await client.run("ruby", getLibraryPath("caretaker.rb"), "leave", "--keys");
   if (host !== undefined) await client.run("onehost", "delete", host.text("ID"));
 }
 

@@ -1,4 +1,4 @@
-import { componentType } from "../../../components/util";
+import { componentType, getLibraryPath } from "../../../components/util";
 import { listUnrelatedWorkloads } from "../../lib/frontend/workloads";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { findCommandPod } from "../../lib/kubernetes/frontEnd";
@@ -199,7 +199,7 @@ function listDependencies(resource: StateResource): string[] {
   return [parent, deletedWith, provider, dependencies, ...ofInputs].flatMap((urns) => urns || []);
 }
 
-const agentScript = "/usr/local/lib/opennebula-kubernetes/caretaker.rb";
+const agentScript = getLibraryPath("caretaker.rb");
 const scheduleCommand = ["ruby", agentScript, "leave", "--later"] as const;
 const cancelCommand = ["rm", "-f", "/run/one/leaving"] as const;
 

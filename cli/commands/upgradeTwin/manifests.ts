@@ -1,5 +1,5 @@
 import { buildDatabaseInitSql } from "../../../components/database";
-import { CodedError } from "../../../components/util";
+import { CodedError, getLibraryPath } from "../../../components/util";
 import { listInputs } from "../../lib/frontend/inputUses";
 import { isFrontEnd } from "../../lib/kubernetes/frontEnd";
 import {
@@ -153,7 +153,7 @@ const imageTooOldMessage =
 /** Builds an init container that fails if the image is too old to simulate drivers, and would run the real ones. */
 function buildSimulationCheck(prepare: Container): Container {
   const { env: _env, args: _args, volumeMounts: _mounts, ...common } = prepare;
-  const file = "/usr/local/lib/opennebula-kubernetes/simulation/machine_driver.rb";
+  const file = getLibraryPath("simulation/machine_driver.rb");
   const script = `[ -e ${file} ] || { echo "${imageTooOldMessage}" >&2; exit 1; }`;
   return { ...common, name: "check", command: ["sh", "-c", script] };
 }

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import * as v from "valibot";
-import { CodedError } from "../../../components/util";
+import { CodedError, getLibraryPath } from "../../../components/util";
 import { parseStartFailure } from "../../lib/frontend/output";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import type { KubeObject } from "../../lib/kubernetes/kinds";
@@ -38,7 +38,7 @@ import type {
 } from "./report";
 import type { UpgradeTarget } from "./targets";
 
-const comparisonScript = "/usr/local/lib/opennebula-kubernetes/twin/comparison.rb";
+const comparisonScript = getLibraryPath("twin/comparison.rb");
 const rowsPath = "/var/lib/one/twin/rows";
 
 /** Upgrades a clone and rolls it back. */

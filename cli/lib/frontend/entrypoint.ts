@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
-import { CodedError, packageRoot } from "../../../components/util";
+import { CodedError, getLibraryPath, packageRoot } from "../../../components/util";
 import { commandName } from "../args/parser";
 import type { KubeApi } from "../kubernetes/client";
 import { type Log, TextSink } from "../kubernetes/streams";
@@ -55,7 +55,7 @@ export function runEntrypointWithInput(
 }
 
 /** Ruby options that load the oned client library, which every released image contains. */
-const client = ["-r", "/usr/local/lib/opennebula-kubernetes/runtime/oned.rb"];
+const client = ["-r", getLibraryPath("runtime/oned.rb")];
 
 /** Builds a command that runs Ruby files from `docker/` as one inline script, because older images lack those files. */
 export function buildInlineRubyCommand(...files: readonly string[]): string[] {
