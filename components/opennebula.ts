@@ -1,41 +1,24 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { OpenNebulaArgs } from "./args";
-import {
-  createBackupPasswords,
-  createRestore,
-  createVmBackupPassword,
-  type LastBackup,
-  withPodServiceAccount,
-} from "./backup";
-import { createCredentialSecrets } from "./configuration";
-import { createCredentials } from "./credentials";
+import type { LastBackup } from "./backup";
 import type { Endpoints } from "./daemons";
-import { createDatabase } from "./database";
-import { listExternalServers } from "./externalServers";
-import { buildDatastoreAccess } from "./extras";
-import { type HypervisorState, listFencingRoles } from "./hypervisors";
-import { listMigratorsMounts } from "./image";
-import { createScope, withHooks } from "./kubernetes";
-import { createNetwork } from "./network";
+import type { HypervisorState } from "./hypervisors";
 import { buildOutputs, type ProviderConfig, type ResourceNames } from "./outputs";
-import {
-  createMaintenanceJobs,
-  createPodFeatures,
-  createPreflightCheck,
-  createWorkload,
-} from "./phases";
-import { showProgress } from "./progress";
-import { requireProviders } from "./providers";
-import { createReplicas } from "./replicas";
 import { resolveSettings } from "./resolve";
 import { markSecretArgs } from "./secretArgs";
-import { createVolumes } from "./storage";
-import { createSunstoneRouting } from "./sunstone";
-import { createAddressGuard, createMoveDrain, Guards } from "./updateGuards";
+import {
+  buildImage,
+  createServices,
+  createStorage,
+  deployFrontEnd,
+  enrollHosts,
+  initializeComponent,
+  provideCredentials,
+  runPreflight,
+  scheduleJobs,
+} from "./steps";
+import { Guards } from "./updateGuards";
 import { componentType } from "./util";
-import { beforeUpdate } from "./validation";
-import { collectWarnings } from "./warnings";
-import { createRuntime } from "./workload";
 
 /** Deploys an OpenNebula front-end on Kubernetes, to manage KVM hosts outside the cluster. */
 export class OpenNebula extends pulumi.ComponentResource {
@@ -96,52 +79,18 @@ export class OpenNebula extends pulumi.ComponentResource {
     const settings = resolveSettings(name, args);
     const guards = new Guards(settings);
     super(componentType, name, markSecretArgs(args), guards.addToOptions(opts));
-    requireProviders(this, settings);
-    for (const warning of collectWarnings(settings)) void pulumi.log.warn(warning, this);
-    showProgress(this);
+    const component = initializeComponent(this, { settings, guards }, opts);
 
-    const scope = guards.attach(this, createScope(this, settings, guards.cluster, opts));
-    const runtime = createRuntime(scope, settings, listFencingRoles(settings));
-    const { afterPreflight, imageApiVersion } = createPreflightCheck(
-      scope,
-      runtime,
-      settings,
-      args,
-    );
-    const context = { scope, afterPreflight, imageApiVersion, runtime, settings };
+    const image = buildImage(component);
+    const context = runPreflight(component, image, args);
+    const storage = createStorage(context);
+    const services = createServices(context);
+    const credentials = provideCredentials(context, storage);
+    const frontEnd = deployFrontEnd(context, { storage, services, credentials });
+    const hypervisorStates = enrollHosts(context, frontEnd);
+    const backups = scheduleJobs(context, frontEnd);
 
-    const volumes = createVolumes(scope, settings, buildDatastoreAccess(settings.pod).volumeMounts);
-    const database = createDatabase(afterPreflight, runtime, settings);
-    const move = createMoveDrain(scope, settings);
-    const afterDrain = withHooks(afterPreflight, beforeUpdate(`${name}-drains`, move.drain));
-    const network = createNetwork(afterDrain, runtime, settings, listExternalServers(settings));
-    createSunstoneRouting(scope, settings);
-    const replicas = createReplicas(scope, runtime, volumes, withPodServiceAccount(settings));
-
-    // A restore needs the backup passwords, and supplies the credentials of the restored cloud.
-    const backupPasswords = createBackupPasswords(scope, settings.backup, settings.keyRotation);
-    const generatedVmPassword = createVmBackupPassword(scope, settings.vmBackup);
-    const migratorsMounts = listMigratorsMounts(settings);
-    const restoreTarget = { volumes, database, replicas, backupPasswords, migratorsMounts };
-    const restore = createRestore(afterPreflight, runtime, settings, restoreTarget);
-    const credentials = createCredentials(scope, settings, restore.credentials);
-    const secrets = createCredentialSecrets(scope, settings, credentials);
-
-    const core = { runtime, volumes, database, network, secrets };
-    const guard = createAddressGuard(scope, settings, network);
-    const guarded = { ...context, scope: guard(scope), afterPreflight: guard(afterPreflight) };
-    const features = createPodFeatures(guarded, volumes, network, { replicas, restore });
-    const workload = createWorkload(guarded, guards, core, features);
-    const frontEnd = { ...workload, ...features, network, credentials, secrets };
-    const jobs = createMaintenanceJobs(context, {
-      ...frontEnd,
-      backupPasswords,
-      generatedVmPassword,
-    });
-    guards.finish(scope, workload.start);
-    pulumi.all([workload.start, ...network.services].map(({ id }) => id)).apply(move.stop);
-
-    const outputs: Outputs = { ...buildOutputs(context, frontEnd), ...jobs };
+    const outputs: Outputs = { ...buildOutputs(context, frontEnd), hypervisorStates, ...backups };
     Object.assign(this, outputs);
     this.registerOutputs(outputs);
   }

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { buildEnrollCommand, buildHostSetupScript, buildPrepareCommand } from "./hypervisors";
 import { getSelectorLabels } from "./kubernetes";
-import type { PhaseContext, RunningFrontEnd } from "./phases";
+import type { RunningFrontEnd, StepContext } from "./steps";
 
 interface DeployedFrontEnd extends Pick<
   RunningFrontEnd,
@@ -11,7 +11,7 @@ interface DeployedFrontEnd extends Pick<
 }
 
 export function buildOutputs(
-  { scope, settings, runtime }: PhaseContext,
+  { scope, settings, runtime }: StepContext,
   frontEnd: DeployedFrontEnd,
 ) {
   const { network, credentials, tls, start } = frontEnd;

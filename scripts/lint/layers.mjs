@@ -49,7 +49,8 @@ function isBelow(order, from, to) {
 
 function checkComponentImport(from, to) {
   if (to[0] !== "components") return "components/ must not import from outside itself.";
-  const isInModule = from.length > 2;
+  // Like the top-level files, the constructor's steps combine all modules.
+  const isInModule = from.length > 2 && from[1] !== "steps";
   if (!isInModule || from[1] === to[1]) return undefined;
   if (isBelow(componentLayers, from[1], to[1])) return undefined;
   return `components/${from[1]} must not import components/${to[1]}, which isn't a lower layer.`;

@@ -1,0 +1,22 @@
+import { createBackupPasswords, createRestore, createVmBackupPassword } from "../backup";
+import { createCredentialSecrets } from "../configuration";
+import { createCredentials } from "../credentials";
+import { listMigratorsMounts } from "../image";
+import type { StepContext } from "./context";
+import type { Storage } from "./storage";
+
+/** The front-end's passwords and keys, their Secrets, and the pod part of a restore. */
+export type CredentialResources = ReturnType<typeof provideCredentials>;
+
+/** Generates the passwords and SSH keys, or takes them from the backup that `restore` selects. */
+export function provideCredentials(context: StepContext, storage: Storage) {
+  const { scope, afterPreflight, runtime, settings } = context;
+  const backupPasswords = createBackupPasswords(scope, settings.backup, settings.keyRotation);
+  const generatedVmPassword = createVmBackupPassword(scope, settings.vmBackup);
+  const migratorsMounts = listMigratorsMounts(settings);
+  const restoreTarget = { ...storage, backupPasswords, migratorsMounts };
+  const restore = createRestore(afterPreflight, runtime, settings, restoreTarget);
+  const credentials = createCredentials(scope, settings, restore.credentials);
+  const secrets = createCredentialSecrets(scope, settings, credentials);
+  return { credentials, secrets, restore, backupPasswords, generatedVmPassword };
+}

@@ -1,0 +1,30 @@
+import type { OpenNebulaArgs } from "../args";
+import { buildPreflightExtras, guardVolumeSources } from "../extras";
+import { listFencingRoles } from "../hypervisors";
+import { buildTimeZonePart } from "../pod";
+import { createPreflight, preflightComponent } from "../preflight";
+import { createRuntime, type Runtime } from "../workload";
+import { createConfigurationFiles } from "./configuration";
+import type { ComponentContext, StepContext } from "./context";
+
+/** Builds the image from docker/Dockerfile and pushes it, unless the inputs select an existing image. */
+export function buildImage({ scope, settings }: ComponentContext): Runtime {
+  return createRuntime(scope, settings, listFencingRoles(settings));
+}
+
+/** Tests the image and the configuration in a separate pod, before any running pod stops. */
+export function runPreflight(
+  component: ComponentContext,
+  runtime: Runtime,
+  args: OpenNebulaArgs,
+): StepContext {
+  const { scope, settings } = component;
+  const parts = [
+    ...Object.values(createConfigurationFiles(scope, settings, preflightComponent)),
+    buildTimeZonePart(settings),
+    buildPreflightExtras(settings.pod, runtime),
+  ];
+  const hooks = guardVolumeSources(scope, settings);
+  const preflight = createPreflight(scope, runtime, settings, { args, parts, hooks });
+  return { ...component, ...preflight, runtime };
+}
