@@ -22,8 +22,8 @@ const serviceRunning = 2;
 
 /** Returns the template of a Linux VM. Its guest reports READY after `startScript` has ended. */
 const buildTemplate = (name: string, startScript = "true"): string =>
-  `NAME=${name} CPU=0.1 MEMORY=256 DISK=[IMAGE=linux,DEV_PREFIX=vd] NIC=[NETWORK=private,MODEL=virtio]
-   FEATURES=[ACPI=yes,GUEST_AGENT=yes]
+  `NAME=${name} CPU=0.1 MEMORY=256 DISK=[IMAGE=linux,DEV_PREFIX=vd,CACHE=unsafe] NIC=[NETWORK=private,MODEL=virtio]
+   OS=[MACHINE=pc] FEATURES=[ACPI=yes,GUEST_AGENT=yes]
    CONTEXT=[NETWORK=YES,TOKEN=YES,REPORT_READY=YES,NETCFG_TYPE=interfaces,START_SCRIPT="${startScript}"]`;
 
 // The tests share one deployment and run in order.
