@@ -91,8 +91,6 @@ config:
   showback:
     description: "Showback (VM cost reports), calculated by a CronJob over SSH. Members: enabled, schedule, costs. Empty: once a day."
     default: {}
-  terminatedVmRetentionDays:
-    description: "Number of days to keep a terminated VM's record, including its accounting, from 1 to 36500. Empty: keep all."
   restore:
     description: "Restores the front-end from a backup. Members: repository, snapshot, asOf, password, host, force. Empty: none."
     default: {}
