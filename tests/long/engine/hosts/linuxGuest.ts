@@ -30,15 +30,18 @@ export interface Attempt {
   readonly status: number;
 }
 
-// One process for all requests, because an emulated guest takes a second to start one.
+// One process for all requests, because an emulated guest takes a second to start one. Requests overlap, because
+// one that a migration cuts off ends only with its timeout.
 const poller = `
 require "net/http"
 headers = { "X-ONEGATE-TOKEN" => ENV["TOKENTXT"], "X-ONEGATE-VMID" => ENV["VMID"] }
 url = URI(ENV["ONEGATE_ENDPOINT"])
 loop do
-  status = Net::HTTP.start(url.host, url.port, open_timeout: 1) { |http| http.get("/vm", headers).code } rescue 0
-  File.write("/run/attempts", "#{File.read("/proc/uptime").to_f} #{status}\\n", mode: "a")
-  sleep 0.3
+  Thread.new do
+    status = Net::HTTP.start(url.host, url.port, open_timeout: 1, read_timeout: 10, max_retries: 0) { |http| http.get("/vm", headers).code } rescue 0
+    File.write("/run/attempts", "#{File.read("/proc/uptime").to_f} #{status}\\n", mode: "a")
+  end
+  sleep 0.7
 end`;
 
 const loadContext = ". /run/one-context/one_env";
