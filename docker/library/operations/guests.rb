@@ -9,8 +9,8 @@ module Operations
   class Guests
     include Clock
 
-    # Seconds after a VM's start in which its report is expected.
-    BOOT_SECONDS = 180
+    # Seconds after a VM's start in which its report is expected. This is less than the default drain timeout.
+    BOOT_SECONDS = 240
     # Seconds between two passes, outside a drain.
     IDLE_PERIOD = 15
 

@@ -45,11 +45,11 @@ describe("A Linux guest with OpenNebula's contextualization", function () {
     ).DOCUMENT.TEMPLATE.BODY;
   const waitForField = (id: number, path: string, value: string) => {
     const matches = async () => (await cloud.guests.read(id, path)) === value;
-    return eventually(`${path} of VM ${id} is ${value}`, matches, 600, 2000);
+    return eventually(`${path} of VM ${id} is ${value}`, matches, 600, 4000);
   };
   const waitForService = (id: number) => {
     const runs = async () => (await readService(id).catch(() => {}))?.state === serviceRunning;
-    return eventually(`service ${id} runs`, runs, 300, 2000);
+    return eventually(`service ${id} runs`, runs, 180, 4000);
   };
   const readMirror = async () => (await guest.run("curl -sm 10 169.254.16.9:8080")).output;
   const scale = (replicas: number) =>
@@ -173,16 +173,30 @@ describe("A Linux guest with OpenNebula's contextualization", function () {
     expect(outage).to.be.below(5);
   });
 
-  it("reports READY although the front-end is stopped for a minute during its boot, and never gets a 401", async () => {
-    const { service, vm } = await startService(buildTemplate("planned"));
+  it("gets no 401 from OneGate while oned restarts", async () => {
     const attempts = await guest.pollDuring(async () => {
-      await scale(0);
-      const follow = ["logs", "--follow", "-n", namespace, "one-0", "-c", "oned"];
-      expect(await kubectl(follow, { seconds: 600 })).to.contain(`the READY report of VM ${vm}`);
-      await restartAfterDowntime();
+      await cloud.run("(sleep 0.3; pkill -KILL -x oned) &>/dev/null &");
+      const isUp = () =>
+        cloud.run("onevm list").then(
+          () => true,
+          () => false,
+        );
+      await eventually("oned is down", async () => !(await isUp()));
+      await eventually("oned is up", isUp, 180, 1000);
     });
-    await waitForService(service);
+    expect(findLongestOutage(attempts)).to.be.above(2);
     expect(attempts.map(({ status }) => status)).not.to.include(401);
+  });
+
+  it("reports READY although the front-end is stopped for a minute during its boot", async () => {
+    const { service, vm } = await startService(buildTemplate("planned"));
+    await scale(0);
+    const follow = ["logs", "--follow", "-n", namespace, "one-0", "-c", "oned"];
+    const log = await kubectl(follow, { seconds: 600 });
+    process.stdout.write(`      ${log.match(/^drain: .*/gm)?.join("\n      ")}\n`);
+    expect(log).to.contain(`the READY report of VM ${vm}`);
+    await restartAfterDowntime();
+    await waitForService(service);
     await cloud.run(`onevm poweroff --hard ${vm}`);
   });
 

@@ -74,7 +74,7 @@ export class LinuxGuest {
         ({ code }) => code === 0,
         () => false,
       );
-    await eventually(`VM ${this.id} ${description}`, succeeds, 600, 3000);
+    await eventually(`VM ${this.id} ${description}`, succeeds, 600, 5000);
   }
 
   /** Returns true if OpenNebula's `onegate` command works in the guest. */
