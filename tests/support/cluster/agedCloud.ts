@@ -2,14 +2,15 @@ import type { OpenNebulaArgs } from "../../../index";
 import { getSimulatedCloud } from "../../long/cluster/histories/frontEnd";
 import { readField } from "../../long/engine/operations/busyCloud";
 import { eventually } from "../image/docker";
-import { execInPod, runJob } from "../kubernetes/kubectl";
+import { kubectl, runJob } from "../kubernetes/kubectl";
 import { coreServices, replicaTestArgs } from "./replicaSettings";
 import { TestFrontEnd } from "./testFrontEnd";
 
 /** The number of VMs that a cloud terminates in a year, at 100 a day. */
 export const vmsPerYear = 36_500;
 const secondsPerVm = 864;
-const loadDatabase = "LIBRARY=/usr/local/lib/opennebula-kubernetes; . $LIBRARY/load database/live";
+const loadDatabase =
+  "ROLE=test LIBRARY=/usr/local/lib/opennebula-kubernetes; . $LIBRARY/load database/live";
 
 const baseArgs = {
   ...replicaTestArgs,
@@ -98,7 +99,8 @@ export class AgedCloud {
   }
 
   private async write(sql: string): Promise<void> {
+    const exec = ["exec", "-i", "-n", this.frontEnd.namespace, "one-0", "-c", "oned", "--"];
     const script = `${loadDatabase}; run_transaction`;
-    await execInPod(this.frontEnd.getContainerRef("oned"), script, sql);
+    await kubectl([...exec, "bash", "-c", script], { input: sql, seconds: 900 });
   }
 }

@@ -45,6 +45,8 @@ export class TestFrontEnd {
   /** The password for `database.bundled`. */
   private readonly databasePassword = randomBytes(12).toString("hex");
   private databaseCertificate: CertificateFiles | undefined;
+  /** The data of the Secrets with credentials, by their names without the hash. */
+  private readonly credentialData = new Map<string, object>();
   private job: string | undefined;
   password = randomBytes(12).toString("hex");
   private readonly directory = createTempDir();
@@ -98,6 +100,12 @@ export class TestFrontEnd {
   }: Manifest): Promise<object | undefined> {
     if (kind !== "Secret") return undefined;
     const { databasePassword: password, address, monitorKey } = this;
+    const [prefix] = /^one-(credentials|host-key)-/.exec(name) ?? [];
+    if (prefix !== undefined) {
+      // With `restore`, only a deployment reads the credentials from the backup. They are those from before.
+      if (this.overrides.restore !== undefined) return this.credentialData.get(prefix);
+      this.credentialData.set(prefix, stringData as object);
+    }
     if (name.startsWith("one-database-login")) return { username: "oneadmin", password };
     if (name.startsWith("one-database-tls")) {
       this.databaseCertificate ??= await new TestCa().issue(["one-database"]);
