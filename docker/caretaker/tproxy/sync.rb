@@ -51,6 +51,7 @@ module Tproxy
       endpoints = targets.map { |port, (address, remote_port)| { service_port: port, remote_addr: address, remote_port: remote_port } }
       driver.enable_tproxy({ bridge: bridge }, endpoints)
       system('sudo', '-n', 'bridge', 'vlan', 'add', 'dev', "#{bridge}b", 'vid', vlan_id.to_s, 'pvid', 'untagged') or raise 'bridge vlan add failed' if vlan_id
+
       redirect_ports('one-*', bridge)
     end
 

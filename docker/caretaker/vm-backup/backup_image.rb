@@ -46,7 +46,7 @@ module VmBackup
       number('TEMPLATE/BACKUP_JOB_ID')
     end
 
-    # See Expiry.
+    # The time of its VM's termination, if Expiry has recorded it.
     def terminated_at
       number('TEMPLATE/VM_TERMINATED_AT')&.nonzero?
     end

@@ -42,7 +42,9 @@ module VmBackup
       vms = Machine.find_all(@cloud, images.map(&:machine)).to_h { |vm| [vm.id, vm] }
       images.select(&:machine).filter_map do |image|
         vm = vms[image.machine]
-        [image, vm&.element&.at_xpath('ETIME')&.text.to_i.nonzero?] if vm.nil? || vm.done?
+        next [image, nil] if vm.nil?
+
+        [image, vm.element.at_xpath('ETIME').text.to_i.nonzero?] if vm.done?
       end
     end
   end

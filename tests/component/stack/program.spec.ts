@@ -100,6 +100,7 @@ describe("the built-in stack's configuration", () => {
       "hypervisors",
       "startTimeoutSeconds",
       "drainTimeoutSeconds",
+      "terminatedVmRetentionDays",
       ...keysEnabledWhenEmpty,
     ];
     expect([...Object.keys(declared), ...undeclared]).to.have.members([

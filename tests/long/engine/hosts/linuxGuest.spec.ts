@@ -129,7 +129,8 @@ describe("A Linux guest with OpenNebula's contextualization", function () {
     await waitForField(guest.id, "STATE", "8");
     expect(await cloud.check("--repair", "stale-onegate-url")).to.deep.equal([]);
     await cloud.run(`onevm resume ${guest.id}`);
-    await guest.waitUntil("has a route to the proxy", "ip route | grep -q 169.254.16.9");
+    const hasBooted = "cd /run/one-context && test -e context.sh.network -a ! -e one-context.lock";
+    await guest.waitUntil("has finished its contextualization", hasBooted);
     expect(await guest.reachesOneGate()).to.equal(true);
     expect(await readMirror()).to.equal("mirror");
   });

@@ -79,7 +79,7 @@ export class LinuxGuest {
 
   /** Returns true if OpenNebula's `onegate` command works in the guest. */
   async reachesOneGate(): Promise<boolean> {
-    const { code, output } = await this.run("timeout 20 onegate vm show");
+    const { code, output } = await this.run("onegate vm show");
     return code === 0 && output.includes(`VM ${this.id}`);
   }
 
