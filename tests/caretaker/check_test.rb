@@ -45,7 +45,8 @@ class CheckTest < Minitest::Test
       cloud.terminate(ours)
       cloud.remove(unknown)
       finding = check(cloud)[:findings].find { |one| one[:id] == 'unused-disks' }
-      assert_match(/\A4 disks of .* moves 2 of them to .*, so they may belong to another cloud: 0\/1 on kvm3, 104\/6 on kvm\d\.\z/, finding.values_at(:sentence, :advice).join(' '))
+      assert_match(/\A4 disks of .* moves 2 of them to .*/, finding.values_at(:sentence, :advice).join(' '))
+      [/belong to another cloud: 0\/1 on kvm3\./, /belong to a purged VM or another cloud: 104\/6 on kvm\d\./].each { |reason| assert_match reason, finding[:advice] }
       assert_repaired cloud, 'unused-disks'
       moved = ->(host, place) { refute_path_exists cloud.path(host, place) }
       moved.(ours.host, ours.place)
