@@ -3,19 +3,16 @@ import type { OpenNebulaArgs } from "../../../index";
 import { AgedCloud, vmsPerYear } from "../../support/cluster/agedCloud";
 import { replicaPodNames, waitForLeaderPod } from "../../support/cluster/replicaSettings";
 import { Writers } from "../../support/cluster/writers";
+import { pushDatabaseImage } from "../../support/image/auxiliaryImages";
 import { eventually } from "../../support/image/docker";
 import { getTestImage } from "../../support/image/testImage";
 import { runJob } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
 import { skipAfterFailure, skipBecause } from "../../support/mocha/skip";
 
-const databases: Record<string, Partial<OpenNebulaArgs>> = {
-  SQLite: {},
-  MariaDB: { database: { bundled: {} } },
-};
 const countHistory = "SELECT COUNT(*), (SELECT COUNT(*) FROM history) FROM vm_pool";
 
-for (const [database, args] of Object.entries(databases)) {
+for (const database of ["SQLite", "MariaDB"]) {
   // The tests share one deployment and run in order.
   describe(`A cloud with a year of history, on ${database}`, function () {
     this.timeout(1_800_000);
@@ -46,7 +43,11 @@ for (const [database, args] of Object.entries(databases)) {
 
     before(async function () {
       if ((await getTestImage()).isStub) skipBecause(this, "the stub oned has no VM history");
-      cloud = await AgedCloud.deploy(args);
+      cloud = await AgedCloud.deploy(
+        database === "SQLite"
+          ? {}
+          : { database: { bundled: { reference: await pushDatabaseImage() } } },
+      );
       remains.add(() => cloud.frontEnd.remove());
       await cloud.addHistory(vmsPerYear);
       await cloud.addSamples();
