@@ -11,6 +11,8 @@ module Showback
     VM_DIRECTORIES = '/var/lib/one/vms'.freeze
     # `onedb purge-done` would take a VM without an end time for the oldest one.
     EARLIEST = Time.utc(1970, 1, 2)
+    # For each page, the database skips all earlier ones. At the default of 200, a year of VMs takes minutes.
+    PAGE_SIZE = 5000
     # The number of the oldest terminated VMs that show whether `onedb purge-done` has finished.
     SAMPLE_SIZE = 100
 
@@ -37,7 +39,7 @@ module Showback
     # The command also exits with 0 after some failures.
     def purge_records
       times = ['--start', EARLIEST.strftime('%F %T UTC'), '--end', @cutoff.utc.strftime('%F %T UTC')]
-      is_done = system('onedb', 'purge-done', *times, out: File::NULL)
+      is_done = system('onedb', 'purge-done', *times, '--pages', PAGE_SIZE.to_s, out: File::NULL)
       remaining = find_due_vm
       return if is_done && remaining.nil?
 
