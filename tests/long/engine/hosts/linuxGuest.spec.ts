@@ -1,6 +1,8 @@
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { coreServices } from "../../../support/cluster/replicaSettings";
@@ -9,6 +11,7 @@ import { eventually } from "../../../support/image/docker";
 import { forceDeletePod, kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { skipBecause } from "../../../support/mocha/skip";
+import { projectRoot } from "../../../support/projectFiles";
 import type { KvmHost } from "../../cluster/faults/kvmHost";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
 import { LinuxGuest, linuxImageVariable, serveLinuxImage } from "./linuxGuest";
@@ -217,6 +220,16 @@ describe("A Linux guest with OpenNebula's contextualization", function () {
     await booting.run("touch /run/go");
     await restartAfterDowntime();
     await waitForService(service);
+  });
+
+  it("keeps its route after a change of its context, with the manual's start script", async () => {
+    const page = readFileSync(join(projectRoot, "docs/reference/limitations.md"), "utf8");
+    const [, script] = /^START_SCRIPT="(.*)"$/m.exec(page) ?? [];
+    const context = `CONTEXT=[START_SCRIPT="ip route >/run/routes; ${script}; touch /run/changed"]`;
+    await cloud.run(`onevm updateconf ${guest.id} --append <<<'${context}'`);
+    await guest.waitUntil("has repeated its contextualization", "test -e /run/changed");
+    expect((await guest.run("cat /run/routes")).output).not.to.contain("169.254.16.9");
+    expect(await guest.reachesOneGate()).to.equal(true);
   });
 
   it("is told how to continue a service whose guest hasn't reported", async () => {
