@@ -33,6 +33,11 @@ function locateRepository(cwd: string, { GIT_DIR, GIT_WORK_TREE }: NodeJS.Proces
   return isNamed ? { GIT_DIR: resolve(GIT_DIR), GIT_WORK_TREE: resolve(GIT_WORK_TREE) } : {};
 }
 
+/** Returns the root of the work tree that contains a directory, without running Git. */
+export function findWorkTree(directory: string): string | undefined {
+  return locateRepository(directory, {}).GIT_WORK_TREE;
+}
+
 /** Returns true for a Git directory, or for the .git file of a worktree or submodule. */
 function isRepository(path: string): boolean {
   const isFile = statSync(path, { throwIfNoEntry: false })?.isFile();

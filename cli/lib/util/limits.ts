@@ -17,6 +17,8 @@ export const limits = {
   page: 1000,
   /** Bytes of a program's stderr that are kept. */
   errorOutput: 1 << 20,
+  /** Size of a file that is copied for a program in a compiled language, in bytes. Larger files are linked. */
+  copiedFile: 16 << 20,
   /** Run time of a program, in minutes. */
   programMinutes: 30,
   /** Number of stacks in one comparison. */

@@ -56,6 +56,8 @@ export interface EvaluationContext {
   readonly services?: Readonly<Record<string, JsonObject>> | undefined;
   /** Resource names of the Services whose load balancer gets another placeholder than usual. */
   readonly movedServices?: readonly string[] | undefined;
+  /** The prefix of the program's absolute paths, if it runs in a copy of the project. */
+  readonly copyRoot?: string;
 }
 
 /** The resources, outputs, warnings and errors recorded from a program. */
@@ -87,7 +89,7 @@ export class MockMonitor extends ProgramRecord {
 
   /** Records the outputs of a component or of the stack. */
   registerOutputs(urn: string, received: JsonObject): void {
-    const outputs = unwrapOutputValues(received);
+    const outputs = this.restorePaths(unwrapOutputValues(received));
     this.recordSecrets(outputs);
     const owner = this.registrations.get(urn);
     if (owner?.type !== "pulumi:pulumi:Stack") {
@@ -127,7 +129,7 @@ export class MockMonitor extends ProgramRecord {
     this.warnings.push(
       `The program calls ${token}, which requires a provider, so the result is unknown.`,
     );
-    this.recordSource(`function ${token}`, inputs);
+    this.recordSource(`function ${token}`, this.restorePaths(inputs));
     return undefined;
   }
 
@@ -170,7 +172,10 @@ export class MockMonitor extends ProgramRecord {
   }
 
   register(received: ResourceRequest): ResourceResult {
-    const unwrapped = { ...received, inputs: unwrapOutputValues(received.inputs) };
+    const unwrapped = {
+      ...received,
+      inputs: this.restorePaths(unwrapOutputValues(received.inputs)),
+    };
     this.recordSecrets(unwrapped.inputs);
     const urn = this.buildUrn(unwrapped);
     const hasComparedInputs = unwrapped.custom || unwrapped.type === componentType;
@@ -282,6 +287,15 @@ export class MockMonitor extends ProgramRecord {
       this.errors.unshift(getErrorMessage(error));
       throw error;
     }
+  }
+
+  /** Replaces the paths of a project's copy, which differ in each evaluation, with those of the project. */
+  private restorePaths(values: JsonObject): JsonObject {
+    const { copyRoot } = this.context;
+    if (copyRoot === undefined) return values;
+    const restore = (part: Json) =>
+      typeof part === "string" ? part.replaceAll(copyRoot, "") : undefined;
+    return mapObject(values, (value) => replaceDeep(value, restore));
   }
 
   private recordSecrets(value: JsonObject): void {

@@ -1,8 +1,10 @@
-import { readdirSync, statSync } from "node:fs";
+import { chmodSync, existsSync, readdirSync, realpathSync, statSync, symlinkSync } from "node:fs";
+import { basename } from "node:path";
 import { expect } from "chai";
 import { UserProject } from "../../../support/cli/userProject";
 import { useTools } from "../../../support/mocha/tools";
 import { readFixture } from "../../../support/projectFiles";
+import { createTempDir } from "../../../support/util/tempDir";
 
 const saved = ["key", "async", "stream", "address", "shell", "setting", "awaited", "old", "token"];
 
@@ -68,5 +70,36 @@ describe("the user's files in an offline evaluation", () => {
     const { stdout, stderr } = await project.render("--json");
     expect(stdout, stderr).to.contain('"text": "known"');
     expect(project.read("token.saved")).to.equal("deployed");
+  });
+});
+
+// Pulumi starts a compiled program's `binary` as it is, so a script can stand in for one.
+describe("the user's files in an offline evaluation of a compiled program", () => {
+  useTools("git");
+
+  it("are unchanged in the whole repository, while the program reads them and its own", async () => {
+    const outside = new UserProject({ "sdk.txt": "sdk", "linked.saved": "deployed" });
+    const project = new UserProject({
+      ".gitignore": "node_modules\n*.saved\n",
+      "certs/ca.saved": "deployed",
+      "infra/key.saved": "deployed",
+      "infra/Pulumi.yaml": "name: sample\nruntime: { name: go, options: { binary: ./program } }\n",
+      "infra/program": `#!/bin/sh
+        for file in key.saved new.saved linked.saved ../certs/ca.saved alias/ca.saved "$PWD/key.saved"; do echo made-up >"$file"; done
+        echo "$(cat ../certs/ca.saved) $(cat ../../${basename(outside.path)}/sdk.txt) $(pwd -P)" >&2; exit 1`,
+    });
+    chmodSync(project.resolve("infra/program"), 0o755);
+    symlinkSync(outside.resolve("linked.saved"), project.resolve("infra/linked.saved"));
+    symlinkSync(project.resolve("certs"), project.resolve("infra/alias"));
+    project.commit();
+    const temporary = createTempDir();
+    const flags = ["--cwd", "infra"];
+    const { stderr } = await project.runCli("opennebulaRehearse", flags, { TMPDIR: temporary });
+    expect(stderr).to.equal(`made-up sdk ${realpathSync(project.resolve("infra"))}\n`);
+    for (const file of ["infra/key.saved", "infra/linked.saved", "certs/ca.saved"]) {
+      expect(project.read(file), file).to.equal("deployed");
+    }
+    expect(existsSync(project.resolve("infra/new.saved"))).to.equal(false);
+    expect(readdirSync(temporary).filter((name) => name.includes("copy"))).to.deep.equal([]);
   });
 });

@@ -151,6 +151,26 @@ for (const [name, language] of Object.entries(languages)) {
       project.change(language.program, "what an image", `${reference}:7.4.0`);
     });
 
+    if (name === "Go") {
+      it("keeps placeholders out of the files that the program saves, and keeps its paths", async () => {
+        project.write("key.saved", "deployed");
+        project.change("main.go", "import (", 'import (\n"os"');
+        project.change(
+          "main.go",
+          "return nil",
+          `ctx.Export("saved", frontEnd.SshPublicKey.ApplyT(func(key string) (string, error) {
+            directory, _ := os.Getwd()
+            return key + " in " + directory, os.WriteFile(directory+"/key.saved", []byte(key), 0o600)
+          }))
+          return nil`,
+        );
+        const { code, stdout, stderr } = await project.render("--json");
+        expect(code, stderr).to.equal(0);
+        expect(stdout).to.match(new RegExp(`"saved": "placeholder-for-\\S+ in ${project.path}"`));
+        expect(project.read("key.saved")).to.equal("deployed");
+      });
+    }
+
     if (name !== "Python") return;
 
     it("keeps placeholders out of the files that the program saves", async () => {
