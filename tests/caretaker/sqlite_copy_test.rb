@@ -1,7 +1,7 @@
 require 'open3'
 require_relative 'support'
 
-# The copy of a SQLite database that oned is writing to, for a backup or a new replica.
+# The copy of a SQLite database that oned is writing to, for a backup, a new replica or a migration.
 class SqliteCopyTest < Minitest::Test
   # Both ends of the file count the commits, so a copy of two states has two numbers. Each commit also moves pages.
   TABLES = <<~SQL.freeze
@@ -22,6 +22,7 @@ class SqliteCopyTest < Minitest::Test
     mkdir -p ~/.one ~/.opennebula-kubernetes
     download_database 0 && mv "$INCOMING_DIR/one.db" ~/database.sqlite
   BASH
+  MIGRATION = %(ruby -r "$LIBRARY/migration/database" -e 'Migration::Database.copy_sqlite(*ARGV)' ~/one.db ~/database.sqlite).freeze
 
   def setup
     @home = Dir.mktmpdir('home-', Image::MEMORY)
@@ -39,6 +40,19 @@ class SqliteCopyTest < Minitest::Test
 
   def test_the_copy_for_a_replica_finishes_under_steady_writes
     assert_copied_under_writes(REPLICA)
+  end
+
+  def test_the_copy_for_a_migration_finishes_under_steady_writes
+    assert_copied_under_writes(MIGRATION)
+  end
+
+  def test_a_migration_releases_a_slow_source_before_its_oned_drops_a_write
+    wrap('dd', 'touch ~/locked; exec sleep 600')
+    copy = Thread.new { run_script(MIGRATION) }
+    sleep 0.01 until File.exist?("#{@home}/locked") || !copy.alive?
+    query(@live, "PRAGMA busy_timeout = 2500; #{COMMIT}")
+    assert copy.value, @output
+    assert_equal %w[ok], query(@copy, 'PRAGMA integrity_check')
   end
 
   def test_no_write_fails_while_a_slow_volume_is_read

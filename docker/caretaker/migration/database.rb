@@ -5,6 +5,11 @@ module Migration
   # The old front-end's SQLite or MySQL database.
   module Database
     FILE = "#{Server::HOME}/one.db".freeze
+    # The transaction holds a shared lock, for less than the 2.5 seconds after which oned drops a write.
+    LOCKED_COPY = <<~SQL.freeze
+      BEGIN; SELECT COUNT(*) FROM sqlite_master;
+      .shell timeout -s KILL 2 dd if="$SOURCE" of="$COPY" bs=1M conv=notrunc status=none && echo copied
+    SQL
 
     class << self
       def mysql?
@@ -56,12 +61,25 @@ module Migration
 
       # Writes a consistent copy into a directory, under its name in a backup.
       def dump(directory)
-        return query(".backup '#{directory}/database.sqlite'\n") unless mysql?
+        return copy_sqlite(FILE, "#{directory}/database.sqlite") unless mysql?
 
         options = ['--single-transaction', '--quick', '--no-tablespaces', '--hex-blob', "--result-file=#{directory}/database.sql"]
         # By default, MySQL's client needs the RELOAD privilege on a server with GTIDs, and a table that MariaDB lacks.
         options += %w[set-gtid-purged column-statistics].select { |each| Server.query('mysqldump', '--help').include?(each) }.map { |each| "--#{each}=OFF" }
         with_login { |login| Server.run('mysqldump', login, *options, name) }
+      end
+
+      # Copies a SQLite file that oned may be writing to. `.backup` starts over after each write, so it is only the fallback.
+      def copy_sqlite(source, copy)
+        client = ['env', "SOURCE=#{source}", "COPY=#{copy}", 'sqlite3', '-bail', '-cmd', '.timeout 60000', source]
+        if Server.run(*client, input: 'PRAGMA journal_mode;').strip != 'wal'
+          # This inconsistent copy fills the page cache, which shortens the lock.
+          Server.run('cp', source, copy)
+          return if Server.run(*client, input: LOCKED_COPY).include?('copied')
+
+          File.delete(copy)
+        end
+        Server.run(*client, input: ".backup '#{copy}'\n")
       end
 
       # Yields a stream that takes a MySQL dump.

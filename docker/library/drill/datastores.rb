@@ -14,7 +14,6 @@ module Drill
 
     IMAGE = '0'.freeze
     SYSTEM = '1'.freeze
-    ANY_VM_STATE = -2
     # Seconds that OpenNebula may take to monitor a new datastore.
     MONITORING_TIMEOUT = 600
     # A failover continues with the same IDs as a drill. The IDs of datastores and networks name directories and bridges on the hosts, so the drill
@@ -65,7 +64,7 @@ module Drill
     # Removes the drill's VMs and their disks from the hosts. Raises if a host that has had one of those VMs can't be reached.
     def clear_hosts
       system = @cloud.list('datastore').find { |datastore| datastore.at_xpath('NAME').text == "#{@name}-system" } or return
-      vms = @cloud.everybodys('vm', ANY_VM_STATE).select { |vm| read_history(vm, 'DS_ID') == read_id(system).to_s }
+      vms = list_vms(read_id(system))
       Command.parallel(vms.group_by { |vm| read_history(vm, 'HOSTNAME') }.to_a) do |host, own|
         arguments = [system.at_xpath('BASE_PATH').text.shellescape, *own.map { |vm| read_id(vm).to_s }]
         result = Command.ssh(host, 'bash', '-s', '--', *arguments, input: CLEAR_HOST)
@@ -74,6 +73,13 @@ module Drill
     end
 
     private
+
+    # Returns the VMs whose last placement is on a system datastore, also terminated ones. An old cloud has too many VMs to list them all.
+    def list_vms(datastore)
+      ids = @cloud.select_ids("vm_pool WHERE oid IN (SELECT vid FROM history WHERE body LIKE '%<DS_ID>#{datastore}</DS_ID>%')")
+      vms = ids.each_slice(500).flat_map { |some| @cloud.document('vmpool.infoset', some.join(','), false).element_children }
+      vms.select { |vm| read_history(vm, 'DS_ID') == datastore.to_s }
+    end
 
     def read_id(element)
       Integer(element.at_xpath('ID').text)
