@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Scope } from "../kubernetes";
-import { valueAt } from "../validation";
+import { getValue } from "../util";
 import type { DatabaseSettings } from "./settings";
 
 /** Logs that the migration from SQLite has already finished, also during a preview. */
@@ -23,12 +23,12 @@ export function reportMigration(
 
 /** Returns true if the StatefulSet requests the migration and its pod is ready, which requires a finished migration. */
 export function isMigrationComplete(spec: unknown, status: unknown): boolean {
-  const template = JSON.stringify(valueAt(spec, ["template"]) ?? null);
-  const ready = valueAt(status, ["readyReplicas"]);
+  const template = JSON.stringify(getValue(spec, "template") ?? null);
+  const ready = getValue(status, "readyReplicas");
   return (
     template.includes("OPENNEBULA_DB_MIGRATE_FROM") &&
     typeof ready === "number" &&
     ready > 0 &&
-    valueAt(status, ["currentRevision"]) === valueAt(status, ["updateRevision"])
+    getValue(status, "currentRevision") === getValue(status, "updateRevision")
   );
 }

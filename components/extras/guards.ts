@@ -3,15 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { findLive, type Kind, type Lookup, type Scope } from "../kubernetes";
 import { buildSshClient, type SshServer } from "../pod";
 import { awaitKnownString } from "../pulumiInternals";
-import { GuardError, pollUntil } from "../util";
-import {
-  arrayAt,
-  beforeChange,
-  beforeUpdate,
-  formatViolation,
-  stringAt,
-  valueAt,
-} from "../validation";
+import { getArray, getString, getValue, GuardError, pollUntil } from "../util";
+import { beforeChange, beforeUpdate, formatViolation } from "../validation";
 import { buildFrontEndAffinity, createJob, getJobName, type Runtime } from "../workload";
 import { buildDatastoreAccess } from "./part";
 import { parseDatastoreId } from "./reserved";
@@ -61,7 +54,7 @@ async function waitForObject(scope: Scope, kind: Kind, name: string): Promise<Lo
 /** Returns why the front-end's pods can't mount an object, if its state is known. */
 export function checkSource(kind: Kind, found: Lookup, replicas: number): string | undefined {
   if (found.status === "missing") return `is not a ${kind} in the namespace. Create it first.`;
-  const modes = arrayAt(found.object, ["spec", "accessModes"]);
+  const modes = getArray(found.object, "spec", "accessModes");
   if (modes.includes("ReadWriteOncePod")) {
     return 'is "ReadWriteOncePod", so the preflight can\'t mount it beside the front-end. Use "ReadWriteOnce" or "ReadWriteMany".';
   }
@@ -97,7 +90,7 @@ export function guardDatastoreRemoval(scope: Scope): pulumi.ResourceHookBinding 
     if (removed === undefined) return;
     // A pod that has refused the volume never became ready, and the user must be able to revert that change.
     const { status, object } = await findLive(scope, "StatefulSet", scope.name);
-    if (status === "found" && !valueAt(object, ["status", "readyReplicas"])) return;
+    if (status === "found" && !getValue(object, "status", "readyReplicas")) return;
     throw new GuardError(
       "DatastoreVolumeRemoved",
       `pod.volumes: the volume of datastore ${removed} can't be removed, because the front-end would lose access to its images. To retire it, move or delete the images, deploy \`readOnly: true\` for it, and then remove it.`,
@@ -108,11 +101,11 @@ export function guardDatastoreRemoval(scope: Scope): pulumi.ResourceHookBinding 
 /** Returns the ID of a datastore with a writable volume in the first StatefulSet, and none in the second. */
 export function findRemovedDatastore(before: unknown, after: unknown): string | undefined {
   const listMounts = (statefulSet: unknown) =>
-    arrayAt(statefulSet, ["spec", "template", "spec", "containers"])
-      .flatMap((container) => arrayAt(container, ["volumeMounts"]))
+    getArray(statefulSet, "spec", "template", "spec", "containers")
+      .flatMap((container) => getArray(container, "volumeMounts"))
       .map((mount) => ({
-        path: stringAt(mount, ["mountPath"]),
-        readOnly: valueAt(mount, ["readOnly"]),
+        path: getString(mount, "mountPath"),
+        readOnly: getValue(mount, "readOnly"),
       }));
   const kept = listMounts(after).map(({ path }) => path);
   // A preview may not know the new spec yet. The update then checks it.

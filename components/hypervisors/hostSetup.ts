@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { FrontEndSecrets } from "../credentials";
 import { removeTrailingSlashes } from "../image";
 import type { Addresses } from "../network";
-import { packageRoot } from "../util";
+import { packageRoot, quoteLiteral } from "../util";
 import { auto } from "../validation";
 
 /** The OpenNebula version and package repository for a host. */
@@ -83,7 +83,7 @@ function assembleScript(
   files: readonly string[],
 ): string {
   const variables = { ...buildPackageSourceVariables(source), ...extraVariables };
-  const lines = Object.entries(variables).map(([name, value]) => `${name}=${shellQuote(value)}`);
+  const lines = Object.entries(variables).map(([name, value]) => `${name}=${quoteLiteral(value)}`);
   const common = ["host-packages", "package-login", "package-source", "hypervisor-packages"];
   const scripts = [...common, ...files].map(readScript);
   return ["#!/bin/sh", ...lines, ...scripts].join("\n");
@@ -102,10 +102,6 @@ export function buildPrepareCommand(script: pulumi.Input<string>): pulumi.Output
   return pulumi
     .output(script)
     .apply((text) => `echo ${Buffer.from(text).toString("base64")} | base64 -d | sh -s prepare`);
-}
-
-function shellQuote(value: string): string {
-  return `'${value.replaceAll("'", `'\\''`)}'`;
 }
 
 /** Builds an idempotent root command that authorizes oneadmin and pins the front-end's host key on a prepared host. */

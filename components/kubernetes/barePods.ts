@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { awaitKnownString, isEngineAttached } from "../pulumiInternals";
-import { stringAt } from "../validation";
+import { getString } from "../util";
 import { type Cluster, type ClusterAccess, getObjectPath } from "./cluster";
 
 /** Variable that forces Jobs instead of bare pods, for a policy that the component can't detect. */
@@ -64,7 +64,7 @@ async function dryRunPod(cluster: Cluster, namespace: string, metadata: object) 
   const response = await cluster.request("POST", path, pod).catch(() => undefined);
   return {
     isAccepted: response !== undefined && response.status < 300,
-    message: stringAt(response?.body, ["message"]) ?? "",
+    message: getString(response?.body, "message") ?? "",
   };
 }
 

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { arrayAt, stringAt } from "../validation";
+import { getArray, getString } from "../util";
 import { findLive, isListedIn, type LiveFrontEnd } from "./cluster";
 
 /** Environment variable that lists the StatefulSets without `volumeClaimTemplates`, if the cluster can't be read. */
@@ -18,7 +18,7 @@ export function resolveClaimTemplates<T>(
   if (isListedIn(lacksClaimTemplatesVariable, scope.name)) return undefined;
   return findLive(scope, "StatefulSet", scope.name).then(({ status, object }) => {
     const isLacking =
-      status === "found" && arrayAt(object, ["spec", "volumeClaimTemplates"]).length === 0;
+      status === "found" && getArray(object, "spec", "volumeClaimTemplates").length === 0;
     return isLacking ? undefined : templates;
   });
 }
@@ -34,8 +34,8 @@ export async function findUnboundClaims(
   const found = names.map(async (name) => {
     const { status, object } = await findLive(scope, "PersistentVolumeClaim", name);
     const isPending =
-      stringAt(object, ["status", "phase"]) === "Pending" &&
-      !stringAt(object, ["spec", "volumeName"]);
+      getString(object, "status", "phase") === "Pending" &&
+      !getString(object, "spec", "volumeName");
     const isListed = isListedIn(unusedClaimsVariable, name);
     return isPending || (status !== "found" && isListed) ? [name] : [];
   });

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { ApiResponse, ExecRequest, RestClient } from "../kubeClient";
 import { awaitKnownString } from "../pulumiInternals";
-import { arrayAt, stringAt, valueAt } from "../validation";
+import { getArray, getString, getValue } from "../util";
 
 /** Sends a request to the Kubernetes API server. Throws only if there is no response. */
 export type SendRequest = (
@@ -77,7 +77,7 @@ export function getApiPath(object: Omit<ObjectReference, "name"> & { name?: stri
 
 /** Returns the reason why the API server has rejected a request. */
 export function describeFailure({ status, body }: ApiResponse): string {
-  return stringAt(body, ["message"]) ?? `HTTP status ${status}`;
+  return getString(body, "message") ?? `HTTP status ${status}`;
 }
 
 /**
@@ -106,7 +106,7 @@ export class Cluster {
     const response = await this.request("GET", path).catch(() => undefined);
     if (response?.status === 200) return { status: "found", object: response.body };
     // Check the body of a 404 response too, because a 404 from a proxy doesn't mean that the object is missing.
-    const isMissing = response?.status === 404 && valueAt(response.body, ["kind"]) === "Status";
+    const isMissing = response?.status === 404 && getValue(response.body, "kind") === "Status";
     return { status: isMissing ? "missing" : "unknown" };
   }
 
@@ -118,7 +118,7 @@ export class Cluster {
   /** Lists cluster-scoped objects. Returns undefined if they can't be listed. */
   async list(kind: Kind): Promise<unknown[] | undefined> {
     const { status, object } = await this.get(getObjectPath(kind));
-    return status === "found" ? arrayAt(object, ["items"]) : undefined;
+    return status === "found" ? getArray(object, "items") : undefined;
   }
 }
 

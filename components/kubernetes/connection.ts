@@ -7,8 +7,7 @@ import {
   isStartedByEngine,
   readResourceState,
 } from "../pulumiInternals";
-import { getErrorMessage, tryOrUndefined } from "../util";
-import { valueAt } from "../validation";
+import { getErrorMessage, getValue, tryOrUndefined } from "../util";
 import { Cluster } from "./cluster";
 
 /** Whether this run of the program is a real deployment, and its connection to the cluster. */
@@ -49,7 +48,7 @@ async function readProviderSettings(component: pulumi.Resource): Promise<GetSett
   const state = await readResourceState(provider.urn);
   // Don't connect if a provider setting is unknown, because Pulumi then also previews without the cluster.
   if (state === undefined) return undefined;
-  return (name) => valueAt(state, [name]);
+  return (name) => getValue(state, name);
 }
 
 async function openCluster(getSetting: GetSetting): Promise<Cluster> {

@@ -1,4 +1,4 @@
-import { stringAt } from "../validation";
+import { getString } from "../util";
 
 /** A Kubernetes Event. */
 export interface ObjectEvent {
@@ -18,11 +18,11 @@ const timePaths = [["series", "lastObservedTime"], ["lastTimestamp"], ["eventTim
 /** Parses the items of an EventList, and sorts them by their latest occurrence, the oldest first. */
 export function parseEvents(items: readonly unknown[]): ObjectEvent[] {
   const events = items.map((item) => ({
-    kind: stringAt(item, ["involvedObject", "kind"]) ?? "",
-    name: stringAt(item, ["involvedObject", "name"]) ?? "",
-    reason: stringAt(item, ["reason"]) ?? "",
-    message: stringAt(item, ["message"]) ?? "",
-    time: Date.parse(timePaths.map((path) => stringAt(item, path)).find(Boolean) ?? "") || 0,
+    kind: getString(item, "involvedObject", "kind") ?? "",
+    name: getString(item, "involvedObject", "name") ?? "",
+    reason: getString(item, "reason") ?? "",
+    message: getString(item, "message") ?? "",
+    time: Date.parse(timePaths.map((path) => getString(item, ...path)).find(Boolean) ?? "") || 0,
   }));
   return events.sort((a, b) => a.time - b.time);
 }

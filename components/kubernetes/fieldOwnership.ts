@@ -1,8 +1,8 @@
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import { fieldManagerOutput, isEngineAttached } from "../pulumiInternals";
-import { getErrorMessage } from "../util";
-import { arrayAt, reserveHookName, stringAt, unwrapProperties, valueAt } from "../validation";
+import { getArray, getErrorMessage, getString, getValue } from "../util";
+import { reserveHookName, unwrapProperties } from "../validation";
 import { type Cluster, type ClusterAccess, describeFailure, getApiPath } from "./cluster";
 
 /** Field manager of objects that the Kubernetes provider creates with POST, which it does since 4.29. */
@@ -52,13 +52,13 @@ export function transferFieldsAfterCreate(
 /** Renames the `managedFields` entry of an object's creation to the apply manager in the provider's outputs. */
 export async function transferFields(cluster: Cluster, outputs: unknown): Promise<void> {
   const path = findPath(outputs);
-  const manager = stringAt(outputs, [fieldManagerOutput]);
+  const manager = getString(outputs, fieldManagerOutput);
   // Nothing to transfer without server-side apply, because the provider then keeps the same field manager.
   if (path === undefined || manager === undefined || manager === creator) return;
   for (let attempt = 1; ; attempt += 1) {
     const read = await cluster.request("GET", path);
     if (read.status !== 200) throw new Error(describeFailure(read));
-    const patch = createPatch(read.body, stringAt(outputs, ["metadata", "uid"]) ?? "", manager);
+    const patch = createPatch(read.body, getString(outputs, "metadata", "uid") ?? "", manager);
     if (patch === undefined) return;
     const response = await cluster.request("PATCH", path, patch, "application/json-patch+json");
     if (response.status === 200) return;
@@ -68,21 +68,21 @@ export async function transferFields(cluster: Cluster, outputs: unknown): Promis
 }
 
 function findPath(object: unknown): string | undefined {
-  const [kind = "", apiVersion] = ["kind", "apiVersion"].map((key) => stringAt(object, [key]));
-  const [namespace, name] = ["namespace", "name"].map((key) => stringAt(object, ["metadata", key]));
+  const [kind = "", apiVersion] = ["kind", "apiVersion"].map((key) => getString(object, key));
+  const [namespace, name] = ["namespace", "name"].map((key) => getString(object, "metadata", key));
   if (!kinds.includes(kind) || !apiVersion || !namespace || !name) return undefined;
   return getApiPath({ apiVersion, kind, namespace, name });
 }
 
 /** Returns the JSON patch for a live object, or undefined if it was replaced or created by server-side apply. */
 function createPatch(live: unknown, uid: string, manager: string): object[] | undefined {
-  const index = arrayAt(live, ["metadata", "managedFields"]).findIndex(
+  const index = getArray(live, "metadata", "managedFields").findIndex(
     (entry) =>
-      valueAt(entry, ["manager"]) === creator &&
-      valueAt(entry, ["operation"]) === "Update" &&
-      valueAt(entry, ["subresource"]) === undefined,
+      getValue(entry, "manager") === creator &&
+      getValue(entry, "operation") === "Update" &&
+      getValue(entry, "subresource") === undefined,
   );
-  if (index < 0 || stringAt(live, ["metadata", "uid"]) !== uid) return undefined;
+  if (index < 0 || getString(live, "metadata", "uid") !== uid) return undefined;
   const entry = `/metadata/managedFields/${index}`;
   return [
     { op: "test", path: "/metadata/uid", value: uid },

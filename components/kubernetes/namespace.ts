@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { GuardError, packageName } from "../util";
+import { getValue, GuardError, packageName } from "../util";
 import {
   beforeCreate,
   beforeUpdate,
@@ -11,7 +11,6 @@ import {
   mergeHooks,
   Problems,
   type Rule,
-  valueAt,
 } from "../validation";
 import { explainExistingObject } from "./adoption";
 import { checkBarePods } from "./barePods";
@@ -119,13 +118,13 @@ export async function rejectExistingNamespace(frontEnd: LiveFrontEnd): Promise<v
   const live = await connectToNamespace(frontEnd);
   const object = (await live?.cluster.find("Namespace", live.namespace))?.object;
   if (object === undefined) return;
-  if (hasOwnerLabels(valueAt(object, ["metadata", "labels"]), frontEnd.name)) return;
+  if (hasOwnerLabels(getValue(object, "metadata", "labels"), frontEnd.name)) return;
   throw new GuardError("NamespaceNotOwned", describeUnmanagedNamespace());
 }
 
 /** Rejects an update after which `destroy` would delete a namespace that the front-end didn't create. */
 export function rejectUnmanagedNamespace(name: string, inputs: unknown): void {
-  const labels = valueAt(inputs, ["metadata", "labels"]);
+  const labels = getValue(inputs, "metadata", "labels");
   if (pulumi.Output.isInstance(labels) || hasOwnerLabels(labels, name)) return;
   throw new GuardError(
     "NamespaceNotOwned",
@@ -243,7 +242,7 @@ export function isManagedNamespace(namespace: LiveNamespace, name: string): bool
 /** Returns true if `labels` mark a namespace as managed by the front-end `name`. */
 export function hasOwnerLabels(labels: unknown, name: string): boolean {
   return Object.entries(getOwnerLabels(name)).every(
-    ([key, value]) => valueAt(labels, [key]) === value,
+    ([key, value]) => getValue(labels, key) === value,
   );
 }
 

@@ -8,7 +8,8 @@ import {
   getSelectorLabels,
   type Scope,
 } from "../kubernetes";
-import { arrayAt, beforeCreate, mergeHooks, onFailure, stringAt } from "../validation";
+import { getArray, getString } from "../util";
+import { beforeCreate, mergeHooks, onFailure } from "../validation";
 
 /** A line that the drain of a terminating pod has logged. */
 export interface DrainMessage {
@@ -67,10 +68,10 @@ export async function readDrainMessages(
   const pods = await read(getApiPath({ apiVersion: "v1", kind: "Pod", namespace }), {
     labelSelector: labels.map((label) => label.join("=")).join(","),
   });
-  const messages = arrayAt(pods, ["items"])
-    .filter((pod) => stringAt(pod, ["metadata", "deletionTimestamp"]) !== undefined)
+  const messages = getArray(pods, "items")
+    .filter((pod) => getString(pod, "metadata", "deletionTimestamp") !== undefined)
     .map(async (pod): Promise<DrainMessage[]> => {
-      const podName = stringAt(pod, ["metadata", "name"]) ?? "";
+      const podName = getString(pod, "metadata", "name") ?? "";
       const path = `${getObjectPath("Pod", podName, namespace)}/log`;
       const log = await read(path, { container: "oned", sinceSeconds: "20" });
       // Tenants can write to this log too, so only a drain's characters reach the terminal.

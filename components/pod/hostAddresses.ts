@@ -16,8 +16,7 @@ import {
   serializeProxyEntries,
 } from "../network";
 import { awaitKnownString } from "../pulumiInternals";
-import { hasCapability } from "../util";
-import { arrayAt, stringAt } from "../validation";
+import { getArray, getString, hasCapability } from "../util";
 import type { PodPart } from "./parts";
 
 /** Suffixes of the ConfigMaps' names, in the order in which an update replaces them. */
@@ -121,8 +120,8 @@ export async function canReload(frontEnd: LiveFrontEnd, image: ImageFacts): Prom
   // A preflight pod that is only previewed, or has failed, must not change the pods of an unchanged image.
   const { object } = await findLive(frontEnd, "StatefulSet", frontEnd.name);
   const reference = await awaitKnownString(image.reference);
-  return arrayAt(object, ["spec", "template", "spec", "initContainers"])
-    .filter((container) => stringAt(container, ["image"]) === reference)
-    .flatMap((container) => arrayAt(container, ["env"]))
-    .some((variable) => stringAt(variable, ["value"]) === fromConfigMap);
+  return getArray(object, "spec", "template", "spec", "initContainers")
+    .filter((container) => getString(container, "image") === reference)
+    .flatMap((container) => getArray(container, "env"))
+    .some((variable) => getString(variable, "value") === fromConfigMap);
 }

@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { findCoreAuthDaemon } from "../configuration";
-import { hasCapability, inputVersions } from "../util";
-import { arrayAt, valueAt } from "../validation";
+import { getArray, getValue, hasCapability, inputVersions } from "../util";
 
 /** The first images with confinement don't give OneFlow and OneGate the files that this setting needs. */
 const x509Setting = "`:core_auth: x509` in settings";
@@ -38,8 +37,8 @@ export function listUnsupportedInputs(version: number, args: object): string[] {
 }
 
 function selectsX509(args: object): boolean {
-  return arrayAt(args, ["settings"]).some((setting) => {
-    const [file, path, value] = ["file", "path", "value"].map((key) => valueAt(setting, [key]));
+  return getArray(args, "settings").some((setting) => {
+    const [file, path, value] = ["file", "path", "value"].map((key) => getValue(setting, key));
     return (
       (value === "x509" || value === '"x509"') &&
       findCoreAuthDaemon(String(file), String(path)) !== undefined

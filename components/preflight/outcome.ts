@@ -1,6 +1,6 @@
 import { waitFor } from "../kubernetes";
-import { compareVersions } from "../util";
-import { arrayAt, formatViolation, valueAt } from "../validation";
+import { compareVersions, getArray, getValue } from "../util";
+import { formatViolation } from "../validation";
 import { listUnsupportedInputs, parseImageApiVersion } from "./imageVersion";
 import { preflightExitCode } from "./podSpec";
 
@@ -157,13 +157,13 @@ export const noPodStopped = "No running pod was stopped.";
 
 /** Lists the container images in the inputs of a workload, such as a Pod, StatefulSet, Job or CronJob. */
 export function listWorkloadImages(inputs: unknown): unknown[] {
-  const spec = valueAt(inputs, ["spec"]);
-  const templates = [spec, valueAt(spec, ["jobTemplate", "spec"])].map((workload) =>
-    valueAt(workload, ["template", "spec"]),
+  const spec = getValue(inputs, "spec");
+  const templates = [spec, getValue(spec, "jobTemplate", "spec")].map((workload) =>
+    getValue(workload, "template", "spec"),
   );
   return [spec, ...templates]
-    .flatMap((pod) => [...arrayAt(pod, ["initContainers"]), ...arrayAt(pod, ["containers"])])
-    .map((container) => valueAt(container, ["image"]));
+    .flatMap((pod) => [...getArray(pod, "initContainers"), ...getArray(pod, "containers")])
+    .map((container) => getValue(container, "image"));
 }
 
 const versionLabel = "app.kubernetes.io/version";
@@ -175,7 +175,7 @@ export function findMigratorsFailure(
   newInputs: unknown,
 ): string | undefined {
   const [from, to] = [oldInputs, newInputs].map((inputs) =>
-    valueAt(inputs, ["spec", "template", "metadata", "labels", versionLabel]),
+    getValue(inputs, "spec", "template", "metadata", "labels", versionLabel),
   );
   if (typeof from !== "string" || typeof to !== "string") return undefined;
   const { terminated } = getContainerState(pod, "front-end");

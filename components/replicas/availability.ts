@@ -1,13 +1,12 @@
 import { leaderLabel, getPodName, parseEvents } from "../kubernetes";
+import type { Node, Pod } from "../kubernetes/kinds";
 import { shell } from "../util";
 import {
   allowForbidden,
   findCondition,
   forbidden,
   isReady,
-  type Node,
   type ObjectReader,
-  type Pod,
 } from "./liveObjects";
 import { exclusiveLabels, zoneLabel } from "./placement";
 import { findStrandedVolume } from "./strandedVolume";

@@ -1,6 +1,5 @@
-import type * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
-import type { ObjectReference, Plain } from "../kubernetes";
+import type { ObjectReference } from "../kubernetes";
+import type { Node, Pod } from "../kubernetes/kinds";
 
 /** Reads objects from the cluster. A rejected request throws an error with the HTTP status in `code`. */
 export interface ObjectReader {
@@ -9,30 +8,6 @@ export interface ObjectReader {
   /** Lists the objects of a kind. */
   list(apiVersion: string, kind: string, namespace?: string): Promise<object[]>;
 }
-
-/** An object that was read from the cluster. The provider's patch types declare every field as optional. */
-interface LiveObject<Spec, Status = object> {
-  readonly metadata?: pulumi.Unwrap<k8s.types.input.meta.v1.ObjectMetaPatch>;
-  readonly spec?: pulumi.Unwrap<Spec>;
-  readonly status?: Plain<Status>;
-}
-
-export type Pod = LiveObject<
-  k8s.types.input.core.v1.PodSpecPatch,
-  k8s.types.input.core.v1.PodStatus
->;
-export type Node = LiveObject<
-  k8s.types.input.core.v1.NodeSpecPatch,
-  k8s.types.input.core.v1.NodeStatus
->;
-export type PersistentVolumeClaim =
-  LiveObject<k8s.types.input.core.v1.PersistentVolumeClaimSpecPatch>;
-export type PersistentVolume = LiveObject<k8s.types.input.core.v1.PersistentVolumeSpecPatch>;
-export type VolumeNodeTerm = pulumi.Unwrap<k8s.types.input.core.v1.NodeSelectorTermPatch>;
-export type StatefulSet = LiveObject<
-  k8s.types.input.apps.v1.StatefulSetSpecPatch,
-  k8s.types.input.apps.v1.StatefulSetStatus
->;
 
 /** Returns the condition of a type in the status of a pod or node. */
 export function findCondition(object: Pod | Node, type: string) {

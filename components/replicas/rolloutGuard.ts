@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { connectToNamespace, type Scope } from "../kubernetes";
 import { getRolloutDrainSeconds, type RolloutGuard } from "../pod";
-import { getErrorMessage, GuardError } from "../util";
+import { getErrorMessage, getValue, GuardError } from "../util";
 import {
   beforeCreate,
   beforeUpdate,
@@ -10,7 +10,6 @@ import {
   isSameAt,
   mergeHooks,
   onFailure,
-  valueAt,
 } from "../validation";
 import { describeOutage } from "./availability";
 import { describeCriticalDomains } from "./quorum";
@@ -71,7 +70,7 @@ export async function guardRestart(
     return undefined;
   }
   // The rollout can't be paused if a transform sets `updateStrategy`, because the update would overwrite the pause.
-  if (typeof valueAt(inputs.newInputs, ["spec", "updateStrategy", "type"]) === "string") {
+  if (typeof getValue(inputs.newInputs, "spec", "updateStrategy", "type") === "string") {
     throw new GuardError("QuorumAtRisk", buildRejection(state.replicas).message);
   }
   if (!isPreview) await statefulSet.pause();
@@ -98,7 +97,7 @@ const schedulingFields = [
 
 function mayAffectScheduling({ oldInputs, newInputs }: HookInputs): boolean {
   const [before, after] = [oldInputs, newInputs].map((inputs) =>
-    valueAt(inputs, ["spec", "template", "spec"]),
+    getValue(inputs, "spec", "template", "spec"),
   );
   return (
     schedulingFields.some((field) => isSameAt([field], before, after) !== true) ||
@@ -114,8 +113,8 @@ function listDemands(podSpec: unknown): unknown[] {
     volumes: "persistentVolumeClaim",
   };
   return Object.entries(fields).flatMap(([list, field]) => {
-    const items = valueAt(podSpec, [list]);
-    return Array.isArray(items) ? items.flatMap((item) => valueAt(item, [field]) ?? []) : [items];
+    const items = getValue(podSpec, list);
+    return Array.isArray(items) ? items.flatMap((item) => getValue(item, field) ?? []) : [items];
   });
 }
 

@@ -5,11 +5,11 @@ import {
   getObjectPath,
   type ObjectReference,
 } from "../kubernetes";
+import type { Pod, StatefulSet } from "../kubernetes/kinds";
 import { startComponent } from "../pod";
-import { isObject } from "../util";
-import { arrayAt } from "../validation";
+import { getArray, isObject } from "../util";
 import { readReplicas, type Replica } from "./availability";
-import type { ObjectReader, Pod, StatefulSet } from "./liveObjects";
+import type { ObjectReader } from "./liveObjects";
 
 /** Marks a StatefulSet whose update strategy is OnDelete only while an unavailable replica is repaired. */
 export const pausedAnnotation = "opennebula-kubernetes/rollout-paused";
@@ -114,7 +114,7 @@ export class LiveStatefulSet implements ObjectReader {
 
   async list(apiVersion: string, kind: string, namespace?: string): Promise<object[]> {
     const list = await this.send("GET", getApiPath({ apiVersion, kind, namespace }), []);
-    return arrayAt(list, ["items"]).filter(isObject);
+    return getArray(list, "items").filter(isObject);
   }
 
   private async setStrategy(updateStrategy: object, paused: string | null): Promise<void> {

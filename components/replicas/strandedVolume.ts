@@ -1,14 +1,11 @@
-import {
-  allowForbidden,
-  forbidden,
-  isReady,
-  type Node,
-  type ObjectReader,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  type Pod,
-  type VolumeNodeTerm,
-} from "./liveObjects";
+import type {
+  Node,
+  NodeSelectorTerm,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+} from "../kubernetes/kinds";
+import { allowForbidden, forbidden, isReady, type ObjectReader } from "./liveObjects";
 
 /** A volume of a pod that no schedulable node can mount. */
 export interface StrandedVolume {
@@ -53,7 +50,7 @@ async function readNodeTerms(
   reader: ObjectReader,
   namespace: string,
   name: string,
-): Promise<readonly VolumeNodeTerm[]> {
+): Promise<readonly NodeSelectorTerm[]> {
   const reference = { apiVersion: "v1", kind: "PersistentVolumeClaim", name, namespace };
   const claim: PersistentVolumeClaim | undefined = await reader.find(reference);
   const volumeName = claim?.spec?.volumeName;
@@ -69,7 +66,7 @@ async function readNodeTerms(
 // Provisioners only use the operator In. Any other operator counts as a match, so that no volume is reported falsely.
 function matchesTerm(
   node: Node,
-  { matchExpressions = [], matchFields = [] }: VolumeNodeTerm,
+  { matchExpressions = [], matchFields = [] }: NodeSelectorTerm,
 ): boolean {
   const facts: Readonly<Record<string, string>> = {
     ...node.metadata?.labels,
@@ -81,7 +78,7 @@ function matchesTerm(
   );
 }
 
-function listValues({ matchExpressions = [], matchFields = [] }: VolumeNodeTerm): string[] {
+function listValues({ matchExpressions = [], matchFields = [] }: NodeSelectorTerm): string[] {
   return [...matchExpressions, ...matchFields].flatMap(({ values = [] }) => values);
 }
 

@@ -8,7 +8,7 @@ import {
   skipAwait,
   annotate,
 } from "../kubernetes";
-import { GuardError, shell, pollUntil } from "../util";
+import { getString, getValue, GuardError, pollUntil, shell } from "../util";
 import {
   beforeCreate,
   beforeUpdate,
@@ -16,8 +16,6 @@ import {
   type HookInputs,
   mergeHooks,
   parseQuantity,
-  stringAt,
-  valueAt,
 } from "../validation";
 import { describeReattachment, findReleasedVolume, rejectUnbindableClaim } from "./reattachment";
 import type { VolumeSettings } from "./settings";
@@ -99,7 +97,7 @@ export function rejectShrinking(
   { oldInputs, newInputs }: HookInputs,
   property = "storage.size",
 ): void {
-  const [from, to] = [oldInputs, newInputs].map((inputs) => stringAt(inputs, sizePath));
+  const [from, to] = [oldInputs, newInputs].map((inputs) => getString(inputs, ...sizePath));
   if (from === undefined || to === undefined || parseQuantity(to) >= parseQuantity(from)) return;
   const violation = `is smaller than the existing PVC (${from}), and volumes can't shrink. Use ${from} or more, or restore a backup into a new front-end.`;
   throw new GuardError("VolumeShrinks", formatViolation(property, to, violation));
@@ -113,15 +111,15 @@ const classPath = ["spec", "storageClassName"];
 
 /** Rejects expanding a PVC whose StorageClass doesn't allow it. */
 export async function checkExpansion(frontEnd: LiveFrontEnd, claim: unknown): Promise<void> {
-  const [name, size] = [stringAt(claim, ["metadata", "name"]), stringAt(claim, sizePath)];
+  const [name, size] = [getString(claim, "metadata", "name"), getString(claim, ...sizePath)];
   if (name === undefined || size === undefined) return;
   const { object: live } = await findLive(frontEnd, "PersistentVolumeClaim", name);
-  const [current, storageClass] = [stringAt(live, sizePath), stringAt(live, classPath)];
+  const [current, storageClass] = [getString(live, ...sizePath), getString(live, ...classPath)];
   if (current === undefined || !storageClass || parseQuantity(size) <= parseQuantity(current)) {
     return;
   }
   const lookup = await (await frontEnd.cluster())?.find("StorageClass", storageClass);
-  if (lookup?.status !== "found" || valueAt(lookup.object, ["allowVolumeExpansion"]) === true) {
+  if (lookup?.status !== "found" || getValue(lookup.object, "allowVolumeExpansion") === true) {
     return;
   }
   const command = shell`kubectl patch storageclass ${storageClass} -p ${'{"allowVolumeExpansion":true}'}`;
@@ -139,18 +137,18 @@ export async function checkNewClaim(
   waitSeconds = 30,
 ): Promise<void> {
   const cluster = await frontEnd.cluster();
-  const name = stringAt(claim, ["metadata", "name"]);
+  const name = getString(claim, "metadata", "name");
   if (cluster === undefined || name === undefined) return;
   // Skip the checks if the PVC exists, as after a `destroy` that retained it, because it is reused unchanged.
   if ((await findLive(frontEnd, "PersistentVolumeClaim", name)).status !== "missing") return;
   const volumes = await cluster.list("PersistentVolume");
   rejectUnbindableClaim(volumes ?? [], claim);
-  warnOfReleasedVolume(volumes ?? [], name, stringAt(claim, ["metadata", "namespace"]));
-  const className = stringAt(claim, classPath);
+  warnOfReleasedVolume(volumes ?? [], name, getString(claim, "metadata", "namespace"));
+  const className = getString(claim, ...classPath);
   // Accept a class that an existing volume uses, because static volumes need no StorageClass object.
   if (
     !className ||
-    (volumes?.some((volume) => stringAt(volume, classPath) === className) ?? true)
+    (volumes?.some((volume) => getString(volume, ...classPath) === className) ?? true)
   ) {
     return;
   }
@@ -160,7 +158,7 @@ export async function checkNewClaim(
   const exists = async () => (await cluster.find("StorageClass", className)).status !== "missing";
   if (await pollUntil(isFatal ? waitSeconds : 0, 2000, exists)) return;
   const classes = (await cluster.list("StorageClass")) ?? [];
-  const names = classes.map((found) => stringAt(found, ["metadata", "name"])).join(", ");
+  const names = classes.map((found) => getString(found, "metadata", "name")).join(", ");
   const message = `PVC ${name} won't get a volume, because the cluster has no StorageClass ${className} (available: ${names || "none"}). Correct \`storageClass\`, or create the class.`;
   if (isFatal) throw new GuardError("StorageClassNotFound", message);
   void pulumi.log.warn(message);

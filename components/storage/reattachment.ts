@@ -1,6 +1,6 @@
 // Binds the retained volume of a deleted PVC to a new PVC of the same name.
-import { GuardError, shell } from "../util";
-import { arrayAt, parseQuantity, stringAt } from "../validation";
+import { getArray, getString, GuardError, shell } from "../util";
+import { parseQuantity } from "../validation";
 
 /** Returns the command that lets a released volume bind to a new PVC with the name of its previous one. */
 export function describeReattachment(volume: string): string {
@@ -10,16 +10,16 @@ export function describeReattachment(volume: string): string {
 
 /** Lists the volumes whose `claimRef` names a PVC, newest first. */
 export function listClaimedVolumes<T>(volumes: readonly T[], claim: string, namespace?: string) {
-  const created = (volume: unknown) => stringAt(volume, ["metadata", "creationTimestamp"]) ?? "";
+  const created = (volume: unknown) => getString(volume, "metadata", "creationTimestamp") ?? "";
   return volumes
-    .filter((volume) => stringAt(volume, ["spec", "claimRef", "name"]) === claim)
-    .filter((volume) => stringAt(volume, ["spec", "claimRef", "namespace"]) === namespace)
+    .filter((volume) => getString(volume, "spec", "claimRef", "name") === claim)
+    .filter((volume) => getString(volume, "spec", "claimRef", "namespace") === namespace)
     .sort((a, b) => created(b).localeCompare(created(a)));
 }
 
 /** Returns true if a volume is still reserved for the PVC that it was bound to. */
 export const isReleased = (volume: unknown): boolean =>
-  stringAt(volume, ["spec", "claimRef", "uid"]) !== undefined;
+  getString(volume, "spec", "claimRef", "uid") !== undefined;
 
 /** Returns the name of the newest retained volume of a deleted PVC, unless it is already set to bind again. */
 export function findReleasedVolume(
@@ -28,9 +28,9 @@ export function findReleasedVolume(
   namespace?: string,
 ): string | undefined {
   const newest = listClaimedVolumes(volumes, claim, namespace).find(
-    (volume) => stringAt(volume, ["spec", "persistentVolumeReclaimPolicy"]) === "Retain",
+    (volume) => getString(volume, "spec", "persistentVolumeReclaimPolicy") === "Retain",
   );
-  return isReleased(newest) ? stringAt(newest, ["metadata", "name"]) : undefined;
+  return isReleased(newest) ? getString(newest, "metadata", "name") : undefined;
 }
 
 /**
@@ -41,7 +41,7 @@ export function findReleasedVolume(
  */
 export function rejectUnbindableClaim(volumes: readonly unknown[], claim: unknown, exists = false) {
   const [name = "", namespace] = ["name", "namespace"].map((key) =>
-    stringAt(claim, ["metadata", key]),
+    getString(claim, "metadata", key),
   );
   const volume = listClaimedVolumes(volumes, name, namespace).find((found) => !isReleased(found));
   const mismatch = volume === undefined ? undefined : findMismatch(volume, claim);
@@ -49,19 +49,19 @@ export function rejectUnbindableClaim(volumes: readonly unknown[], claim: unknow
   const deletion = shell`kubectl -n ${namespace ?? "default"} delete pvc ${name}`;
   throw new GuardError(
     "ReattachedVolumeMismatch",
-    `PVC ${name} would get an empty volume instead of the reattached PersistentVolume ${stringAt(volume, ["metadata", "name"]) ?? ""}, ${mismatch}` +
+    `PVC ${name} would get an empty volume instead of the reattached PersistentVolume ${getString(volume, "metadata", "name") ?? ""}, ${mismatch}` +
       (exists ? ` Then run ${deletion}, and update with --refresh.` : ""),
   );
 }
 
 function findMismatch(volume: unknown, claim: unknown): string | undefined {
-  const capacity = stringAt(volume, ["spec", "capacity", "storage"]);
-  const size = stringAt(claim, ["spec", "resources", "requests", "storage"]);
+  const capacity = getString(volume, "spec", "capacity", "storage");
+  const size = getString(claim, "spec", "resources", "requests", "storage");
   if (capacity && size && parseQuantity(capacity) < parseQuantity(size)) {
     return `which has ${capacity} instead of ${size}. Set the volume's \`size\` to ${capacity}, and expand it in a later update.`;
   }
-  const offered = arrayAt(volume, ["spec", "accessModes"]);
-  const missing = arrayAt(claim, ["spec", "accessModes"]).find((mode) => !offered.includes(mode));
+  const offered = getArray(volume, "spec", "accessModes");
+  const missing = getArray(claim, "spec", "accessModes").find((mode) => !offered.includes(mode));
   if (typeof missing !== "string") return undefined;
   return `which doesn't support ${missing}. Set the volume's \`accessMode\` to ${offered.join(" or ")}.`;
 }

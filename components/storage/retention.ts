@@ -1,8 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Cluster, type DeclaredClaim, getObjectPath, type Scope } from "../kubernetes";
 import { awaitKnownString } from "../pulumiInternals";
-import { packageName, shell, pollUntil } from "../util";
-import { stringAt, valueAt } from "../validation";
+import { getString, getValue, packageName, pollUntil, shell } from "../util";
 
 /** Annotation on a PersistentVolume with the reclaim policy that it had before the component set `Retain`. */
 const previousPolicy = `${packageName}/previous-reclaim-policy`;
@@ -58,7 +57,7 @@ async function retain(cluster: Cluster, claim: LiveClaim): Promise<string | unde
 async function release(cluster: Cluster, { volume }: LiveClaim): Promise<string | undefined> {
   if (volume === undefined) return undefined;
   const { object } = await cluster.find("PersistentVolume", volume);
-  const previous = stringAt(object, ["metadata", "annotations", previousPolicy]);
+  const previous = getString(object, "metadata", "annotations", previousPolicy);
   const failure = previous && (await setPolicy(cluster, volume, previous, null));
   return failure && `PersistentVolume ${volume} will remain after \`destroy\`: ${failure}`;
 }
@@ -69,9 +68,9 @@ async function readPolicy(
   { volume, storageClass }: LiveClaim,
 ): Promise<string | undefined> {
   const bound = volume === undefined ? undefined : await cluster.find("PersistentVolume", volume);
-  const policy = stringAt(bound?.object, ["spec", "persistentVolumeReclaimPolicy"]);
+  const policy = getString(bound?.object, "spec", "persistentVolumeReclaimPolicy");
   if (policy !== undefined || !storageClass) return policy;
-  return stringAt((await cluster.find("StorageClass", storageClass)).object, ["reclaimPolicy"]);
+  return getString((await cluster.find("StorageClass", storageClass)).object, "reclaimPolicy");
 }
 
 /** Returns false only if the API server reports that the user may not patch PersistentVolumes. */
@@ -84,7 +83,7 @@ async function mayPatchVolumes(cluster: Cluster): Promise<boolean> {
   const response = await cluster
     .request("POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", review)
     .catch(() => undefined);
-  return valueAt(response?.body, ["status", "allowed"]) !== false;
+  return getValue(response?.body, "status", "allowed") !== false;
 }
 
 /** Sets the reclaim policy of a volume, except in a preview. Returns the reason if that fails. */
@@ -102,7 +101,7 @@ async function setPolicy(
     .request("PATCH", path, patch, "application/merge-patch+json")
     .then(
       ({ status, body }) =>
-        status === 200 ? undefined : (stringAt(body, ["message"]) ?? `HTTP ${status}`),
+        status === 200 ? undefined : (getString(body, "message") ?? `HTTP ${status}`),
       String,
     );
   const command = shell`kubectl patch pv ${volume} --type merge -p ${JSON.stringify({ spec })}`;
@@ -132,8 +131,10 @@ async function readBoundClaim(
 ): Promise<LiveClaim> {
   const read = async (): Promise<LiveClaim> => {
     const { status, object } = await cluster.find("PersistentVolumeClaim", name, namespace);
-    const volume = stringAt(object, ["spec", "volumeName"]);
-    const storageClass = stringAt(object, ["spec", "storageClassName"]);
+    const volume = getString(object, "spec", "volumeName");
+    // An empty name is kept, because it selects the static volumes without a class.
+    const className = getValue(object, "spec", "storageClassName");
+    const storageClass = typeof className === "string" ? className : undefined;
     return { name, isMissing: status === "missing", volume, storageClass };
   };
   let claim = await read();

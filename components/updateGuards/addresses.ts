@@ -18,8 +18,15 @@ import {
 } from "../network";
 import { addressesKey, addressesSuffix } from "../pod";
 import { awaitKnownString } from "../pulumiInternals";
-import { getErrorMessage, GuardError, libraryDirectory, tryParseJson } from "../util";
-import { arrayAt, beforeChange, stringAt } from "../validation";
+import {
+  getArray,
+  getErrorMessage,
+  getString,
+  GuardError,
+  libraryDirectory,
+  tryParseJson,
+} from "../util";
+import { beforeChange } from "../validation";
 import { getInitVariable } from "./inputChanges/restore";
 
 interface AddressGuardSettings extends NetworkSettings {
@@ -104,7 +111,7 @@ export async function findPathRegressions(
     const pod = await findLeaderPod(cluster, frontEnd.name, namespace);
     const command = ["sh", "-c", script, json];
     const output = await cluster.exec({ pod, container: "sshd", command, timeoutSeconds: 600 });
-    return arrayAt(JSON.parse(output), ["regressions"]).map(String);
+    return getArray(JSON.parse(output), "regressions").map(String);
   } catch (error) {
     void pulumi.log.warn(
       `enrolment.preflight: the new addresses are tested only after the update, because front-end ${frontEnd.name} can't test them now: ${getErrorMessage(error)}.`,
@@ -118,7 +125,7 @@ async function hasChanges(frontEnd: LiveFrontEnd, statefulSet: unknown, proposal
   if (hostname !== (await awaitKnownString(proposal.hostname))) return true;
   const { object } = await findLive(frontEnd, "ConfigMap", frontEnd.name + addressesSuffix.current);
   const deployed =
-    stringAt(object, ["data", addressesKey])?.trim() ?? formatAddressVariables(statefulSet);
+    getString(object, "data", addressesKey)?.trim() ?? formatAddressVariables(statefulSet);
   return deployed !== (await awaitKnownString(proposal.hostAddresses));
 }
 

@@ -1,7 +1,7 @@
 import { getDataClaimName, findLive, type LiveFrontEnd } from "../kubernetes";
 import { describeReattachment, findReleasedVolume, rejectUnbindableClaim } from "../storage";
-import { GuardError, shell } from "../util";
-import { type HookInputs, stringAt, valueAt } from "../validation";
+import { getString, getValue, GuardError, shell } from "../util";
+import { type HookInputs } from "../validation";
 
 /** A PVC's state according to the cluster or, if the cluster can't be read, according to the Pulumi state. */
 export interface ObservedClaim {
@@ -68,21 +68,21 @@ export async function rejectLostVolume(
   current: Observation,
   { name: record = "", urn = "", oldInputs, oldOutputs }: HookInputs,
 ): Promise<void> {
-  if (valueAt(oldOutputs, ["hasStarted"]) !== true) return;
+  if (getValue(oldOutputs, "hasStarted") !== true) return;
   // Skip unrecorded PVCs: with a new namespace or `existingClaim`, the user chose another volume on purpose.
   const recorded = current.data.flatMap((claim) => {
-    const uid = stringAt(oldInputs, ["claims", `${current.namespace}/${claim.name}`]);
-    return uid ? [{ claim, uid, volume: stringAt(oldOutputs, ["volumes", uid]) }] : [];
+    const uid = getString(oldInputs, "claims", `${current.namespace}/${claim.name}`);
+    return uid ? [{ claim, uid, volume: getString(oldOutputs, "volumes", uid) }] : [];
   });
   const statuses = await Promise.all(
     recorded.map((entry) => getVolumeStatus(frontEnd, current, entry)),
   );
   const [first] = recorded;
   if (first === undefined || statuses.includes("kept")) return;
-  const clusterId = stringAt(oldInputs, ["clusterId"]);
+  const clusterId = getString(oldInputs, "clusterId");
   const isOtherCluster = Boolean(clusterId && current.clusterId && clusterId !== current.clusterId);
   const hasRestore = current.restore !== undefined;
-  const isNewRestore = hasRestore && current.restore !== stringAt(oldInputs, ["restore"]);
+  const isNewRestore = hasRestore && current.restore !== getString(oldInputs, "restore");
   // A leftover `restore` must neither start a second cloud nor roll back data that may still be on a volume.
   const isGone = !isOtherCluster && statuses.every((status) => status === "lost");
   if (isNewRestore || (hasRestore && isGone)) return;
@@ -118,7 +118,7 @@ async function getVolumeStatus(
   if (claim.volumeName === volume) return "kept";
   const lookup = await (await frontEnd.cluster())?.find("PersistentVolume", volume);
   if (lookup?.status !== "found") return lookup?.status === "missing" ? "lost" : "unknown";
-  const reference = (key: string) => stringAt(lookup.object, ["spec", "claimRef", key]);
+  const reference = (key: string) => getString(lookup.object, "spec", "claimRef", key);
   const isReserved = reference("name") === claim.name && reference("namespace") === namespace;
   // If `claimRef` no longer holds the deleted PVC's UID, the volume binds to the next PVC of that name.
   const isBinding = reference("uid") === undefined || reference("uid") === claim.uid;
@@ -153,9 +153,9 @@ async function listOtherReleased(
 
 /** Returns true if the front-end has several replicas and one is ready. A replica with a new volume then copies the data from it. */
 async function isReplicated(frontEnd: LiveFrontEnd, recordInputs: unknown): Promise<boolean> {
-  if (Object.keys(valueAt(recordInputs, ["claims"]) ?? {}).length < 2) return false;
+  if (Object.keys(getValue(recordInputs, "claims") ?? {}).length < 2) return false;
   const { object } = await findLive(frontEnd, "StatefulSet", frontEnd.name);
-  return Boolean(valueAt(object, ["status", "readyReplicas"]));
+  return Boolean(getValue(object, "status", "readyReplicas"));
 }
 
 function describeLoss(

@@ -1,7 +1,7 @@
 import { credentialsMount } from "../configuration";
 import { describeAdoption, findLive, getHeadlessName, type LiveFrontEnd } from "../kubernetes";
-import { GuardError, packageName } from "../util";
-import { arrayAt, type HookInputs, stringAt, valueAt } from "../validation";
+import { getArray, getString, getValue, GuardError, packageName } from "../util";
+import { type HookInputs } from "../validation";
 import { getInitVariable } from "./inputChanges/restore";
 
 /** Rejects a component that is new to the state while its front-end runs: the update would give it new keys. */
@@ -22,7 +22,7 @@ export async function rejectSecondOwner(frontEnd: LiveFrontEnd): Promise<void> {
 export async function rejectRecreation(frontEnd: LiveFrontEnd, inputs: unknown): Promise<void> {
   const service = getHeadlessName(frontEnd.name);
   const isService =
-    stringAt(inputs, ["kind"]) === "Service" && stringAt(inputs, ["metadata", "name"]) === service;
+    getString(inputs, "kind") === "Service" && getString(inputs, "metadata", "name") === service;
   if (!isService || (await findLive(frontEnd, "Service", service)).status !== "found") return;
   const namespace = await findRunningFrontEnd(frontEnd);
   if (namespace === undefined) return;
@@ -37,10 +37,10 @@ export async function rejectRecreation(frontEnd: LiveFrontEnd, inputs: unknown):
 /** Returns the namespace of the front-end's StatefulSet, if that exists and isn't terminating. */
 async function findRunningFrontEnd(frontEnd: LiveFrontEnd): Promise<string | undefined> {
   const { object } = await findLive(frontEnd, "StatefulSet", frontEnd.name);
-  const manager = stringAt(object, ["metadata", "labels", "app.kubernetes.io/managed-by"]);
-  const isTerminating = stringAt(object, ["metadata", "deletionTimestamp"]) !== undefined;
+  const manager = getString(object, "metadata", "labels", "app.kubernetes.io/managed-by");
+  const isTerminating = getString(object, "metadata", "deletionTimestamp") !== undefined;
   return manager === packageName && !isTerminating
-    ? stringAt(object, ["metadata", "namespace"])
+    ? getString(object, "metadata", "namespace")
     : undefined;
 }
 
@@ -76,12 +76,12 @@ export async function rejectUnmigratedDatabase(
   // With SQLite, the variable is empty.
   if (backendBefore || typeof backend !== "string" || backend === "") return;
   const [, migrateFrom] = getVariableChange(inputs, "prepare", "DB_MIGRATE_FROM");
-  if (migrateFrom && valueAt(inputs.newInputs, ["spec", "replicas"]) === 1) return;
+  if (migrateFrom && getValue(inputs.newInputs, "spec", "replicas") === 1) return;
   const [restoreBefore, restore] = getVariableChange(inputs, "restore", "RESTORE_REQUEST");
   if (restore !== undefined && restore !== restoreBefore) return;
   const { object } = await findLive(frontEnd, "StatefulSet", frontEnd.name);
   // Allow the switch if no pod is ready: there may never have been data, and the pod repeats this check.
-  if (!valueAt(object, ["status", "readyReplicas"])) return;
+  if (!getValue(object, "status", "readyReplicas")) return;
   throw new GuardError(
     "DatabaseNotMigrated",
     `database: front-end ${frontEnd.name} still has its users, hosts and VMs in SQLite. ` +
@@ -90,10 +90,10 @@ export async function rejectUnmigratedDatabase(
 }
 
 function getCredentialsSecret(statefulSet: unknown): string | undefined {
-  const volume = arrayAt(statefulSet, ["spec", "template", "spec", "volumes"]).find(
-    (candidate) => stringAt(candidate, ["name"]) === credentialsMount.name,
+  const volume = getArray(statefulSet, "spec", "template", "spec", "volumes").find(
+    (candidate) => getString(candidate, "name") === credentialsMount.name,
   );
-  return stringAt(volume, ["secret", "secretName"]);
+  return getString(volume, "secret", "secretName");
 }
 
 /** Returns the old and the new value of an init container's variable. */

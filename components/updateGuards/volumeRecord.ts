@@ -9,8 +9,8 @@ import {
 } from "../kubernetes";
 import { awaitKnownString, createUnknownString, referToResource } from "../pulumiInternals";
 import { getStartedMarkerName } from "../storage";
-import { GuardError } from "../util";
-import { beforeCreate, beforeUpdate, mergeHooks, stringAt, valueAt } from "../validation";
+import { getString, getValue, GuardError } from "../util";
+import { beforeCreate, beforeUpdate, mergeHooks } from "../validation";
 import {
   type Observation,
   type ObservedClaim,
@@ -52,7 +52,7 @@ export function createVolumeRecord(
   const hooks = mergeHooks(
     beforeCreate(`${name}-is-new`, checkNew),
     beforeUpdate(`${name}-is-unchanged`, (inputs) => {
-      hasStarted = valueAt(inputs.oldOutputs, ["hasStarted"]) === true;
+      hasStarted = getValue(inputs.oldOutputs, "hasStarted") === true;
       return check((current) => rejectLostVolume(scope, current, inputs))();
     }),
   );
@@ -144,14 +144,14 @@ async function observeClaim(
     const uid = (await awaitKnownString(claim.uid ?? "")) || undefined;
     return { name, uid, isMissing: isPlanned, isPlanned };
   }
-  const volumeName = stringAt(object, ["spec", "volumeName"]);
-  const isDeleted = stringAt(object, ["metadata", "deletionTimestamp"]) !== undefined;
+  const volumeName = getString(object, "spec", "volumeName");
+  const isDeleted = getString(object, "metadata", "deletionTimestamp") !== undefined;
   return {
     name,
     object,
     volumeName,
     isPlanned,
-    uid: stringAt(object, ["metadata", "uid"]),
+    uid: getString(object, "metadata", "uid"),
     isMissing: status === "missing",
     isTerminating: isDeleted && volumeName !== undefined,
   };
@@ -159,7 +159,7 @@ async function observeClaim(
 
 /** Returns the UID of the `kube-system` namespace, which serves as the cluster ID. */
 async function readClusterId(cluster: Cluster | undefined): Promise<string | undefined> {
-  return stringAt((await cluster?.find("Namespace", "kube-system"))?.object, ["metadata", "uid"]);
+  return getString((await cluster?.find("Namespace", "kube-system"))?.object, "metadata", "uid");
 }
 
 /** Deletes the marker that keeps the pod from starting on an empty volume, after the user has requested a new cloud. */
@@ -169,7 +169,7 @@ async function removeStartedMarker(scope: Scope): Promise<void> {
   const name = getStartedMarkerName(scope.name);
   if ((await cluster.find("ConfigMap", name, namespace)).status !== "found") return;
   const { object } = await cluster.find("StatefulSet", scope.name, namespace);
-  if (valueAt(object, ["status", "readyReplicas"])) return;
+  if (getValue(object, "status", "readyReplicas")) return;
   const { status } = await cluster.request("DELETE", getObjectPath("ConfigMap", name, namespace));
   if (status >= 300 && status !== 404) {
     throw new GuardError(

@@ -4,7 +4,7 @@ export * from "./paths";
 export * from "./json";
 export { isOutput } from "./outputs";
 export { poll, pollUntil } from "./polling";
-export { shell } from "./shell";
+export { quoteLiteral, shell } from "./shell";
 export * from "./versions";
 export { normalizeName, findNearestName } from "./suggestions";
 export { findUnknownConfigKeys } from "./configKeys";

@@ -1,4 +1,5 @@
 import { tryOrUndefined } from "./errors";
+import { isOutput } from "./outputs";
 
 export type Json = null | boolean | number | string | Json[] | JsonObject;
 export interface JsonObject {
@@ -18,9 +19,19 @@ export function asObject(value: Json | undefined): JsonObject {
   return isObject(value) ? value : {};
 }
 
-/** Returns the value at a property path, or undefined. */
-export function getValue(value: Json | undefined, ...path: readonly string[]): Json | undefined {
-  return path.reduce((found, key) => asObject(found)[key], value);
+/**
+ * Returns the value at a property path, or undefined. A numeric key selects a list item. If the path crosses an Output,
+ * returns that Output, because its contents aren't known yet.
+ */
+export function getValue(value: Json | undefined, ...path: readonly string[]): Json | undefined;
+export function getValue(value: unknown, ...path: readonly string[]): unknown;
+export function getValue(value: unknown, ...path: readonly string[]): unknown {
+  return path.reduce((parent, key): unknown => {
+    if (isOutput(parent)) return parent;
+    const isContainer = typeof parent === "object" && parent !== null;
+    const hasKey = isContainer && Object.prototype.propertyIsEnumerable.call(parent, key);
+    return hasKey ? Reflect.get(parent, key) : undefined;
+  }, value);
 }
 
 /** Returns the object at a property path, or an empty object. */
@@ -28,14 +39,16 @@ export function getObject(value: Json | undefined, ...path: readonly string[]): 
   return asObject(getValue(value, ...path));
 }
 
-/** Returns the string at a property path, or undefined if it is missing or empty. */
-export function getString(value: Json | undefined, ...path: readonly string[]): string | undefined {
+/** Returns the string at a property path, or undefined if it is missing, empty or not known yet. */
+export function getString(value: unknown, ...path: readonly string[]): string | undefined {
   const found = getValue(value, ...path);
   return typeof found === "string" && found !== "" ? found : undefined;
 }
 
 /** Returns the array at a property path, or an empty array. */
-export function getArray(value: Json | undefined, ...path: readonly string[]): Json[] {
+export function getArray(value: Json | undefined, ...path: readonly string[]): Json[];
+export function getArray(value: unknown, ...path: readonly string[]): unknown[];
+export function getArray(value: unknown, ...path: readonly string[]): unknown[] {
   const found = getValue(value, ...path);
   return Array.isArray(found) ? found : [];
 }

@@ -10,11 +10,16 @@ export function shell(
   return strings.map((text, index) => text + (words[index] ?? "")).join("");
 }
 
+/** Quotes any text as one word of a POSIX shell script. For a command that users read, use `shell`. */
+export function quoteLiteral(text: string): string {
+  return `'${text.replaceAll("'", "'\\''")}'`;
+}
+
 function quoteWord(text: string): string {
   // A leading "=" needs quoting, because zsh expands it to the path of a command.
   if (/^[\w@%+:,./-][\w@%+:,./=-]*$/.test(text)) return text;
   const isPrintable = !/[\p{C}\p{Zl}\p{Zp}]/u.test(text);
-  if (isPrintable) return `'${text.replaceAll("'", "'\\''")}'`;
+  if (isPrintable) return quoteLiteral(text);
   // Escape control characters, which a terminal would execute, and bidirectional overrides, which reorder the line.
   const characters = Array.from(text, (character) =>
     /^[\w@%+:,./= -]$/.test(character) ? character : toOctalEscapes(character),

@@ -1,7 +1,7 @@
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import { containsUnknowns, getDeploymentId, isEngineAttached } from "../pulumiInternals";
-import { isOutput } from "../util";
+import { getValue, isOutput } from "../util";
 
 /** The arguments of a resource hook. Secrets are unwrapped here, so they must not appear in messages. */
 export type HookInputs = Pick<pulumi.ResourceHookArgs, "oldInputs" | "newInputs" | "oldOutputs"> &
@@ -115,38 +115,14 @@ async function unwrapOutput(value: unknown): Promise<unknown> {
   return found;
 }
 
-/**
- * Returns the value at a path in untyped data, or undefined if there is none. If the path crosses an Output, returns
- * that Output, because its contents aren't known yet.
- */
-export function valueAt(value: unknown, path: readonly string[]): unknown {
-  return path.reduce<unknown>((parent, key) => {
-    if (isOutput(parent)) return parent;
-    return typeof parent === "object" && parent !== null
-      ? Object.entries(parent).find(([name]) => name === key)?.[1]
-      : undefined;
-  }, value);
-}
-
 /** Returns whether two objects have the same value at a path, or undefined if either value isn't known yet. */
 export function isSameAt(
   path: readonly string[],
   before: unknown,
   after: unknown,
 ): boolean | undefined {
-  const [oldValue, newValue] = [valueAt(before, path), valueAt(after, path)];
+  const [oldValue, newValue] = [getValue(before, ...path), getValue(after, ...path)];
   if ([oldValue, newValue].some((value) => isOutput(value))) return undefined;
   if (containsUnknowns(oldValue) || containsUnknowns(newValue)) return undefined;
   return JSON.stringify(oldValue) === JSON.stringify(newValue);
-}
-
-/** Returns the string at a path, or undefined if there is none or it isn't known yet. */
-export function stringAt(value: unknown, path: readonly string[]): string | undefined {
-  const found = valueAt(value, path);
-  return typeof found === "string" ? found : undefined;
-}
-
-export function arrayAt(value: unknown, path: readonly string[]): unknown[] {
-  const found = valueAt(value, path);
-  return Array.isArray(found) ? found : [];
 }

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { markAsRunError } from "../pulumiErrors";
+import { getValue } from "../util";
 import { mayDependOn } from "./dependencies";
-import { valueAt } from "./hooks";
 import { isPlaceholder } from "./placeholders";
 
 /** What is wrong with a value and how to fix it. Completes a sentence that starts with the value. */
@@ -132,7 +132,7 @@ export class Problems {
 // Adds the name of a list entry to an error message, because a zero-based index alone is easy to misread.
 function formatEntryName(args: object, { propertyPath, message }: Problem): string {
   const [, list = "", index] = /^(\w+)\[(\d+)\]/.exec(propertyPath) ?? [];
-  const name = valueAt(args, [list, index ?? "", "name"]);
+  const name = getValue(args, list, index ?? "", "name");
   return typeof name !== "string" || message.includes(name) ? "" : ` (${name})`;
 }
 

@@ -1,7 +1,6 @@
 import { expect } from "chai";
 import fc from "fast-check";
-import { isObject } from "../../components/util";
-import { valueAt } from "../../components/validation";
+import { getValue, isObject } from "../../components/util";
 import { serializeList, tryKubectl, useNamespace } from "../support/kubernetes/kubectl";
 import { deploy, type RecordedResource } from "../support/mocks";
 import { minimal, scenarios } from "../support/scenarios";
@@ -62,7 +61,7 @@ function toManifests(
   if (kind === "Pod") return [toPod(spec)];
   // The API server validates a pod more strictly than its template.
   return kind === "StatefulSet"
-    ? [manifest, toPod(valueAt(spec, ["template", "spec"]))]
+    ? [manifest, toPod(getValue(spec, "template", "spec"))]
     : [manifest];
 }
 

@@ -1,8 +1,15 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CodedError, libraryDirectory, packageRoot, poll } from "../../../components/util";
+import {
+  CodedError,
+  libraryDirectory,
+  packageRoot,
+  poll,
+  quoteLiteral,
+} from "../../../components/util";
 import { entrypoint } from "../../lib/frontend/entrypoint";
 import { unknownCommandExitCode } from "../../lib/frontend/output";
+import { BlockedPodTimer } from "../../lib/kubernetes/blockedPodTimer";
 import type { KubeApi, ObjectRef } from "../../lib/kubernetes/client";
 import type { Pod } from "../../lib/kubernetes/kinds";
 import { isTerminating } from "../../lib/kubernetes/objects";
@@ -38,7 +45,7 @@ export function openFrontEnd(
 function buildOverlay(): string {
   const library = join(packageRoot(), "docker/library");
   const write = (target: string, file = target): string =>
-    `printf %s '${readFileSync(join(library, file), "utf8").replaceAll("'", "'\\''")}' >"$LIBRARY/${target}"`;
+    `printf %s ${quoteLiteral(readFileSync(join(library, file), "utf8"))} >"$LIBRARY/${target}"`;
   return `set -e
 image=${libraryDirectory}
 [[ -e $image/roles/migration ]] || exit ${unknownCommandExitCode}
@@ -53,8 +60,6 @@ ${write("role", "roles/migration")}
 bash "$LIBRARY/role" "$@"`;
 }
 
-const blockedSeconds = 300;
-
 /** Polls a pod until `check` returns a result. Throws if the pod has failed, or is missing or blocked for 5 minutes. */
 export function waitForPod<T>(
   api: KubeApi,
@@ -62,8 +67,12 @@ export function waitForPod<T>(
   log: Log,
   check: (pod: Pod) => Promise<T | undefined> | T | undefined,
 ): Promise<T> {
-  const reported = new Set<string>();
-  let since = Date.now();
+  const timer = new BlockedPodTimer(
+    (blocker) => {
+      log(`Waiting for pod ${ref.name}: ${blocker}`);
+    },
+    { quietSeconds: 20 },
+  );
   return poll(250, async () => {
     const pod = await api.find(ref);
     const isPresent = pod !== undefined && !isTerminating(pod);
@@ -73,15 +82,9 @@ export function waitForPod<T>(
     const blocker = isPresent ? getStartBlocker(problem) : "it is missing, or still terminating";
     // A terminating pod may wait for running operations until the end of its grace period.
     const mayDrain = Date.parse(pod?.metadata?.deletionTimestamp ?? "") > Date.now();
-    if (blocker === undefined || mayDrain) since = Date.now();
-    const seconds = (Date.now() - since) / 1000;
-    if (problem?.state === "failed" || seconds > blockedSeconds) {
-      const message = `Pod ${ref.name} in namespace ${ref.namespace ?? ""} doesn't start: ${blocker ?? problem?.text ?? ""}`;
-      throw new CodedError("MigrationFailed", message);
-    }
-    if (blocker === undefined || seconds < 20 || reported.has(blocker)) return undefined;
-    reported.add(blocker);
-    log(`Waiting for pod ${ref.name}: ${blocker}`);
-    return undefined;
+    if (problem?.state !== "failed" && !timer.hasExpired(mayDrain ? undefined : blocker))
+      return undefined;
+    const message = `Pod ${ref.name} in namespace ${ref.namespace ?? ""} doesn't start: ${blocker ?? problem?.text ?? ""}`;
+    throw new CodedError("MigrationFailed", message);
   });
 }

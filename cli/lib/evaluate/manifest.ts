@@ -3,7 +3,7 @@ import type { KubeObject, ObjectMeta, StatefulSet } from "../kubernetes/kinds";
 import { getKind, getName } from "../kubernetes/objects";
 import {
   asObject,
-  getFieldValue,
+  getValue,
   isObject,
   type JsonObject,
   mapObject,
@@ -150,7 +150,7 @@ function getHashedFields(content: JsonObject): JsonObject {
   if (kind !== "Secret" && kind !== "ConfigMap") return content;
   const named: JsonObject = { kind };
   for (const field of listImmutableFields(content)) {
-    named[field] = getFieldValue(content, field.split(".")) ?? null;
+    named[field] = getValue(content, ...field.split(".")) ?? null;
   }
   return named;
 }

@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { type LastBackup, parseLastBackup } from "../../../components/backup";
 import { findStrandedVolume } from "../../../components/replicas";
 import { poll } from "../../../components/util";
+import { BlockedPodTimer } from "../kubernetes/blockedPodTimer";
 import { ApiError, type KubeApi, type ObjectRef } from "../kubernetes/client";
 import type { ConfigMap, CronJob, Job, Pod } from "../kubernetes/kinds";
 import { buildOwnerReference, getLabel, getName, getNamespace } from "../kubernetes/objects";
@@ -118,17 +119,25 @@ const schedulingSeconds = 60;
 
 /** Detects a Job whose pod can't run, for which Kubernetes would wait until the Job's deadline. */
 export class SchedulingCheck {
-  private blockedSince: number | undefined;
+  private readonly timer: BlockedPodTimer;
 
   constructor(
     private readonly api: Pick<KubeApi, "find" | "list">,
     private readonly job: ObjectRef,
-    private readonly log: (text: string) => void,
-  ) {}
+    log: (text: string) => void,
+  ) {
+    const report = (blocker: string): void => {
+      log(`Job ${job.name} is waiting for its pod: ${blocker}`);
+    };
+    this.timer = new BlockedPodTimer(report, {
+      quietSeconds: 0,
+      timeoutSeconds: schedulingSeconds,
+    });
+  }
 
   /** Returns why the pod can't run, or undefined if it runs or may still start. `now` is in seconds. */
   async findFailure(now = performance.now() / 1000): Promise<string | undefined> {
-    const { name, namespace = "default" } = this.job;
+    const { namespace = "default" } = this.job;
     const pod = await findJobPod(this.api, this.job);
     if (pod === undefined) return undefined;
     const node = await this.findFailedNode(pod);
@@ -143,13 +152,7 @@ export class SchedulingCheck {
       return `the pod can't be scheduled, because ${volume.reason}. ${hint}.`;
     }
     const blocker = getStartBlocker(problem);
-    if (blocker === undefined) {
-      this.blockedSince = undefined;
-      return undefined;
-    }
-    if (this.blockedSince === undefined) this.log(`Job ${name} is waiting for its pod: ${blocker}`);
-    this.blockedSince ??= now;
-    if (now - this.blockedSince < schedulingSeconds) return undefined;
+    if (!this.timer.hasExpired(blocker, now)) return undefined;
     return `the pod hasn't started within ${schedulingSeconds} s: ${blocker}`;
   }
 

@@ -3,7 +3,7 @@ import { hasPlaceholder } from "../evaluate/resources/outputs";
 import { signatureKey } from "../evaluate/resources/registration";
 import { isSecret } from "../evaluate/resources/secrets";
 import {
-  getFieldValue,
+  getValue,
   isObject,
   type Json,
   type JsonObject,
@@ -60,7 +60,7 @@ function pickValues(
   const values: JsonObject = {};
   let remaining = maxBytes;
   for (const path of paths) {
-    const value = getFieldValue(inputs, path);
+    const value = getValue(inputs, ...path);
     const bytes = Buffer.byteLength(JSON.stringify([path, value]));
     const hasSecret = someDeep(value, (part) => isObject(part) && signatureKey in part);
     if (value === undefined || value === null || hasSecret || bytes > remaining) continue;

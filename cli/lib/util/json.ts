@@ -33,14 +33,6 @@ export function sortKeysDeep(value: Json, first: readonly string[] = ["name"]): 
   );
 }
 
-/** Returns the value at a path that is only known at run time. A numeric segment selects a list item. */
-export function getFieldValue(value: Json | undefined, path: readonly string[]): Json | undefined {
-  return path.reduce((parent, key) => {
-    if (Array.isArray(parent)) return parent[Number(key)];
-    return isObject(parent) ? parent[key] : undefined;
-  }, value);
-}
-
 /** Returns a copy of an object with only the given keys. */
 export function pick<T extends JsonObject, Key extends keyof T>(
   object: T | undefined,

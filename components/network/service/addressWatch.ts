@@ -3,8 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { type Cluster, getObjectPath } from "../../kubernetes";
-import { CodedError, poll, shell } from "../../util";
-import { arrayAt, stringAt, valueAt } from "../../validation";
+import { CodedError, getArray, getString, getValue, poll, shell } from "../../util";
 import {
   type AddressRequest,
   asksForMove,
@@ -52,8 +51,8 @@ export class AddressWatch {
     private readonly declared: unknown,
     private readonly now: () => number = Date.now,
   ) {
-    this.name = stringAt(declared, ["metadata", "name"]) ?? "";
-    this.namespace = stringAt(declared, ["metadata", "namespace"]) ?? "";
+    this.name = getString(declared, "metadata", "name") ?? "";
+    this.namespace = getString(declared, "metadata", "namespace") ?? "";
     this.request = readRequest(declared);
     this.startTime = this.readTime = now();
   }
@@ -61,7 +60,7 @@ export class AddressWatch {
   /** Returns the address after the update that is being previewed, or undefined if that is up to the load balancer. */
   async predict(): Promise<string | undefined> {
     const { object: live } = await this.cluster.get(getServicePath(this.declared));
-    if (valueAt(live, ["spec", "type"]) !== ServiceType.LoadBalancer) return undefined;
+    if (getValue(live, "spec", "type") !== ServiceType.LoadBalancer) return undefined;
     const address = selectIngressAddress(live);
     const previous = readLastAssignment(live);
     if (this.isMovePending(address, previous)) return undefined;
@@ -117,7 +116,7 @@ export class AddressWatch {
 
   private get timeout(): number {
     const path = ["metadata", "annotations", "pulumi.com/timeoutSeconds"];
-    return Number(stringAt(this.declared, path)) || timeouts.assignment;
+    return Number(getString(this.declared, ...path)) || timeouts.assignment;
   }
 
   private hasPassed(seconds: number, since = this.startTime): boolean {
@@ -185,17 +184,15 @@ export class AddressWatch {
   }
 
   private async hasReadyPod(live: unknown): Promise<boolean> {
-    const labels = Object.entries(valueAt(live, ["spec", "selector"]) ?? {});
+    const labels = Object.entries(getValue(live, "spec", "selector") ?? {});
     const labelSelector = labels.map((label) => label.join("=")).join();
     const query = new URLSearchParams({ labelSelector }).toString();
     const { object } = await this.cluster.get(
       `${getObjectPath("Pod", undefined, this.namespace)}?${query}`,
     );
-    return arrayAt(object, ["items"])
-      .flatMap((pod) => arrayAt(pod, ["status", "conditions"]))
-      .some(
-        (entry) => valueAt(entry, ["type"]) === "Ready" && valueAt(entry, ["status"]) === "True",
-      );
+    return getArray(object, "items")
+      .flatMap((pod) => getArray(pod, "status", "conditions"))
+      .some((entry) => getValue(entry, "type") === "Ready" && getValue(entry, "status") === "True");
   }
 
   private createError(address?: string, previous?: Assignment, refusal?: Refusal): CodedError {

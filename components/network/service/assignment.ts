@@ -2,8 +2,7 @@
 import { isIP, isIPv4 } from "node:net";
 import * as pulumi from "@pulumi/pulumi";
 import { type Cluster, describeFailure, getObjectPath } from "../../kubernetes";
-import { getErrorMessage, tryParseJson } from "../../util";
-import { arrayAt, stringAt, valueAt } from "../../validation";
+import { getArray, getErrorMessage, getString, getValue, tryParseJson } from "../../util";
 
 /** The annotations of a Service that request an address or a pool. */
 export type AddressRequest = Readonly<Record<string, string>>;
@@ -21,8 +20,8 @@ export const addressKey = /(ips|ipv4|address(es|-pool)?|eip-allocations|pip-name
 const recordKey = "opennebula-kubernetes/last-assignment";
 
 function listIngressAddresses(service: unknown): string[] {
-  return arrayAt(service, ["status", "loadBalancer", "ingress"]).flatMap(
-    (entry) => stringAt(entry, ["ip"]) ?? stringAt(entry, ["hostname"]) ?? [],
+  return getArray(service, "status", "loadBalancer", "ingress").flatMap(
+    (entry) => getString(entry, "ip") ?? getString(entry, "hostname") ?? [],
   );
 }
 
@@ -34,7 +33,7 @@ export function selectIngressAddress(service: unknown): string | undefined {
 
 /** Returns the annotations with which a Service requests an address. */
 export function readRequest(service: unknown): AddressRequest {
-  return selectRequest(valueAt(service, ["metadata", "annotations"]));
+  return selectRequest(getValue(service, "metadata", "annotations"));
 }
 
 function selectRequest(annotations: unknown): AddressRequest {
@@ -50,9 +49,9 @@ function readAssignment(service: unknown): Assignment | undefined {
 
 /** Returns the assignment that `recordAssignment` has stored in a Service. */
 export function readRecordedAssignment(service: unknown): Assignment | undefined {
-  const record = tryParseJson(stringAt(service, ["metadata", "annotations", recordKey]) ?? "");
-  const address = stringAt(record, ["address"]);
-  const request = selectRequest(valueAt(record, ["request"]));
+  const record = tryParseJson(getString(service, "metadata", "annotations", recordKey) ?? "");
+  const address = getString(record, "address");
+  const request = selectRequest(getValue(record, "request"));
   return address === undefined ? undefined : { address, request };
 }
 
@@ -64,9 +63,7 @@ export function readLastAssignment(service: unknown): Assignment | undefined {
 
 /** Returns the API path of a Service. */
 export function getServicePath(service: unknown): string {
-  const [name, namespace] = ["name", "namespace"].map((key) =>
-    stringAt(service, ["metadata", key]),
-  );
+  const [name, namespace] = ["name", "namespace"].map((key) => getString(service, "metadata", key));
   return getObjectPath("Service", name, namespace);
 }
 
@@ -99,7 +96,7 @@ async function writeRecord(
     );
   if (failure === undefined) return;
   void pulumi.log.warn(
-    `expose: failed to set the annotation ${recordKey} of Service ${stringAt(service, ["metadata", "name"]) ?? ""}: ${failure}. Without it, \`up\` may miss a move to another address. Allow that annotation, and run \`up\` again.`,
+    `expose: failed to set the annotation ${recordKey} of Service ${getString(service, "metadata", "name") ?? ""}: ${failure}. Without it, \`up\` may miss a move to another address. Allow that annotation, and run \`up\` again.`,
   );
 }
 

@@ -1,7 +1,7 @@
 // Reasons why hosts may fail to reach an address that a load balancer has assigned without an error.
 import * as pulumi from "@pulumi/pulumi";
 import type { Cluster } from "../../kubernetes";
-import { stringAt } from "../../validation";
+import { getValue } from "../../util";
 import { type Assignment, findIgnoredKey } from "./assignment";
 
 const exclusionLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -25,7 +25,7 @@ export async function warnAboutAssignment(
   // A user who may not list nodes gets no warning.
   const nodes = (await cluster.list("Node")) ?? [];
   const isExcluded = (node: unknown) =>
-    stringAt(node, ["metadata", "labels", exclusionLabel]) !== undefined;
+    getValue(node, "metadata", "labels", exclusionLabel) !== undefined;
   if (nodes.length > 0 && nodes.every(isExcluded)) {
     void pulumi.log.warn(
       `expose: ${address} may be unreachable, because every node has the label ${exclusionLabel}. Remove the label from a node, or run MetalLB's speakers with --ignore-exclude-lb.`,

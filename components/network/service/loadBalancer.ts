@@ -3,8 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { getPortNumber } from "../../daemons";
 import { getLookupOptions, type Scope } from "../../kubernetes";
 import { createUnknownString } from "../../pulumiInternals";
-import { CodedError } from "../../util";
-import { arrayAt, type HookInputs, isSameAt, valueAt } from "../../validation";
+import { CodedError, getArray, getValue } from "../../util";
+import { type HookInputs, isSameAt } from "../../validation";
 import { AddressWatch, createMissingAddressError } from "./addressWatch";
 import { addressKey, selectIngressAddress } from "./assignment";
 import { type ExposeSettings, hasExternalIps, ServiceType } from "./expose";
@@ -80,7 +80,7 @@ export function listNodeSshWarnings(expose: ExposeSettings): string[] {
 
 /** Returns true if a Service is being created, or if its type or external IPs change. */
 export function claimsNewAddresses({ oldInputs, newInputs }: HookInputs): boolean {
-  if (valueAt(oldInputs, ["spec"]) === undefined) return true;
+  if (getValue(oldInputs, "spec") === undefined) return true;
   return ["type", "externalIPs"].some(
     (field) => isSameAt(["spec", field], oldInputs, newInputs) === false,
   );
@@ -89,11 +89,11 @@ export function claimsNewAddresses({ oldInputs, newInputs }: HookInputs): boolea
 /** Returns true if an update may take a load balancer address or an external IP from a Service. */
 export function mayReleaseAddress({ oldInputs, newInputs }: HookInputs): boolean {
   const isChanged = (...path: string[]) => isSameAt(path, oldInputs, newInputs) !== true;
-  const kept = arrayAt(newInputs, ["spec", "externalIPs"]);
-  if (arrayAt(oldInputs, ["spec", "externalIPs"]).some((ip) => !kept.includes(ip))) return true;
-  if (valueAt(oldInputs, ["spec", "type"]) !== ServiceType.LoadBalancer) return false;
+  const kept = getArray(newInputs, "spec", "externalIPs");
+  if (getArray(oldInputs, "spec", "externalIPs").some((ip) => !kept.includes(ip))) return true;
+  if (getValue(oldInputs, "spec", "type") !== ServiceType.LoadBalancer) return false;
   const keys = [oldInputs, newInputs].flatMap((inputs) =>
-    Object.keys(valueAt(inputs, ["metadata", "annotations"]) ?? {}),
+    Object.keys(getValue(inputs, "metadata", "annotations") ?? {}),
   );
   return (
     isChanged("spec", "type") ||

@@ -1,6 +1,6 @@
 // Why a load balancer doesn't give a Service the requested address. Kubernetes has no standard field for that.
 import { type Cluster, getObjectPath, parseEvents } from "../../kubernetes";
-import { arrayAt, stringAt } from "../../validation";
+import { getArray, getString } from "../../util";
 
 /** A load balancer's reason for not assigning an address. */
 export interface Refusal {
@@ -17,9 +17,9 @@ const ciliumCondition = "cilium.io/IPAMRequestSatisfied";
 
 /** Returns when Pulumi last changed a live object, by the API server's clock, in milliseconds since the epoch. */
 export function readChangeTime(object: unknown): number {
-  const times = arrayAt(object, ["metadata", "managedFields"])
-    .filter((entry) => stringAt(entry, ["manager"])?.startsWith("pulumi-"))
-    .map((entry) => Date.parse(stringAt(entry, ["time"]) ?? "") || 0);
+  const times = getArray(object, "metadata", "managedFields")
+    .filter((entry) => getString(entry, "manager")?.startsWith("pulumi-"))
+    .map((entry) => Date.parse(getString(entry, "time") ?? "") || 0);
   return Math.max(0, ...times);
 }
 
@@ -28,19 +28,19 @@ export async function findRefusal(
   cluster: Cluster,
   service: unknown,
 ): Promise<Refusal | undefined> {
-  const condition = arrayAt(service, ["status", "conditions"]).find(
+  const condition = getArray(service, "status", "conditions").find(
     (entry) =>
-      stringAt(entry, ["type"]) === ciliumCondition && stringAt(entry, ["status"]) === "False",
+      getString(entry, "type") === ciliumCondition && getString(entry, "status") === "False",
   );
-  if (condition) return { message: stringAt(condition, ["message"]) ?? "", isDefinite: true };
+  if (condition) return { message: getString(condition, "message") ?? "", isDefinite: true };
 
   const [namespace, uid = ""] = ["namespace", "uid"].map((key) =>
-    stringAt(service, ["metadata", key]),
+    getString(service, "metadata", key),
   );
   const query = new URLSearchParams({ fieldSelector: `involvedObject.uid=${uid}` }).toString();
   const { object } = await cluster.get(`${getObjectPath("Event", undefined, namespace)}?${query}`);
   const changeTime = readChangeTime(service);
-  const event = parseEvents(arrayAt(object, ["items"]))
+  const event = parseEvents(getArray(object, "items"))
     .filter(({ reason }) => [...definiteReasons, ...retriedReasons].includes(reason))
     .filter(({ time }) => time >= changeTime)
     .at(-1);

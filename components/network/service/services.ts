@@ -13,7 +13,8 @@ import {
   waitFor,
 } from "../../kubernetes";
 import { isEngineAttached, isOfflineEvaluation } from "../../pulumiInternals";
-import { beforeChange, beforeUpdate, mergeHooks, valueAt } from "../../validation";
+import { getValue } from "../../util";
+import { beforeChange, beforeUpdate, mergeHooks } from "../../validation";
 import type { NetworkSettings } from "../settings";
 import { hasIngressOrGateway, findPasswordlessAuth } from "../trustedProxy";
 import { listAnnotationWarnings } from "./annotations";
@@ -122,7 +123,7 @@ function createRecordHook(
   isLoadBalancer: boolean,
 ): pulumi.ResourceHookBinding {
   return beforeUpdate(`${name}-records-its-address`, async ({ oldInputs, oldOutputs }) => {
-    const wasLoadBalancer = valueAt(oldInputs, ["spec", "type"]) === ServiceType.LoadBalancer;
+    const wasLoadBalancer = getValue(oldInputs, "spec", "type") === ServiceType.LoadBalancer;
     const client = await cluster();
     if (client === undefined || !wasLoadBalancer || pulumi.runtime.isDryRun()) return;
     await (isLoadBalancer ? recordLastAssignment : removeAssignment)(client, oldOutputs);

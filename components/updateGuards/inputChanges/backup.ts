@@ -1,7 +1,7 @@
 import { getExposedBackupsWarning } from "../../backupReplication";
 import { listRetainedGenerations } from "../../credentials";
-import { GuardError } from "../../util";
-import { formatViolation, type HookInputs, isSameAt, valueAt } from "../../validation";
+import { getValue, GuardError } from "../../util";
+import { formatViolation, type HookInputs, isSameAt } from "../../validation";
 import { hasLastUpdateFailed } from "./comparison";
 import { readGenerations } from "./keyRotation";
 
@@ -11,12 +11,12 @@ const generations = "backupPasswordGenerations";
 export function checkBackupPassword(inputs: HookInputs): void {
   checkGeneratedPassword(inputs);
   const { oldInputs, newInputs, oldOutputs } = inputs;
-  const [before, after] = [oldInputs, newInputs].map((args) => valueAt(args, ["backup"]));
-  const previous = valueAt(before, ["password"]);
+  const [before, after] = [oldInputs, newInputs].map((args) => getValue(args, "backup"));
+  const previous = getValue(before, "password");
   if (previous === undefined || after === undefined) return;
   // Skip the check if the repository changes too: the new one is empty or has unrelated backups.
   if (isSameAt(["repository"], before, after) === false) return;
-  const next = valueAt(after, ["password"]);
+  const next = getValue(after, "password");
   if (next === undefined) {
     throw new GuardError(
       "BackupPasswordRemoved",
@@ -24,7 +24,7 @@ export function checkBackupPassword(inputs: HookInputs): void {
     );
   }
   const [oldFallback, newFallback] = [oldInputs, newInputs].map((args) =>
-    valueAt(args, ["keyRotation", "formerBackupPassword"]),
+    getValue(args, "keyRotation", "formerBackupPassword"),
   );
   const isNew = (password: unknown): boolean => isSameAt([], previous, password) === false;
   const isReverted = isSameAt([], oldFallback, next) !== false;
@@ -53,8 +53,8 @@ function checkGeneratedPassword({ oldInputs, newInputs }: HookInputs): void {
     const violation = `would delete password ${dropped} from the stack, but backups may be encrypted with it. Keep ${JSON.stringify(before)}, or continue with ${JSON.stringify([next, ...before.slice(0, 1)])}.`;
     throw new GuardError("BackupPasswordDropped", formatViolation(property, after, violation));
   }
-  const backup = valueAt(newInputs, ["backup"]);
-  const isGenerated = backup !== undefined && valueAt(backup, ["password"]) === undefined;
+  const backup = getValue(newInputs, "backup");
+  const isGenerated = backup !== undefined && getValue(backup, "password") === undefined;
   if (isGenerated || after.every((generation) => before.includes(generation))) return;
   const violation =
     "has no effect, because `backup` has no generated password. Revert it. To rotate a custom password, use `keyRotation.formerBackupPassword`.";
@@ -69,6 +69,6 @@ export function checkBackupExposure({ oldInputs, newInputs }: HookInputs): void 
   const problem = getExposedBackupsWarning(newInputs ?? {});
   if (problem === undefined || getExposedBackupsWarning(oldInputs ?? {}) !== undefined) return;
   const isFirst = Object.keys(oldInputs ?? {}).length === 0;
-  if (isFirst && valueAt(newInputs, ["restore"]) !== undefined) return;
+  if (isFirst && getValue(newInputs, "restore") !== undefined) return;
   throw new GuardError("BackupsExposed", problem);
 }

@@ -1,15 +1,16 @@
-import { isSameAt, valueAt } from "../../validation";
+import { getValue } from "../../util";
+import { isSameAt } from "../../validation";
 
 /** Result of `describeDatabaseInput` for a front-end without a database server. */
 export const sqlite = "SQLite";
 
 /** Returns a short name for the database in the component's inputs. */
 export function describeDatabaseInput(inputs: unknown): string {
-  if (valueAt(inputs, ["database"]) === undefined) return sqlite;
+  if (getValue(inputs, "database") === undefined) return sqlite;
   if (isServerUnknown(inputs)) return "a database server";
-  if (valueAt(inputs, ["database", "bundled"]) !== undefined) return "database.bundled";
+  if (getValue(inputs, "database", "bundled") !== undefined) return "database.bundled";
   return (["host", "port", "name"] as const)
-    .map((key) => valueAt(inputs, ["database", key]))
+    .map((key) => getValue(inputs, "database", key))
     .flatMap((value) => (value === undefined ? [] : JSON.stringify(value)))
     .join(" ");
 }
@@ -28,14 +29,14 @@ export function hasOtherVolume(oldInputs: unknown, newInputs: unknown): boolean 
 
 /** Returns true if the last update didn't finish. Registering the outputs is its last step. */
 export function hasLastUpdateFailed(outputs: unknown): boolean {
-  return valueAt(outputs, ["imageReference"]) === undefined;
+  return getValue(outputs, "imageReference") === undefined;
 }
 
 /** Returns true if this update requests another backup than the last one. A completed restore isn't repeated. */
 export function isNewRestore(oldInputs: unknown, newInputs: unknown): boolean {
   return (
-    valueAt(newInputs, ["restore"]) !== undefined &&
-    (valueAt(oldInputs, ["restore"]) === undefined ||
+    getValue(newInputs, "restore") !== undefined &&
+    (getValue(oldInputs, "restore") === undefined ||
       mayDiffer(oldInputs, newInputs, "restore.snapshot", "restore.host", "restore.repository"))
   );
 }
@@ -47,6 +48,6 @@ function mayDiffer(oldInputs: unknown, newInputs: unknown, ...paths: readonly st
 
 /** Returns true if the value at a path is neither undefined nor null. */
 export function isSet(inputs: unknown, ...path: readonly string[]): boolean {
-  const value = valueAt(inputs, path);
+  const value = getValue(inputs, ...path);
   return value !== undefined && value !== null;
 }

@@ -1,6 +1,6 @@
 import { defaultMariadbImage } from "../../database";
-import { compareVersions, GuardError } from "../../util";
-import { formatViolation, type HookInputs, isSameAt, valueAt } from "../../validation";
+import { compareVersions, getValue, GuardError } from "../../util";
+import { formatViolation, type HookInputs, isSameAt } from "../../validation";
 import {
   describeDatabaseInput,
   hasLastUpdateFailed,
@@ -27,7 +27,7 @@ export function checkDatabaseChange(inputs: HookInputs): string | undefined {
   }
   if (isNewRestore(oldInputs, newInputs)) return undefined;
   if (from !== sqlite) return describeUnmigratedData(from, to);
-  if (valueAt(newInputs, ["database", "migrateFrom"]) !== undefined) return undefined;
+  if (getValue(newInputs, "database", "migrateFrom") !== undefined) return undefined;
   throw new GuardError(
     "DatabaseNotMigrated",
     `database: is set to ${to}, but the existing users, hosts and VMs are in SQLite. Migrate them with \`migrateFrom: "sqlite"\`, or start over in another \`namespace\`.`,
@@ -35,7 +35,7 @@ export function checkDatabaseChange(inputs: HookInputs): string | undefined {
 }
 
 function getReplicas(inputs: unknown): number {
-  const replicas = valueAt(inputs, ["replicas"]);
+  const replicas = getValue(inputs, "replicas");
   return typeof replicas === "number" ? replicas : 1;
 }
 
@@ -63,10 +63,10 @@ export function checkDatabaseDowngrade({ oldInputs, newInputs, oldOutputs }: Hoo
 }
 
 function getBundledReference(inputs: unknown): unknown {
-  const bundled = valueAt(inputs, ["database", "bundled"]);
+  const bundled = getValue(inputs, "database", "bundled");
   return bundled === undefined
     ? undefined
-    : (valueAt(bundled, ["reference"]) ?? defaultMariadbImage);
+    : (getValue(bundled, "reference") ?? defaultMariadbImage);
 }
 
 /** Returns the release series in an image tag, such as "11.4", or undefined if the tag has none. */

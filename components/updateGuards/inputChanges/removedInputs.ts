@@ -1,5 +1,5 @@
-import { GuardError } from "../../util";
-import { type HookInputs, valueAt } from "../../validation";
+import { getValue, GuardError } from "../../util";
+import { type HookInputs } from "../../validation";
 import { hasLastUpdateFailed, isSet } from "./comparison";
 
 /** Rejects removing `storage.datastores`, which would detach the volume with the front-end's images. */
@@ -15,8 +15,8 @@ export function checkDatastoresRemoval({ oldInputs, newInputs, oldOutputs }: Hoo
 
 /** Rejects removing `federation` from a slave zone, which would be left without a master or local users. */
 export function checkFederationRemoval({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
-  if (valueAt(oldInputs, ["federation", "mode"]) !== "slave") return;
-  if (valueAt(newInputs, ["federation"]) !== undefined || hasLastUpdateFailed(oldOutputs)) return;
+  if (getValue(oldInputs, "federation", "mode") !== "slave") return;
+  if (getValue(newInputs, "federation") !== undefined || hasLastUpdateFailed(oldOutputs)) return;
   throw new GuardError(
     "FederationRemoved",
     'federation: can\'t be removed, because this zone gets its users from the master. To leave the federation and keep the users, set `federation.mode` to "master".',

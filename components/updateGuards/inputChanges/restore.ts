@@ -1,16 +1,16 @@
 import { type Scope, withHooks } from "../../kubernetes";
-import { GuardError } from "../../util";
-import { arrayAt, beforeUpdate, type HookInputs, valueAt } from "../../validation";
+import { getArray, getValue, GuardError } from "../../util";
+import { beforeUpdate, type HookInputs } from "../../validation";
 import { hasLastUpdateFailed } from "./comparison";
 
 const credentials = ["oneadminPassword", "sshPrivateKey", "sshHostKey"] as const;
 
 /** Rejects removing `restore` if that would lose the credentials from the backup. */
 export function checkRestoreRemoval({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
-  const hasRestore = (inputs: unknown): boolean => valueAt(inputs, ["restore"]) !== undefined;
+  const hasRestore = (inputs: unknown): boolean => getValue(inputs, "restore") !== undefined;
   // After a failed update, leave this to the StatefulSet's check: the restore may never have happened.
   if (!hasRestore(oldInputs) || hasRestore(newInputs) || hasLastUpdateFailed(oldOutputs)) return;
-  requireCredentials(valueAt(newInputs, ["credentials"]));
+  requireCredentials(getValue(newInputs, "credentials"));
 }
 
 /** Whether the last update finished. The component's hook sets this before the StatefulSet changes. */
@@ -80,26 +80,26 @@ function rejectMovedRepository(previous: unknown, next: string): void {
 
 /** Returns the init containers of a StatefulSet, or undefined if they are still unknown. */
 function listInitContainers(statefulSet: unknown): unknown[] | undefined {
-  const containers = valueAt(statefulSet, ["spec", "template", "spec", "initContainers"]);
+  const containers = getValue(statefulSet, "spec", "template", "spec", "initContainers");
   return Array.isArray(containers) ? containers : undefined;
 }
 
 function isRestore(container: unknown): boolean {
-  return valueAt(container, ["name"]) === "restore";
+  return getValue(container, "name") === "restore";
 }
 
 /** Returns the value of the variable `OPENNEBULA_<name>` in an init container of a StatefulSet. */
 export function getInitVariable(statefulSet: unknown, container: string, name: string): unknown {
-  const env = arrayAt(findByName(listInitContainers(statefulSet), container), ["env"]);
-  return valueAt(findByName(env, `OPENNEBULA_${name}`), ["value"]);
+  const env = getArray(findByName(listInitContainers(statefulSet), container), "env");
+  return getValue(findByName(env, `OPENNEBULA_${name}`), "value");
 }
 
 function findByName(items: unknown[] | undefined, name: string): unknown {
-  return items?.find((item) => valueAt(item, ["name"]) === name);
+  return items?.find((item) => getValue(item, "name") === name);
 }
 
 function requireCredentials(supplied: unknown): void {
-  const missing = credentials.filter((credential) => valueAt(supplied, [credential]) === undefined);
+  const missing = credentials.filter((credential) => getValue(supplied, credential) === undefined);
   if (missing.length === 0) return;
   const list = missing.map((credential) => `credentials.${credential}`).join(", ");
   throw new GuardError(

@@ -1,5 +1,6 @@
 import { isIP } from "node:net";
-import { arrayAt, type HookInputs, isSameAt, stringAt, valueAt } from "../../validation";
+import { getArray, getString, getValue } from "../../util";
+import { type HookInputs, isSameAt } from "../../validation";
 
 /** Returns a warning if inputs that had the same IP address get different ones, as when a move omits one of them. */
 export function checkSharedAddresses({ oldInputs, newInputs }: HookInputs): string | undefined {
@@ -22,23 +23,23 @@ export function checkSharedAddresses({ oldInputs, newInputs }: HookInputs): stri
 
 /** Returns the IP addresses in each input that can name the front-end. Omits DNS names and unknown values. */
 function listAddresses(inputs: unknown): Map<string, string[]> {
-  const annotations = Object.keys(valueAt(inputs, ["expose", "annotations"]) ?? {});
+  const annotations = Object.keys(getValue(inputs, "expose", "annotations") ?? {});
   const exposed = [
-    ...arrayAt(inputs, ["expose", "externalIPs"]),
-    ...annotations.flatMap((key) => stringAt(inputs, ["expose", "annotations", key])?.split(",")),
+    ...getArray(inputs, "expose", "externalIPs"),
+    ...annotations.flatMap((key) => getString(inputs, "expose", "annotations", key)?.split(",")),
   ];
-  const url = stringAt(inputs, ["onegateEndpoint"]) ?? "";
+  const url = getString(inputs, "onegateEndpoint") ?? "";
   const candidates: (readonly [string, unknown[]])[] = [
     ["expose", isSameAt(["expose"], inputs, inputs) ? exposed : []],
     ...["hostname", "monitorAddress", "tproxy.onegateRemoteAddr"].map(
-      (path) => [path, [valueAt(inputs, path.split("."))]] satisfies [string, unknown[]],
+      (path) => [path, [getValue(inputs, ...path.split("."))]] satisfies [string, unknown[]],
     ),
     ["onegateEndpoint", URL.canParse(url) ? [new URL(url).hostname.replace(/[[\]]/g, "")] : []],
-    ...arrayAt(inputs, ["tproxy", "entries"]).map(
+    ...getArray(inputs, "tproxy", "entries").map(
       (entry) =>
         [
-          `tproxy.entries (port ${JSON.stringify(valueAt(entry, ["servicePort"]))})`,
-          [valueAt(entry, ["remoteAddr"])],
+          `tproxy.entries (port ${JSON.stringify(getValue(entry, "servicePort"))})`,
+          [getValue(entry, "remoteAddr")],
         ] satisfies [string, unknown[]],
     ),
   ];

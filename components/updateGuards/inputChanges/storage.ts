@@ -1,6 +1,6 @@
 import { getDataClaimName } from "../../kubernetes";
-import { GuardError } from "../../util";
-import { type HookInputs, isSameAt, valueAt } from "../../validation";
+import { getValue, GuardError } from "../../util";
+import { type HookInputs, isSameAt } from "../../validation";
 import { hasLastUpdateFailed, isSet } from "./comparison";
 
 /** The arguments of a hook, and the PVCs that may be removed because they were never bound. */
@@ -19,7 +19,7 @@ export function listRemovableClaims(frontEnd: string): string[] {
  */
 export function checkDataRemoval(inputs: RemovalInputs): void {
   const { oldInputs, oldOutputs } = inputs;
-  const isDeletable = valueAt(oldInputs, ["storage", "retain"]) === false;
+  const isDeletable = getValue(oldInputs, "storage", "retain") === false;
   if (!isDeletable && !hasLastUpdateFailed(oldOutputs)) return;
   const { property, description } = findRemovedData(inputs) ?? {};
   if (property === undefined || description === undefined) return;
@@ -37,8 +37,8 @@ function findRemovedData(
 ): { property: string; description: string } | undefined {
   const { name = "", oldInputs, newInputs, oldOutputs, unboundClaims = [] } = inputs;
   // A front-end that is renamed with an alias got its default namespace from the previous name.
-  const previous = valueAt(oldInputs, ["namespace"]) ?? valueAt(oldOutputs, ["namespace"]) ?? name;
-  const next = valueAt(newInputs, ["namespace"]) ?? name;
+  const previous = getValue(oldInputs, "namespace") ?? getValue(oldOutputs, "namespace") ?? name;
+  const next = getValue(newInputs, "namespace") ?? name;
   const isManaged = createsNamespace(oldInputs);
   const description = isManaged ? "the data volume and its namespace" : "the data volume";
   if (isSameAt([], previous, next) === false) return { property: "namespace", description };
@@ -52,7 +52,7 @@ function findRemovedData(
 }
 
 function createsNamespace(inputs: unknown): boolean {
-  return valueAt(inputs, ["createNamespace"]) !== false;
+  return getValue(inputs, "createNamespace") !== false;
 }
 
 /** Volumes whose PVCs the component creates, unless the user supplies one. */
@@ -95,14 +95,14 @@ const volumePaths = [
 export function checkImmutableClaimFields({ oldInputs, newInputs }: HookInputs): void {
   // Skip the check if the namespace changes, because all PVCs are then created anew.
   if (isSameAt(["namespace"], oldInputs, newInputs) === false) return;
-  const isDeletable = valueAt(oldInputs, ["storage", "retain"]) === false;
+  const isDeletable = getValue(oldInputs, "storage", "retain") === false;
   for (const path of volumePaths) {
-    const [before, after] = [oldInputs, newInputs].map((inputs) => valueAt(inputs, path));
+    const [before, after] = [oldInputs, newInputs].map((inputs) => getValue(inputs, ...path));
     const isManaged = [before, after].every(
       (volume) => (path.length === 1 || isSet(volume)) && !isSet(volume, "existingClaim"),
     );
     const changed = ["storageClass", "accessMode"].find((field) => {
-      const [from, to] = [before, after].map((args) => valueAt(args, [field]) ?? defaults[field]);
+      const [from, to] = [before, after].map((args) => getValue(args, field) ?? defaults[field]);
       // Track whether both values are explicit, because spelling out the default StorageClass isn't a change.
       const isExplicit = isSet(from) && isSet(to);
       // A value that is unknown in the preview is checked again in the update.

@@ -1,5 +1,5 @@
-import { GuardError, isOutput, compareVersions } from "../../util";
-import { type HookInputs, valueAt, formatViolation } from "../../validation";
+import { compareVersions, getValue, GuardError, isOutput } from "../../util";
+import { type HookInputs, formatViolation } from "../../validation";
 import {
   describeDatabaseInput,
   hasLastUpdateFailed,
@@ -10,10 +10,10 @@ import {
 
 /** Rejects an OpenNebula version that can't use the existing database: a downgrade, or a skipped major version. */
 export function checkVersionChange({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
-  const [from, to] = [oldInputs, newInputs].map((inputs) => valueAt(inputs, ["version"]));
+  const [from, to] = [oldInputs, newInputs].map((inputs) => getValue(inputs, "version"));
   if (typeof from !== "string" || typeof to !== "string") return;
   if (hasLastUpdateFailed(oldOutputs) || hasOtherData(oldInputs, newInputs)) return;
-  const force = valueAt(newInputs, ["restore", "force"]);
+  const force = getValue(newInputs, "restore", "force");
   // Skip the check for a new forced restore, or if `force` is unknown. The restore checks the version later.
   const isReplaced = isOutput(force) || (force === true && isNewRestore(oldInputs, newInputs));
   if (isReplaced) return;
@@ -49,6 +49,6 @@ function hasOtherData(oldInputs: unknown, newInputs: unknown): boolean {
   if (hasOtherVolume(oldInputs, newInputs)) return true;
   const [from, to] = [describeDatabaseInput(oldInputs), describeDatabaseInput(newInputs)];
   const isMigrated =
-    from === sqlite && valueAt(newInputs, ["database", "migrateFrom"]) !== undefined;
+    from === sqlite && getValue(newInputs, "database", "migrateFrom") !== undefined;
   return from !== to && !isMigrated;
 }

@@ -1,8 +1,8 @@
 import { rootCertificates } from "node:tls";
 import { expect } from "chai";
 import { resolveSettings } from "../../../components/resolve";
+import { getValue } from "../../../components/util";
 import { getPodRestart, parseDefaultLiteral, splitDefault } from "../../../components/validation";
-import { valueAt } from "../../../components/validation/hooks";
 import { type OpenNebulaArgs, ServiceType } from "../../../index";
 import { readExportedDocComments } from "../../../scripts/docs/docComments";
 import { type PropertySpec, readSchema, getShortName } from "../../../scripts/docs/schema";
@@ -118,7 +118,7 @@ describe("documented defaults", () => {
   for (const { path, value } of defaults) {
     it(`${path} defaults to ${JSON.stringify(value)}`, () => {
       const keys = path.replaceAll("[]", ".0").split(".");
-      expect(settings.map((candidate) => valueAt(candidate, keys))).to.include(value);
+      expect(settings.map((candidate) => getValue(candidate, ...keys))).to.include(value);
     });
   }
 });

@@ -1,6 +1,6 @@
 import { createHmac } from "node:crypto";
 import { getKind } from "../../kubernetes/objects";
-import { getFieldValue, type JsonObject, mapObject, sortKeysDeep } from "../../util/json";
+import { getValue, type JsonObject, mapObject, sortKeysDeep } from "../../util/json";
 import type { Registration } from "./registration";
 import { revealSecrets } from "./secrets";
 
@@ -63,7 +63,7 @@ export function computeIdentityHash(
   const plain = mapObject(inputs, revealSecrets);
   const fields = listImmutableFields(plain, changesInPlace);
   const parts = type.startsWith("kubernetes:")
-    ? fields.map((field) => [field, getFieldValue(plain, field.split(".")) ?? null] as const)
+    ? fields.map((field) => [field, getValue(plain, ...field.split(".")) ?? null] as const)
     : isGeneratedResource(type)
       ? Object.entries(plain)
       : [];

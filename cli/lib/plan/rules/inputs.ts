@@ -7,7 +7,7 @@ import {
   type RecordedInputs,
 } from "../../pulumi/componentValues";
 import { formatShortList } from "../../util/format";
-import { getFieldValue, isObject, type Json } from "../../util/json";
+import { getValue, isObject, type Json } from "../../util/json";
 import type { FieldChange } from "../compare/fields";
 import { isFingerprint } from "../compare/snapshot";
 import type { PlanStep } from "../compare/step";
@@ -73,7 +73,7 @@ function isCopyOf({ before, after }: FieldChange, values: readonly string[] = []
 /** Lists the values that an input has before or after the update. */
 function listInputValues(change: FrontEndChange, name: string): string[] {
   const all = getComponentInputs(change) ?? [change.declared];
-  return all.flatMap((inputs) => listValues(getFieldValue(inputs, name.split("."))));
+  return all.flatMap((inputs) => listValues(getValue(inputs, ...name.split("."))));
 }
 
 /** Lists the strings and numbers in a value, except for the names of list items. */

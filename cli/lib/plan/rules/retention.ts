@@ -1,5 +1,5 @@
 import type { InputPath } from "../../pulumi/componentValues";
-import { getFieldValue, type Json } from "../../util/json";
+import { getValue, type Json } from "../../util/json";
 import { findStep, type FrontEndChange } from "../frontEnd";
 import { createItem, type PlanItem, type PlanRule } from "../item";
 import { explainChange, findChangedInputs, getComponentInputs } from "./inputs";
@@ -35,7 +35,7 @@ function describeRetentionPeriod(
   const step = findStep(change, ...object);
   // Without the previous inputs, assume that the period is new.
   const [before, after] = (getComponentInputs(change) ?? [undefined, change.declared]).map(
-    (inputs) => getFieldValue(inputs, input.split(".")),
+    (inputs) => getValue(inputs, ...input.split(".")),
   );
   if (step === undefined || before === after) return undefined;
   const isDestructive = after !== undefined && !isLonger(after, before);

@@ -13,6 +13,7 @@ import {
 import { expect } from "chai";
 import { promisifyRpc, toStruct } from "../../../../cli/lib/evaluate/monitor/protocol";
 import { markSecret } from "../../../../cli/lib/evaluate/resources/secrets";
+import { getValue } from "../../../../components/util";
 import {
   beforeUpdate,
   type HookInputs,
@@ -20,7 +21,6 @@ import {
   onFailure,
   reserveHookName,
   unwrapProperties,
-  valueAt,
 } from "../../../../components/validation/hooks";
 import { withIsolatedSdkState } from "../../../support/pulumi/sdkInternals";
 import type { JsonObject } from "../../../support/util/jsonPath";
@@ -80,7 +80,7 @@ describe("resource hooks", () => {
     const endpoint = pulumi.output(new Promise<string>(() => undefined));
     const inputs = await unwrapProperties({ restore: pulumi.secret({ endpoint, force: true }) });
     expect(pulumi.Output.isInstance(inputs["restore"])).to.equal(true);
-    expect(valueAt(inputs, ["restore", "force"])).to.equal(inputs["restore"]);
+    expect(getValue(inputs, "restore", "force")).to.equal(inputs["restore"]);
   });
 });
 
@@ -88,9 +88,9 @@ describe("access by property path", () => {
   const unknown = pulumi.output(new Promise<string>(() => undefined));
 
   it("returns the value at the path, or undefined", () => {
-    expect(valueAt({ a: { b: 1 } }, ["a", "b"])).to.equal(1);
-    expect(valueAt({ a: "text" }, ["a", "b"])).to.equal(undefined);
-    expect(valueAt(undefined, ["a"])).to.equal(undefined);
+    expect(getValue({ a: { b: 1 } }, "a", "b")).to.equal(1);
+    expect(getValue({ a: "text" }, "a", "b")).to.equal(undefined);
+    expect(getValue(undefined, "a")).to.equal(undefined);
   });
 
   it("compares the values at a path deeply", () => {
