@@ -3,8 +3,8 @@ require 'resolv'
 require_relative '../monitoring/control'
 require_relative '../paths/report'
 require_relative '../runtime/command'
+require_relative 'delivery_record'
 require_relative 'hosts'
-require_relative 'kept'
 
 module Enrolment
   # Synchronizes hosts: the drivers' files, with the settings of the transparent proxy, and the address and key for
@@ -38,7 +38,7 @@ module Enrolment
       @current = { 'network' => digest(File.read(NETWORK)), 'monitor' => digest("#{monitor_settings}#{service_address}#{agent}") }
       @current['probe'] = digest(PROBES.map { |file| File.read(file) }.join)
       @current['remotes'] = digest(File.read(OWN_FILES)) if File.exist?(OWN_FILES)
-      @kept = Kept.new('synced')
+      @kept = DeliveryRecord.new
     end
 
     # Takes note of a new host, to which OpenNebula copies everything.
@@ -52,7 +52,7 @@ module Enrolment
 
     # The pod removes these digests when it applies changed addresses.
     def lacks_addresses?(host)
-      @kept.of(host.id).values_at('network', 'monitor').include?(nil)
+      @kept.lacks_addresses?(host.id)
     end
 
     # Returns the reasons, by host, of those that can't be reached. Yields each host that is synchronized, and whether its monitoring

@@ -8,8 +8,7 @@ readonly DECLARED_ADDRESSES=/etc/opennebula/addresses/addresses.json
 # Exists only in a pod that follows the ConfigMap. It has the two files before any patch, their other settings, and the applied values.
 readonly ADDRESSES_RUN=/run/one/addresses
 readonly APPLIED_ADDRESSES=$ADDRESSES_RUN/applied.json
-# Enrollment's record of what each host has received, and the key of each file in it.
-readonly HOST_RECORDS=$HOME/.opennebula-kubernetes/synced
+# The two files, by their keys in enrolment/delivery_record.rb.
 declare -gA ADDRESS_FILES=([monitor]=$MONITORD_CONF [network]=$NETWORK_CONF)
 
 # uses_address_config_map: otherwise the variables have the values, and a change restarts the pod
@@ -82,10 +81,5 @@ replace_address_file() {
 # forget_delivery KEY: hosts can get a value without this pod recording it, as from another leader or a killed enrollment. After a
 # revert, the record would wrongly match again.
 forget_delivery() {
-  local records
-  [[ -s $HOST_RECORDS ]] || return 0
-  # Enrollment also treats a damaged record as empty.
-  records=$(jq -c --arg key "$1" 'map_values(del(.[$key]))' "$HOST_RECORDS") || records='{}'
-  echo "$records" >"$HOST_RECORDS.addresses.new"
-  mv -f "$HOST_RECORDS.addresses.new" "$HOST_RECORDS"
+  /usr/bin/ruby "$LIBRARY/enrolment/delivery_record.rb" forget "$1"
 }
