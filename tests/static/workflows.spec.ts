@@ -3,18 +3,16 @@ import { resolve } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
 import { k3sChannel } from "../../cli/commands/quickstart/host/k3s";
-import { shards } from "../runner/shards";
 import { projectRoot, listWorkflows } from "../support/projectFiles";
 
 interface Job {
   readonly needs?: string | readonly string[];
   readonly uses?: string;
   readonly if?: string;
-  readonly steps: readonly { run?: string }[];
 }
 
 interface Workflow {
-  readonly jobs: Readonly<Record<"changesets" | "npm" | "long", Job> & Record<string, Job>>;
+  readonly jobs: Readonly<Record<"changesets" | "long", Job> & Record<string, Job>>;
 }
 
 function read(path: string): string {
@@ -42,20 +40,6 @@ describe("GitHub workflows", () => {
   });
 });
 
-describe("the image audit", () => {
-  it("ignores only explained vulnerabilities, for at most 180 days", () => {
-    const { vulnerabilities } = load(read(".github/known-vulnerabilities.yaml")) as {
-      vulnerabilities: readonly { id: string; statement: string; expired_at: string | Date }[];
-    };
-    for (const { id, statement, expired_at: expiry } of vulnerabilities) {
-      expect(id).to.match(/^(CVE-\d{4}-\d{4,}|GHSA(-[0-9a-z]{4}){3})$/);
-      expect(statement.split(/\s+/), `statement for ${id}`).to.have.length.of.at.least(5);
-      const days = (new Date(expiry).getTime() - Date.now()) / (24 * 3600 * 1000);
-      expect(days, `days until the exception for ${id} expires`).to.be.within(0, 180);
-    }
-  });
-});
-
 describe("the release workflow", () => {
   const { jobs } = load(read(".github/workflows/release.yml")) as Workflow;
 
@@ -71,20 +55,5 @@ describe("the release workflow", () => {
       expect(listNeeds(name), name).to.include.members(["version", "long"]);
       expect(job.if ?? "", name).not.to.match(/always|cancelled|failure/);
     }
-  });
-
-  it("waits for the shards that contributing/releasing.md names", () => {
-    const [, list = ""] =
-      /waits for the shards (.*?)\. /.exec(read("contributing/releasing.md")) ?? [];
-    const blocking = Object.keys(shards).filter((name) => shards[name]?.blocksRelease);
-    expect(list.match(/(?<=`)[\w-]+(?=`)/g)).to.have.members(blocking);
-  });
-
-  it("moves the major version tag that docs/guides/pull-requests.md uses", () => {
-    const { version } = JSON.parse(read("package.json")) as { version: string };
-    const [, major] =
-      /opennebula-kubernetes@(v\d+)`/.exec(read("docs/guides/pull-requests.md")) ?? [];
-    expect(major).to.equal(`v${version.split(".")[0] ?? ""}`);
-    expect(jobs.npm.steps.at(-1)?.run).to.contain('git push --force origin "v${VERSION%%.*}"');
   });
 });

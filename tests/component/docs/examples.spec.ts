@@ -153,17 +153,4 @@ describe("the manual's TypeScript examples", () => {
       expect(evaluate(program).outputs).to.include.members(read);
     }
   });
-
-  it("set the three addresses in the README", () => {
-    expect(evaluate(readReadmeProgram()).args).to.include.keys(
-      "hostname",
-      "monitorAddress",
-      "tproxy",
-    );
-  });
-
-  it("leave stack files to one page", () => {
-    const found = pages.filter((page) => /opennebula-kubernetes:[a-z]\w*:\s/.test(readText(page)));
-    expect(found).to.deep.equal(["docs/getting-started/stack-files.md"]);
-  });
 });

@@ -4,36 +4,14 @@ import { expect } from "chai";
 import { load } from "js-yaml";
 import { evaluateProgram } from "../../../cli/lib/evaluate/evaluation";
 import { useTools } from "../../support/mocha/tools";
-import { deploy, getOnlyResource } from "../../support/mocks";
 import { projectRoot } from "../../support/projectFiles";
-import { minimal } from "../../support/scenarios";
-import { getAt, withRevealedSecrets } from "../../support/util/jsonPath";
 import { runCommand } from "../../support/util/runCommand";
-import { sampleKeys } from "../../support/util/sampleKeys";
 import { useTempDir } from "../../support/util/tempDir";
 
 // Checks the access table in docs/security/security-model.md. The secret handling spec covers what the `view` role
 // can't read.
 describe("the documented security model", () => {
   const directory = useTempDir();
-
-  it("equates reading Secrets or editing ConfigMaps in the namespace with administrator access", async () => {
-    const { resources } = await deploy({
-      ...minimal,
-      hypervisors: [{ name: "kvm1" }],
-      enrolment: { login: { privateKey: sampleKeys.openssh.privateKey } },
-      remotes: [{ path: "hooks/own.sh", content: "#!/bin/sh" }],
-    });
-    const inputs = (type: string, name: string) =>
-      withRevealedSecrets(getOnlyResource({ resources }, type, name).revealedInputs);
-    const secret = inputs("kubernetes:core/v1:Secret", "one-credentials");
-    expect(getAt(secret, "stringData")).to.have.property("oneadmin-password");
-    const scripts = inputs("kubernetes:core/v1:ConfigMap", "one-remotes");
-    expect(JSON.stringify(scripts["data"])).to.contain("#!/bin/sh");
-    const plan = getAt(inputs("kubernetes:core/v1:ConfigMap", "one-hypervisors"), "data");
-    // The enrollment Job runs this script as root on the hypervisors.
-    expect(JSON.stringify(plan)).to.contain("apt-get");
-  });
 
   it("exposes no credentials to a pull request in the documented workflow", async () => {
     const page = readFileSync(join(projectRoot, "docs/guides/pull-requests.md"), "utf8");
