@@ -2,8 +2,8 @@ import { forceDeletionFault, RaftCluster } from "../support/cluster/leaderFailov
 import { replicaTestArgs } from "../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../support/cluster/testFrontEnd";
 import { Writers } from "../support/cluster/writers";
-import { eventually } from "../support/image/docker";
 import { forceDeletePod } from "../support/kubernetes/kubectl";
+import { eventually } from "../support/util/eventually";
 import { formatFigure, measureRounds } from "./figure";
 import type { Benchmark } from "./run";
 

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Pod } from "../image/support/pod";
 import { TestFrontEnd } from "../support/cluster/testFrontEnd";
-import { docker, eventually } from "../support/image/docker";
+import { docker } from "../support/image/docker";
 import { applyManifests, kubectl, tryExecInPod } from "../support/kubernetes/kubectl";
 import type { Manifest } from "../support/pulumi/renderedManifests";
+import { eventually } from "../support/util/eventually";
 import { formatFigure, measureRounds, measureSeconds } from "./figure";
 import type { Benchmark } from "./run";
 

@@ -6,7 +6,6 @@ import { encodeMonitorMessage } from "../outside-host/monitorMessages";
 import { findFreeLoadBalancerIp } from "../support/cluster/loadBalancer";
 import { ExternalAccessFixture, ExternalApiProbe } from "../support/hosts/externalAccess";
 import { MonitoringProxy } from "../support/hosts/monitoringProxy";
-import { eventually } from "../support/image/docker";
 import { kubectl, tryExecInPod } from "../support/kubernetes/kubectl";
 import {
   isReady,
@@ -14,6 +13,7 @@ import {
   getRestartCounts,
   listRunningContainers,
 } from "../support/kubernetes/podStatus";
+import { eventually } from "../support/util/eventually";
 
 // The tests share one front-end and depend on their order.
 describe("A front-end with a host outside the cluster", () => {

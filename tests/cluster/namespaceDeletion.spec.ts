@@ -3,9 +3,9 @@ import { KubeApi } from "../../cli/lib/kubernetes/client";
 import { waitUntilGone } from "../../cli/lib/temporary/namespace";
 import { succeeds } from "../../cli/lib/util/timeouts";
 import { resolveKubeContext } from "../../components/kubeClient/context";
-import { eventually } from "../support/image/docker";
 import { kubectl, useNamespace, watchUntil } from "../support/kubernetes/kubectl";
 import { skipAfterFailure } from "../support/mocha/skip";
+import { eventually } from "../support/util/eventually";
 
 describe("Waiting for a deleted namespace", function () {
   skipAfterFailure(this);

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { fromConfigMap } from "../../components/pod";
-import { eventually } from "../support/image/docker";
+import { eventually } from "../support/util/eventually";
 import { usePod } from "./support/suiteHooks";
 
 const following = { OPENNEBULA_MONITOR_ADDRESS: fromConfigMap, OPENNEBULA_TPROXY: fromConfigMap };

@@ -1,5 +1,6 @@
 import { expect } from "chai";
-import { docker, eventually } from "../support/image/docker";
+import { docker } from "../support/image/docker";
+import { eventually } from "../support/util/eventually";
 import type { Pod } from "./support/pod";
 import type { RunningContainer } from "./support/runningContainer";
 import { usePod } from "./support/suiteHooks";

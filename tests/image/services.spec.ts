@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { eventually } from "../support/image/docker";
 import { getTestImage } from "../support/image/testImage";
 import { skipBecause } from "../support/mocha/skip";
+import { eventually } from "../support/util/eventually";
 import type { CommandResult } from "../support/util/runCommand";
 import type { RunningContainer } from "./support/runningContainer";
 import { usePod } from "./support/suiteHooks";

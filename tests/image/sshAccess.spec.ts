@@ -1,5 +1,6 @@
 import { expect } from "chai";
-import { docker, eventually, tryDocker } from "../support/image/docker";
+import { docker, tryDocker } from "../support/image/docker";
+import { eventually } from "../support/util/eventually";
 import type { CommandResult } from "../support/util/runCommand";
 import type { RunningContainer } from "./support/runningContainer";
 import { usePod } from "./support/suiteHooks";

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { eventually } from "../support/image/docker";
+import { eventually } from "../support/util/eventually";
 import type { RunningContainer } from "./support/runningContainer";
 import { usePod } from "./support/suiteHooks";
 

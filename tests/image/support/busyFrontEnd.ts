@@ -1,6 +1,7 @@
 import { Writers } from "../../support/cluster/writers";
-import { docker, eventually, tryDocker } from "../../support/image/docker";
+import { docker, tryDocker } from "../../support/image/docker";
 import { type TestImage, getTestImage } from "../../support/image/testImage";
+import { eventually } from "../../support/util/eventually";
 import type { CommandResult } from "../../support/util/runCommand";
 import { backupEnvironment, repositoryEnvironment } from "./backupRepository";
 import { type Environment, Pod } from "./pod";

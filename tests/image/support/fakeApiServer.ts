@@ -1,5 +1,6 @@
-import { docker, eventually, tryDocker } from "../../support/image/docker";
+import { docker, tryDocker } from "../../support/image/docker";
 import { readFixture } from "../../support/projectFiles";
+import { eventually } from "../../support/util/eventually";
 import type { Pod } from "./pod";
 
 const createServiceAccountFiles = `

@@ -1,5 +1,6 @@
 import { buildHypervisorImage } from "../../support/image/auxiliaryImages";
-import { docker, eventually, tryDocker } from "../../support/image/docker";
+import { docker, tryDocker } from "../../support/image/docker";
+import { eventually } from "../../support/util/eventually";
 import type { CommandResult } from "../../support/util/runCommand";
 import type { Pod } from "./pod";
 

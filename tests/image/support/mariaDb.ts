@@ -1,5 +1,6 @@
 import { buildDatabaseImage } from "../../support/image/auxiliaryImages";
-import { docker, eventually } from "../../support/image/docker";
+import { docker } from "../../support/image/docker";
+import { eventually } from "../../support/util/eventually";
 import type { Environment, Pod } from "./pod";
 import type { RunningContainer } from "./runningContainer";
 

@@ -1,4 +1,5 @@
-import { docker, eventually, tryDocker } from "../../support/image/docker";
+import { docker, tryDocker } from "../../support/image/docker";
+import { eventually } from "../../support/util/eventually";
 import type { CommandResult } from "../../support/util/runCommand";
 
 /** Health checks for services that the image's `healthy` command doesn't cover. */

@@ -9,8 +9,8 @@ import {
 import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import { MonitoringProxy } from "../../support/hosts/monitoringProxy";
 import { pushDatabaseImage } from "../../support/image/auxiliaryImages";
-import { eventually } from "../../support/image/docker";
 import { kubectl, runJob } from "../../support/kubernetes/kubectl";
+import { eventually } from "../../support/util/eventually";
 
 // Nothing here needs a load balancer or a host, so it also runs in an IPv6-first cluster.
 describe("Three replicas on the cluster's primary address family", () => {

@@ -4,11 +4,11 @@ import { AgedCloud, vmsPerYear } from "../../support/cluster/agedCloud";
 import { replicaPodNames, waitForLeaderPod } from "../../support/cluster/replicaSettings";
 import { Writers } from "../../support/cluster/writers";
 import { pushDatabaseImage } from "../../support/image/auxiliaryImages";
-import { eventually } from "../../support/image/docker";
 import { getTestImage } from "../../support/image/testImage";
 import { runJob } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
 import { skipAfterFailure, skipBecause } from "../../support/mocha/skip";
+import { eventually } from "../../support/util/eventually";
 
 const countHistory = "SELECT COUNT(*), (SELECT COUNT(*) FROM history) FROM vm_pool";
 

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { isObject, type JsonObject, getObjects, getString } from "../../../cli/lib/util/json";
 import { parallelActions } from "../../support/cluster/replicaSettings";
-import { eventually } from "../../support/image/docker";
 import { kubectl, forceDeletePod, runJob } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
 import { requireInitialized } from "../../support/mocha/requireInitialized";
+import { eventually } from "../../support/util/eventually";
 import type { KvmHost } from "./faults/kvmHost";
 import { requireRealHosts, type RealCloud, startRealCloud, withBackups } from "./faults/realCloud";
 import { WritingVms } from "./faults/writingVms";

@@ -10,7 +10,6 @@ import {
 } from "../../support/cluster/replicaSettings";
 import type { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import { getWorkstationAddress } from "../../support/hosts/testbed";
-import { eventually } from "../../support/image/docker";
 import { forceDeletePod } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
 import { requireInitialized } from "../../support/mocha/requireInitialized";
@@ -25,6 +24,7 @@ import {
   selectObject,
   uploadImage,
 } from "../../support/servers/sunstone";
+import { eventually } from "../../support/util/eventually";
 import type { KvmHost } from "./faults/kvmHost";
 import { requireRealHosts, startRealCloud } from "./faults/realCloud";
 

@@ -3,9 +3,9 @@ import { ForeignNamespace } from "../../support/cluster/foreignNamespace";
 import { exposedServicesWithoutUi } from "../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import { pushDatabaseImage } from "../../support/image/auxiliaryImages";
-import { eventually } from "../../support/image/docker";
 import { findKubeObject, kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
 import { isReady, type Pod, getRestartCounts } from "../../support/kubernetes/podStatus";
+import { eventually } from "../../support/util/eventually";
 
 // OneFlow's log levels end at 3, and it crashes on a higher one.
 const brokenSetting = {

@@ -4,7 +4,7 @@ import { delimiter } from "node:path";
 import { expect } from "chai";
 import { shell } from "../../../components/util";
 import { buildCliArgs } from "../../support/cluster/frontEndCli";
-import { docker, dockerCommand, eventually } from "../../support/image/docker";
+import { docker, dockerCommand } from "../../support/image/docker";
 import {
   getConfiguredRepository,
   getPackageBuildArgs,
@@ -17,6 +17,7 @@ import { requireInitialized } from "../../support/mocha/requireInitialized";
 import { skipAfterFailure, skipBecause } from "../../support/mocha/skip";
 import { Browser, getBrowserSkipReason } from "../../support/servers/browser";
 import { logIn } from "../../support/servers/sunstone";
+import { eventually } from "../../support/util/eventually";
 import { runForOutput } from "../../support/util/runCommand";
 import { createTempDir, TempDir } from "../../support/util/tempDir";
 

@@ -9,10 +9,10 @@ import { ExternalAccessFixture } from "../../support/hosts/externalAccess";
 import type { ExternalHost } from "../../support/hosts/externalHost";
 import { MonitoringProxy } from "../../support/hosts/monitoringProxy";
 import { getFirstNodeAddress, getWorkstationAddress } from "../../support/hosts/testbed";
-import { eventually } from "../../support/image/docker";
 import { applyManifests, kubectl, execInPod, readJsonPath } from "../../support/kubernetes/kubectl";
 import { skipBecause } from "../../support/mocha/skip";
 import type { Manifest } from "../../support/pulumi/renderedManifests";
+import { eventually } from "../../support/util/eventually";
 
 interface Service extends Manifest {
   spec: { ports: { protocol: string }[] };

@@ -2,12 +2,12 @@ import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../index";
 import { lowCpuServices } from "../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
-import { eventually } from "../../support/image/docker";
 import { getTestImage } from "../../support/image/testImage";
 import { kubectl } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
 import { skipBecause } from "../../support/mocha/skip";
 import { buildConsoleScript } from "../../support/servers/sunstone";
+import { eventually } from "../../support/util/eventually";
 
 const off = { enabled: false };
 const services = { ...lowCpuServices, hem: off, oneflow: off };

@@ -3,13 +3,13 @@ import type { TitledFinding } from "../../../cli/lib/preflight/check";
 import { ClientPod } from "../../support/cluster/clientPod";
 import { runJsonReport } from "../../support/cluster/jsonReport";
 import { ExternalAccessFixture, ExternalApiProbe } from "../../support/hosts/externalAccess";
-import { eventually } from "../../support/image/docker";
 import { kubectl, readJsonPath, tryExecInPod } from "../../support/kubernetes/kubectl";
 import {
   isReady,
   killMainProcessScript,
   getWaitingReason,
 } from "../../support/kubernetes/podStatus";
+import { eventually } from "../../support/util/eventually";
 import { runCommand } from "../../support/util/runCommand";
 import { generateHostKey, generateUserKey } from "../../support/util/sampleKeys";
 

@@ -13,7 +13,6 @@ import {
 } from "../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import { pushDatabaseImage } from "../../support/image/auxiliaryImages";
-import { eventually } from "../../support/image/docker";
 import { getConfiguredRepository } from "../../support/image/packageRepository";
 import {
   applyManifests,
@@ -23,6 +22,7 @@ import {
 } from "../../support/kubernetes/kubectl";
 import { skipAfterFailure, skipBecause } from "../../support/mocha/skip";
 import { Browser, getBrowserSkipReason } from "../../support/servers/browser";
+import { eventually } from "../../support/util/eventually";
 
 const issuer = { name: "authority" };
 

@@ -9,11 +9,11 @@ import {
 import { saturateLeader } from "../../support/cluster/saturation";
 import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import { Writers } from "../../support/cluster/writers";
-import { eventually } from "../../support/image/docker";
 import { getConfiguredRepository } from "../../support/image/packageRepository";
 import { kubectl } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
 import { skipBecause } from "../../support/mocha/skip";
+import { eventually } from "../../support/util/eventually";
 
 describe("Three replicas under full write load", () => {
   const cleanup = new Cleanup();

@@ -9,9 +9,9 @@ import {
 } from "../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import { pushDatabaseImage } from "../../support/image/auxiliaryImages";
-import { eventually } from "../../support/image/docker";
 import { kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
 import { skipBecause } from "../../support/mocha/skip";
+import { eventually } from "../../support/util/eventually";
 
 /** The SQL client command for each database location. */
 const clients = {

@@ -18,9 +18,9 @@ import {
 } from "../../support/cluster/strangers";
 import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import { getWorkstationAddress } from "../../support/hosts/testbed";
-import { eventually } from "../../support/image/docker";
 import { kubectl } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
+import { eventually } from "../../support/util/eventually";
 import { requireRealHosts } from "./faults/realCloud";
 
 describe("A front-end with clients that don't log in", function () {

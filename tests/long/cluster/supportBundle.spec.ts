@@ -13,7 +13,6 @@ import {
   waitForLeaderPod,
 } from "../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
-import { eventually } from "../../support/image/docker";
 import { getConfiguredRepository } from "../../support/image/packageRepository";
 import {
   applyManifests,
@@ -25,6 +24,7 @@ import {
 import type { Pod } from "../../support/kubernetes/podStatus";
 import { Cleanup } from "../../support/mocha/cleanup";
 import { skipBecause } from "../../support/mocha/skip";
+import { eventually } from "../../support/util/eventually";
 import { runForOutput } from "../../support/util/runCommand";
 import { createTempDir } from "../../support/util/tempDir";
 import { getSimulatedCloud } from "./histories/frontEnd";

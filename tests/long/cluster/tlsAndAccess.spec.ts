@@ -10,11 +10,11 @@ import { TestFrontEnd } from "../../support/cluster/testFrontEnd";
 import type { ExternalHost } from "../../support/hosts/externalHost";
 import { MonitoringProxy } from "../../support/hosts/monitoringProxy";
 import { getTestbedSkipReason } from "../../support/hosts/testbed";
-import { eventually } from "../../support/image/docker";
 import { applyManifests, kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
 import { getRestartCounts } from "../../support/kubernetes/podStatus";
 import { Cleanup } from "../../support/mocha/cleanup";
 import { skipBecause } from "../../support/mocha/skip";
+import { eventually } from "../../support/util/eventually";
 import { findExecutableOnPath } from "../../support/util/findExecutable";
 import { runCommand } from "../../support/util/runCommand";
 

@@ -2,12 +2,12 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { expect } from "chai";
-import { eventually } from "../../support/image/docker";
 import { useTools } from "../../support/mocha/tools";
 import { runRuby } from "../../support/scripts/ruby";
 import { ScriptSandbox } from "../../support/scripts/scriptSandbox";
 import { findFreeLoopbackAddress } from "../../support/servers/fakeHttpServer";
 import { FakeRedfishBmc } from "../../support/servers/fakeRedfishBmc";
+import { eventually } from "../../support/util/eventually";
 import { findExecutableOnPath } from "../../support/util/findExecutable";
 import { useTempDir } from "../../support/util/tempDir";
 

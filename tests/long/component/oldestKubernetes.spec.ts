@@ -1,5 +1,4 @@
 import { expect } from "chai";
-import { eventually } from "../../support/image/docker";
 import { ControlPlane, controlPlaneCommands } from "../../support/kubernetes/controlPlane";
 import { skipBecause } from "../../support/mocha/skip";
 import { useTools } from "../../support/mocha/tools";
@@ -9,6 +8,7 @@ import {
   renderStackManifests,
   listShippedStacks,
 } from "../../support/pulumi/renderedManifests";
+import { eventually } from "../../support/util/eventually";
 import {
   getAt,
   isObject,

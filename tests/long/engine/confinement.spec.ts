@@ -2,9 +2,9 @@ import { expect } from "chai";
 import { waitForLeaderPod } from "../../support/cluster/replicaSettings";
 import { RealClient } from "../../support/cluster/strangers";
 import { UpgradedCloud } from "../../support/engine/upgradedCloud";
-import { eventually } from "../../support/image/docker";
 import { previousRelease } from "../../support/image/release";
 import { execInPod } from "../../support/kubernetes/kubectl";
+import { eventually } from "../../support/util/eventually";
 import { sampleKeys } from "../../support/util/sampleKeys";
 
 const daemons = ["fireedge", "guacd", "oneflow", "onegate"];

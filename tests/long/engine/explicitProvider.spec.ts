@@ -1,7 +1,6 @@
 import { expect } from "chai";
 import { buildKubeconfig } from "../../support/cli/cliHarness";
 import { PackedProject } from "../../support/engine/packedProject";
-import { eventually } from "../../support/image/docker";
 import { getTestImage } from "../../support/image/testImage";
 import { useFakeApiServer } from "../../support/kubernetes/fakeApiServer";
 import {
@@ -12,6 +11,7 @@ import {
   removeNamespace,
 } from "../../support/kubernetes/kubectl";
 import { skipBecause } from "../../support/mocha/skip";
+import { eventually } from "../../support/util/eventually";
 
 const namespace = "explicit-provider-test";
 

@@ -7,7 +7,7 @@ import {
   type EngineProject,
 } from "../../support/engine/engineProject";
 import { recordResourceChanges } from "../../support/engine/resourceChanges";
-import { eventually } from "../../support/image/docker";
+import { eventually } from "../../support/util/eventually";
 import { killSession } from "../../support/util/processSession";
 import { runCommand } from "../../support/util/runCommand";
 

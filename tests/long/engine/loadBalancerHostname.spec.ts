@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { getStringOutput, execAsOneadmin } from "../../support/cluster/connectivity";
 import { useEngineProject } from "../../support/engine/engineProject";
 import { recordResourceChanges } from "../../support/engine/resourceChanges";
-import { eventually } from "../../support/image/docker";
 import { findKubeObject, kubectl } from "../../support/kubernetes/kubectl";
+import { eventually } from "../../support/util/eventually";
 
 const name = "engine-named";
 

@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { frontEndImage, QuickstartHost } from "../../support/hosts/quickstartHost";
-import { eventually } from "../../support/image/docker";
 import { getConfiguredRepository } from "../../support/image/packageRepository";
 import { getTestImage } from "../../support/image/testImage";
 import { skipAfterFailure, skipBecause } from "../../support/mocha/skip";
+import { eventually } from "../../support/util/eventually";
 
 const quickstart = `cli quickstart --yes --image ${frontEndImage}`;
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { eventually } from "../../support/image/docker";
+import { eventually } from "../../support/util/eventually";
 import { type Cloud, running } from "./cloud";
 
 /** Triggers that keep a database as it is when oned exits at one step of starting a migration. */

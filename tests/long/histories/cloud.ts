@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { type OnedAccess, callAsOneadmin, type RpcValue } from "../../image/support/xmlRpc";
-import { eventually } from "../../support/image/docker";
+import { eventually } from "../../support/util/eventually";
 
 /** A VM as OpenNebula reports it. */
 export interface Vm {

@@ -1,4 +1,4 @@
-import { eventually } from "../../support/image/docker";
+import { eventually } from "../../support/util/eventually";
 import { type Cloud, type Vm, running } from "./cloud";
 
 /** The operations of `onevm recover`. */

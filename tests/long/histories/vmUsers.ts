@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "../../support/image/docker";
+import { eventually } from "../../support/util/eventually";
 import { forkRandom, pickRandom } from "../../support/util/random";
 import { type Cloud, type Vm, running } from "./cloud";
 

@@ -2,11 +2,11 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { usePod } from "../../image/support/suiteHooks";
 import { callOned, unescapeXml, type RpcValue } from "../../image/support/xmlRpc";
-import { eventually } from "../../support/image/docker";
 import { getTestImage } from "../../support/image/testImage";
 import { skipBecause } from "../../support/mocha/skip";
 import { useTools } from "../../support/mocha/tools";
 import { projectRoot } from "../../support/projectFiles";
+import { eventually } from "../../support/util/eventually";
 import { runForOutput } from "../../support/util/runCommand";
 
 type Call = readonly [string, ...RpcValue[]];

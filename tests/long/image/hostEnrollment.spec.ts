@@ -3,7 +3,7 @@ import { runEnrollment } from "../../image/support/enrollment";
 import { ApiServer } from "../../image/support/fakeApiServer";
 import type { Environment } from "../../image/support/pod";
 import { TestFrontEnd } from "../../image/support/testFrontEnd";
-import { eventually } from "../../support/image/docker";
+import { eventually } from "../../support/util/eventually";
 
 describe("hypervisor enrollment", () => {
   const cloud = TestFrontEnd.forSuite();

@@ -3,7 +3,7 @@ import { expect } from "chai";
 import { usePod } from "../../image/support/suiteHooks";
 import { callAsOneadmin } from "../../image/support/xmlRpc";
 import { encodeMonitorMessage } from "../../outside-host/monitorMessages";
-import { eventually } from "../../support/image/docker";
+import { eventually } from "../../support/util/eventually";
 
 const generateRsaKeys = () => generateKeyPairSync("rsa", { modulusLength: 2048 });
 

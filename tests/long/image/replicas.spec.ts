@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { buildReplicaEnvironment, usePod } from "../../image/support/suiteHooks";
-import { eventually } from "../../support/image/docker";
+import { eventually } from "../../support/util/eventually";
 
 const [first, second] = [buildReplicaEnvironment(0), buildReplicaEnvironment(1)];
 

@@ -2,13 +2,14 @@ import { expect } from "chai";
 import type { Context } from "mocha";
 import type { RunningContainer } from "../../image/support/runningContainer";
 import { usePod } from "../../image/support/suiteHooks";
-import { docker, eventually } from "../../support/image/docker";
+import { docker } from "../../support/image/docker";
 import { getTestImage } from "../../support/image/testImage";
 import { requireInitialized } from "../../support/mocha/requireInitialized";
 import { skipBecause } from "../../support/mocha/skip";
 import { Browser, getBrowserSkipReason } from "../../support/servers/browser";
 import { addGpuHost, gpu } from "../../support/servers/gpuHost";
 import { addPciDevice, logIn } from "../../support/servers/sunstone";
+import { eventually } from "../../support/util/eventually";
 import { TestCa } from "../../support/util/testCa";
 
 async function requireRealFireEdge(context: Context): Promise<void> {

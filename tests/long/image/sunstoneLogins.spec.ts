@@ -8,10 +8,10 @@ import { ApiServer } from "../../image/support/fakeApiServer";
 import type { RunningContainer } from "../../image/support/runningContainer";
 import { TestFrontEnd } from "../../image/support/testFrontEnd";
 import { callOned, type RpcValue } from "../../image/support/xmlRpc";
-import { eventually } from "../../support/image/docker";
 import { getTestImage } from "../../support/image/testImage";
 import { skipAfterFailure, skipBecause } from "../../support/mocha/skip";
 import { SunstoneSession } from "../../support/servers/sunstoneSession";
+import { eventually } from "../../support/util/eventually";
 
 const password = "a-password";
 const documentType = 9869;

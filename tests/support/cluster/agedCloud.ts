@@ -1,8 +1,8 @@
 import type { OpenNebulaArgs } from "../../../index";
 import { getSimulatedCloud } from "../../long/cluster/histories/frontEnd";
 import { readField } from "../../long/engine/operations/busyCloud";
-import { eventually } from "../image/docker";
 import { kubectl, runJob } from "../kubernetes/kubectl";
+import { eventually } from "../util/eventually";
 import { coreServices, replicaTestArgs } from "./replicaSettings";
 import { TestFrontEnd } from "./testFrontEnd";
 

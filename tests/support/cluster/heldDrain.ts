@@ -1,6 +1,6 @@
 import { drainLock } from "../../../components/database";
-import { eventually } from "../image/docker";
 import { kubectl, readJsonPath } from "../kubernetes/kubectl";
+import { eventually } from "../util/eventually";
 import { waitForLeaderPod } from "./replicaSettings";
 import type { TestFrontEnd } from "./testFrontEnd";
 

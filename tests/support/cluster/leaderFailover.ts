@@ -1,5 +1,5 @@
-import { eventually } from "../image/docker";
 import { forceDeletePod, execInPod, type ContainerRef, tryExecInPod } from "../kubernetes/kubectl";
+import { eventually } from "../util/eventually";
 import { runCommand, runForOutput } from "../util/runCommand";
 import { waitForLeaderPod } from "./replicaSettings";
 import type { Writers } from "./writers";

@@ -1,10 +1,10 @@
 import type { Expose } from "../../../index";
 import { getTestbedCommand } from "../hosts/testbed";
-import { eventually } from "../image/docker";
 import { readJsonPath, watchUntil } from "../kubernetes/kubectl";
 import type { Cleanup } from "../mocha/cleanup";
 import { requireInitialized } from "../mocha/requireInitialized";
 import { WorkerNodes } from "../nodeFaults/workerNodes";
+import { eventually } from "../util/eventually";
 import { runForOutput } from "../util/runCommand";
 import { findFreeLoadBalancerIp, loadBalancerIpAnnotation } from "./loadBalancer";
 

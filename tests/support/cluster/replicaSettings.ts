@@ -1,7 +1,7 @@
-import { eventually } from "../image/docker";
 import { getConfiguredRepository } from "../image/packageRepository";
 import { findKubeObject } from "../kubernetes/kubectl";
 import type { Pod } from "../kubernetes/podStatus";
+import { eventually } from "../util/eventually";
 import type { TestFrontEnd } from "./testFrontEnd";
 
 const request = { resources: { requests: { cpu: "1m" } } };

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { callAsOneadmin } from "../../image/support/xmlRpc";
-import { eventually } from "../image/docker";
 import { execInPod, kubectl, readJsonPath, tryExecInPod } from "../kubernetes/kubectl";
+import { eventually } from "../util/eventually";
 import { runCommand } from "../util/runCommand";
 import { RaftCluster } from "./leaderFailover";
 import { waitForLeaderPod } from "./replicaSettings";

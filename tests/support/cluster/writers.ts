@@ -5,8 +5,8 @@ import {
   callOned,
   type RpcValue,
 } from "../../image/support/xmlRpc";
-import { eventually } from "../image/docker";
 import type { Timeline } from "../nodeFaults/timeline";
+import { eventually } from "../util/eventually";
 
 /** A kind of object. Each has its own pool and lock in oned, so one kind can be blocked while the others work. */
 interface ObjectKind {

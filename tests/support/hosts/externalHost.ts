@@ -8,8 +8,9 @@ import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { buildHypervisorImage } from "../image/auxiliaryImages";
-import { dockerCommand, docker, eventually } from "../image/docker";
+import { dockerCommand, docker } from "../image/docker";
 import { projectRoot } from "../projectFiles";
+import { eventually } from "../util/eventually";
 import { runForOutput, runCommand, type CommandResult } from "../util/runCommand";
 import { getTestbedCommand, runTestbed } from "./testbed";
 

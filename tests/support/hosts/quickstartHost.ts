@@ -1,8 +1,9 @@
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { alpineAppliances } from "../cli/marketplaceCatalog";
-import { buildImage, docker, eventually, tryDocker } from "../image/docker";
+import { buildImage, docker, tryDocker } from "../image/docker";
 import { projectRoot } from "../projectFiles";
+import { eventually } from "../util/eventually";
 import { findExecutableOnPath } from "../util/findExecutable";
 import type { CommandResult } from "../util/runCommand";
 import { TempDir, createTempDir } from "../util/tempDir";

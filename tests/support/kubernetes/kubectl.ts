@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { createInterface } from "node:readline";
-import { eventually } from "../image/docker";
+import { eventually } from "../util/eventually";
 import {
   type CommandOptions,
   type CommandResult,

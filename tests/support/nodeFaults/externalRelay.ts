@@ -1,5 +1,5 @@
-import { eventually } from "../image/docker";
 import type { Cleanup } from "../mocha/cleanup";
+import { eventually } from "../util/eventually";
 
 /**
  * Starts a host outside the cluster that relays API calls and UDP monitoring to a load balancer's address, and returns the

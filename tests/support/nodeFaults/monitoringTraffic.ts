@@ -1,6 +1,6 @@
 import { createSocket } from "node:dgram";
 import { MonitoringProxy } from "../hosts/monitoringProxy";
-import { eventually } from "../image/docker";
+import { eventually } from "../util/eventually";
 
 const monitorPort = 4124;
 

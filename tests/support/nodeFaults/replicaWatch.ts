@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { isDeepStrictEqual } from "node:util";
-import { eventually } from "../image/docker";
 import { requireInitialized } from "../mocha/requireInitialized";
+import { eventually } from "../util/eventually";
 import type { Timeline } from "./timeline";
 
 /** What Kubernetes says about a replica's pod. */

@@ -1,7 +1,8 @@
 import { isPortOpen } from "../cluster/connectivity";
 import { buildDomainControllerImage } from "../image/auxiliaryImages";
-import { docker, eventually } from "../image/docker";
+import { docker } from "../image/docker";
 import type { Cleanup } from "../mocha/cleanup";
+import { eventually } from "../util/eventually";
 import { TestCa } from "../util/testCa";
 
 /** Samba as an Active Directory domain controller, in a container that pods can reach. */

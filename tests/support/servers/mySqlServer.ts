@@ -1,9 +1,9 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { realpathSync } from "node:fs";
-import { eventually } from "../image/docker";
 import { requireInitialized } from "../mocha/requireInitialized";
 import { findInstalledCommand } from "../tools/toolbox";
+import { eventually } from "../util/eventually";
 import { runForOutput } from "../util/runCommand";
 import { createTempDir, TempDir } from "../util/tempDir";
 import { TestCa } from "../util/testCa";

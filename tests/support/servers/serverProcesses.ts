@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { eventually } from "../image/docker";
+import { eventually } from "../util/eventually";
 
 /** Third-party server processes that run on the loopback interface for the duration of a test. */
 export class ServerProcesses {

@@ -1,5 +1,5 @@
 import type { Page } from "playwright-core";
-import { eventually } from "../image/docker";
+import { eventually } from "../util/eventually";
 import type { Browser } from "./browser";
 
 /** Opens Sunstone at a URL such as "https://one.example.net:2616", submits the login form, and returns the page. */

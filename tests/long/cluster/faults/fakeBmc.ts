@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { eventually } from "../../../support/image/docker";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
+import { eventually } from "../../../support/util/eventually";
 import type { KvmHost } from "./kvmHost";
 
 const root = "/redfish/v1/Systems";

@@ -9,10 +9,10 @@ import {
 } from "../../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
 import { getWorkstationAddress, getFirstNodeAddress } from "../../../support/hosts/testbed";
-import { eventually } from "../../../support/image/docker";
 import { forceDeletePod, kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
+import { eventually } from "../../../support/util/eventually";
 import { sampleRandom } from "../../../support/util/random";
 import { Cloud, disabled, offline, running } from "../../histories/cloud";
 import { type Outcome, runScenarios } from "../../histories/scenarioRunner";

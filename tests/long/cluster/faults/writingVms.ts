@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../../../support/image/docker";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
+import { eventually } from "../../../support/util/eventually";
 import type { KvmHost } from "./kvmHost";
 import type { RealCloud } from "./realCloud";
 

@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import { coreServices } from "../../../support/cluster/replicaSettings";
-import { eventually } from "../../../support/image/docker";
 import { getTestImage } from "../../../support/image/testImage";
 import { execInPod } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { skipBecause } from "../../../support/mocha/skip";
 import { readFixture } from "../../../support/projectFiles";
+import { eventually } from "../../../support/util/eventually";
 import { pickRandom, sampleRandom } from "../../../support/util/random";
 import { type Cloud, offline, running } from "../../histories/cloud";
 import { expectCheckFindsMisplacedVms } from "../../histories/misplacedVms";

@@ -1,7 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { eventually } from "../../../support/image/docker";
 import type { ContainerRef } from "../../../support/kubernetes/kubectl";
+import { eventually } from "../../../support/util/eventually";
 
 /** A line-oriented program that runs in a pod. */
 export class PodProgram {

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { buildAgentGuestImage } from "../../../support/image/auxiliaryImages";
-import { docker, eventually } from "../../../support/image/docker";
+import { docker } from "../../../support/image/docker";
+import { eventually } from "../../../support/util/eventually";
 import type { KvmHost } from "../faults/kvmHost";
 import type { StorageCloud } from "./storageCloud";
 

@@ -1,5 +1,5 @@
-import { eventually } from "../../../support/image/docker";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
+import { eventually } from "../../../support/util/eventually";
 import type { KvmHost } from "../faults/kvmHost";
 import type { CephServer } from "./cephServer";
 import type { StorageCloud } from "./storageCloud";

@@ -1,8 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { buildImage, docker, eventually, tryDocker } from "../../../support/image/docker";
+import { buildImage, docker, tryDocker } from "../../../support/image/docker";
 import type { Cleanup } from "../../../support/mocha/cleanup";
 import { projectRoot } from "../../../support/projectFiles";
+import { eventually } from "../../../support/util/eventually";
 
 /** A one-node Ceph cluster from Debian's packages, in a container on the host network. */
 export class CephServer {

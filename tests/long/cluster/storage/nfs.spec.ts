@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { installNfsClient } from "../../../support/hosts/nfsClient";
-import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
+import { eventually } from "../../../support/util/eventually";
 import { readManualCommands } from "../../../support/util/manualCommands";
 import type { KvmHost } from "../faults/kvmHost";
 import { requireRealHosts } from "../faults/realCloud";

@@ -4,11 +4,11 @@ import { getObjects, isObject, type JsonObject } from "../../../../cli/lib/util/
 import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
-import { eventually } from "../../../support/image/docker";
 import { kubectl, runJob } from "../../../support/kubernetes/kubectl";
 import type { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { projectRoot } from "../../../support/projectFiles";
+import { eventually } from "../../../support/util/eventually";
 import { runForOutput } from "../../../support/util/runCommand";
 import { FakeBmc, waitForFencingTests } from "../faults/fakeBmc";
 import type { KvmHost } from "../faults/kvmHost";

@@ -2,8 +2,8 @@ import { createCipheriv } from "node:crypto";
 import { callAsOneadmin, callOned, type RpcValue } from "../../../image/support/xmlRpc";
 import { lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
-import { eventually } from "../../../support/image/docker";
 import { execInPod } from "../../../support/kubernetes/kubectl";
+import { eventually } from "../../../support/util/eventually";
 
 /** alice owns the objects. bob is in another group, and carol is in alice's. */
 export const userIds = { alice: 2, bob: 3, carol: 4 } as const;

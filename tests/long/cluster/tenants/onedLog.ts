@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { callOned } from "../../../image/support/xmlRpc";
 import type { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
-import { eventually } from "../../../support/image/docker";
+import { eventually } from "../../../support/util/eventually";
 
 /** An API call with serveradmin's secret, which is the daemons' only credential. `userId` is -1 if the login failed. */
 export interface LoggedCall {

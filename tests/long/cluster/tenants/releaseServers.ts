@@ -1,8 +1,8 @@
 // Runs FireEdge and OneFlow as an earlier release did, beside today's, with the same packages and the same oned.
 import { spawn } from "node:child_process";
-import { eventually } from "../../../support/image/docker";
 import type { Cleanup } from "../../../support/mocha/cleanup";
 import { projectRoot } from "../../../support/projectFiles";
+import { eventually } from "../../../support/util/eventually";
 import { runForOutput } from "../../../support/util/runCommand";
 import { ports, type TenantCloud } from "./cloud";
 

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { callAsOneadmin } from "../../../image/support/xmlRpc";
-import { eventually } from "../../../support/image/docker";
 import { forceDeletePod } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { buildConsoleScript } from "../../../support/servers/sunstone";
+import { eventually } from "../../../support/util/eventually";
 import { postXml } from "../../../support/util/httpClient";
 import { requireRealHosts } from "../faults/realCloud";
 import { ports, type Server, TenantCloud, type User, userIds } from "./cloud";

@@ -2,9 +2,9 @@ import { request } from "node:http";
 import { expect } from "chai";
 import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { TestFrontEnd } from "../../../support/cluster/testFrontEnd";
-import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { SunstoneSession } from "../../../support/servers/sunstoneSession";
+import { eventually } from "../../../support/util/eventually";
 import { requireRealHosts } from "../faults/realCloud";
 
 const mebibyte = 2 ** 20;

@@ -3,7 +3,6 @@ import type { OnedAccess } from "../../../image/support/xmlRpc";
 import { MetalLb } from "../../../support/cluster/metalLb";
 import { lowCpuServices, waitForLeaderPod } from "../../../support/cluster/replicaSettings";
 import type { PackedProject } from "../../../support/engine/packedProject";
-import { eventually } from "../../../support/image/docker";
 import { startRepository } from "../../../support/image/packageRepository";
 import {
   execInPod,
@@ -14,6 +13,7 @@ import {
 import type { Cleanup } from "../../../support/mocha/cleanup";
 import { getTestRegistry } from "../../../support/mocha/prerequisites";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
+import { eventually } from "../../../support/util/eventually";
 import { readManualCommands } from "../../../support/util/manualCommands";
 import { readReadmeProgram } from "../../../support/util/manualExamples";
 import { runForOutput } from "../../../support/util/runCommand";

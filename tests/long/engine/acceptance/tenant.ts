@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { callAs, type OnedAccess, type RpcValue } from "../../../image/support/xmlRpc";
-import { eventually } from "../../../support/image/docker";
+import { eventually } from "../../../support/util/eventually";
 import { readField } from "../operations/busyCloud";
 
 /** A user who keeps starting a VM, migrating it live and cold, and terminating it. The user never recovers a VM. */

@@ -7,7 +7,6 @@ import { lowCpuServices, waitForLeaderPod } from "../../../support/cluster/repli
 import { Writers } from "../../../support/cluster/writers";
 import { captureFailure, useEngineProject } from "../../../support/engine/engineProject";
 import { readLoadBalancerIp } from "../../../support/engine/planEffects";
-import { eventually } from "../../../support/image/docker";
 import { getConfiguredRepository } from "../../../support/image/packageRepository";
 import {
   applyManifests,
@@ -20,6 +19,7 @@ import { skipBecause } from "../../../support/mocha/skip";
 import { Browser } from "../../../support/servers/browser";
 import { createServerCertificate, selectX509 } from "../../../support/servers/serverAuth";
 import { logIn } from "../../../support/servers/sunstone";
+import { eventually } from "../../../support/util/eventually";
 import { clusterMistakes, containerMistakes } from "../../../support/validation/preflightMistakes";
 
 const password = "A-password-of-the-configured-cloud";

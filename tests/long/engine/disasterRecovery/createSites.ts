@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { getStringOutput } from "../../../support/cluster/connectivity";
-import { eventually } from "../../../support/image/docker";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { projectRoot } from "../../../support/projectFiles";
+import { eventually } from "../../../support/util/eventually";
 import { sampleKeys } from "../../../support/util/sampleKeys";
 import type { LoggingObjectStore } from "./loggingObjectStore";
 import { Site } from "./site";

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { skipAfterFailure, skipBecause } from "../../../support/mocha/skip";
+import { eventually } from "../../../support/util/eventually";
 import { findExecutableOnPath } from "../../../support/util/findExecutable";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
 import { createFirstSite, createSecondSite, importGuest } from "./createSites";

@@ -1,10 +1,10 @@
 import { setTimeout } from "node:timers/promises";
 import { expect } from "chai";
-import { eventually } from "../../../support/image/docker";
 import { kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { skipAfterFailure, skipBecause } from "../../../support/mocha/skip";
+import { eventually } from "../../../support/util/eventually";
 import { findExecutableOnPath } from "../../../support/util/findExecutable";
 import { readManualCommands, translateForClone } from "../../../support/util/manualCommands";
 import { requireRealHosts } from "../../cluster/faults/realCloud";

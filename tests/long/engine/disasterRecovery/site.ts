@@ -4,7 +4,6 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { coreServices, lowCpuServices, slowProbes } from "../../../support/cluster/replicaSettings";
 import { buildEngineEnv, EngineProject } from "../../../support/engine/engineProject";
-import { eventually } from "../../../support/image/docker";
 import { getTestImage } from "../../../support/image/testImage";
 import {
   deleteNamespace,
@@ -15,6 +14,7 @@ import {
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { projectRoot } from "../../../support/projectFiles";
+import { eventually } from "../../../support/util/eventually";
 import { killSession } from "../../../support/util/processSession";
 import type { CommandResult } from "../../../support/util/runCommand";
 import type { KvmHost } from "../../cluster/faults/kvmHost";

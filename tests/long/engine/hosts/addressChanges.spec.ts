@@ -6,8 +6,8 @@ import type { OpenNebulaArgs } from "../../../../index";
 import { MetalLb } from "../../../support/cluster/metalLb";
 import { coreServices } from "../../../support/cluster/replicaSettings";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
-import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
+import { eventually } from "../../../support/util/eventually";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
 import { hostname, UserCloud } from "./userCloud";
 

@@ -11,12 +11,12 @@ import {
   waitForLeaderPod,
 } from "../../../support/cluster/replicaSettings";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
-import { eventually } from "../../../support/image/docker";
 import { compileCommit, releaseWithoutPathTest } from "../../../support/image/release";
 import { buildImageOfCommit, getTestImage } from "../../../support/image/testImage";
 import { execInPod, kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { closeServer } from "../../../support/servers/fakeHttpServer";
+import { eventually } from "../../../support/util/eventually";
 import type { KvmHost } from "../../cluster/faults/kvmHost";
 import {
   addServer,

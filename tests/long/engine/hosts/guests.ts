@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../../../support/image/docker";
+import { eventually } from "../../../support/util/eventually";
 import type { KvmHost } from "../../cluster/faults/kvmHost";
 
 /** Runs a script as oneadmin in the leader's oned container, and returns its output. */

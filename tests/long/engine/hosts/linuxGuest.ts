@@ -3,9 +3,9 @@ import { createReadStream, statSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
-import { eventually } from "../../../support/image/docker";
 import type { Cleanup } from "../../../support/mocha/cleanup";
 import { closeServer } from "../../../support/servers/fakeHttpServer";
+import { eventually } from "../../../support/util/eventually";
 import type { KvmHost } from "../../cluster/faults/kvmHost";
 
 /** The variable with the path of a qcow2 image of Linux, with OpenNebula's `context-linux` and its dependencies. */

@@ -6,8 +6,8 @@ import {
 } from "../../../outside-host/monitorMessages";
 import { coreServices } from "../../../support/cluster/replicaSettings";
 import type { ExternalHost } from "../../../support/hosts/externalHost";
-import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
+import { eventually } from "../../../support/util/eventually";
 import { sampleKeys } from "../../../support/util/sampleKeys";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
 import { UserCloud } from "./userCloud";

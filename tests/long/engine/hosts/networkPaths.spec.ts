@@ -6,9 +6,9 @@ import {
   waitForLeaderPod,
 } from "../../../support/cluster/replicaSettings";
 import { ExternalHost } from "../../../support/hosts/externalHost";
-import { eventually } from "../../../support/image/docker";
 import { kubectl, readJsonPath } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
+import { eventually } from "../../../support/util/eventually";
 import type { KvmHost } from "../../cluster/faults/kvmHost";
 import {
   addServer,

@@ -8,11 +8,11 @@ import { readLoadBalancerIp } from "../../../support/engine/planEffects";
 import { UpgradedCloud } from "../../../support/engine/upgradedCloud";
 import { MonitoringProxy } from "../../../support/hosts/monitoringProxy";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
-import { eventually } from "../../../support/image/docker";
 import { releaseWithoutTls } from "../../../support/image/release";
 import { execInPod, forceDeletePod, kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { useTools } from "../../../support/mocha/tools";
+import { eventually } from "../../../support/util/eventually";
 import { FakeBmc } from "../../cluster/faults/fakeBmc";
 import { hostDriver, type KvmHost } from "../../cluster/faults/kvmHost";
 import {

@@ -11,7 +11,6 @@ import { coreServices } from "../../../support/cluster/replicaSettings";
 import { useEngineProject } from "../../../support/engine/engineProject";
 import { Runbook } from "../../../support/engine/runbook";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
-import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { useTools } from "../../../support/mocha/tools";
@@ -20,6 +19,7 @@ import { startDomainController } from "../../../support/servers/domainController
 import { IdentityProvider } from "../../../support/servers/identityProvider";
 import { LdapServer } from "../../../support/servers/ldapServer";
 import { logIn, submitPassword } from "../../../support/servers/sunstone";
+import { eventually } from "../../../support/util/eventually";
 import { readManualCommands, translateForClone } from "../../../support/util/manualCommands";
 import { runForOutput } from "../../../support/util/runCommand";
 import { createTempDir, TempDir } from "../../../support/util/tempDir";

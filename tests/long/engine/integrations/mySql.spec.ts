@@ -12,11 +12,11 @@ import { useEngineProject } from "../../../support/engine/engineProject";
 import { readLoadBalancerIp } from "../../../support/engine/planEffects";
 import { Runbook } from "../../../support/engine/runbook";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
-import { eventually } from "../../../support/image/docker";
 import { kubectl, readJsonPath, runJob } from "../../../support/kubernetes/kubectl";
 import { useTools } from "../../../support/mocha/tools";
 import { projectRoot } from "../../../support/projectFiles";
 import { MySqlServer } from "../../../support/servers/mySqlServer";
+import { eventually } from "../../../support/util/eventually";
 import { readManualCommands, translateForClone } from "../../../support/util/manualCommands";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
 

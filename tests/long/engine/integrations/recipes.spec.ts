@@ -3,11 +3,11 @@ import { coreServices, slowProbes } from "../../../support/cluster/replicaSettin
 import { useEngineProject } from "../../../support/engine/engineProject";
 import { readLoadBalancerIp } from "../../../support/engine/planEffects";
 import { Runbook } from "../../../support/engine/runbook";
-import { eventually } from "../../../support/image/docker";
 import { execInPod, waitForJob } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { useTools } from "../../../support/mocha/tools";
 import { serveGuestImage } from "../../../support/servers/guestImageServer";
+import { eventually } from "../../../support/util/eventually";
 import { readManualCommands } from "../../../support/util/manualCommands";
 import { sampleKeys } from "../../../support/util/sampleKeys";
 import type { KvmHost } from "../../cluster/faults/kvmHost";

@@ -1,6 +1,5 @@
 import { expect } from "chai";
 import { buildSourceImage, pushDatabaseImage } from "../../../support/image/auxiliaryImages";
-import { eventually } from "../../../support/image/docker";
 import { pushTestImage } from "../../../support/image/testImage";
 import {
   applyManifests,
@@ -11,6 +10,7 @@ import {
   startPod,
 } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
+import { eventually } from "../../../support/util/eventually";
 import { hostDriver, type KvmHost } from "../../cluster/faults/kvmHost";
 import {
   addServer,

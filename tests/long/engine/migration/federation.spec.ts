@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { skipAfterFailure } from "../../../support/mocha/skip";
+import { eventually } from "../../../support/util/eventually";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
 import { Migration } from "./migration";
 import { SourceServer, units } from "./sourceServer";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { eventually } from "../../../support/image/docker";
 import { kubectl, waitForJob } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
+import { eventually } from "../../../support/util/eventually";
 import { hostDriver, type KvmHost } from "../../cluster/faults/kvmHost";
 import {
   addServer,

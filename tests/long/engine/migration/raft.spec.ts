@@ -2,9 +2,9 @@ import { chownSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { pushDatabaseImage } from "../../../support/image/auxiliaryImages";
-import { eventually } from "../../../support/image/docker";
 import { applyManifests, kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
+import { eventually } from "../../../support/util/eventually";
 import { hostDriver, type KvmHost } from "../../cluster/faults/kvmHost";
 import {
   addServer,

@@ -1,7 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { buildSourceImage } from "../../../support/image/auxiliaryImages";
-import { docker, eventually, tryDocker } from "../../../support/image/docker";
+import { docker, tryDocker } from "../../../support/image/docker";
 import type { Cleanup } from "../../../support/mocha/cleanup";
+import { eventually } from "../../../support/util/eventually";
 import { sampleKeys } from "../../../support/util/sampleKeys";
 
 export const password = "A-password-of-the-source";

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
+import { eventually } from "../../../support/util/eventually";
 import { hostDriver, type KvmHost } from "../../cluster/faults/kvmHost";
 import {
   addServer,

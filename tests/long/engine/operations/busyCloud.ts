@@ -14,11 +14,11 @@ import {
   waitForLeaderPod,
 } from "../../../support/cluster/replicaSettings";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
-import { eventually } from "../../../support/image/docker";
 import { execInPod, kubectl } from "../../../support/kubernetes/kubectl";
 import type { Cleanup } from "../../../support/mocha/cleanup";
 import { projectRoot } from "../../../support/projectFiles";
 import { closeServer } from "../../../support/servers/fakeHttpServer";
+import { eventually } from "../../../support/util/eventually";
 import { runForOutput } from "../../../support/util/runCommand";
 import { sampleKeys } from "../../../support/util/sampleKeys";
 import type { KvmHost } from "../../cluster/faults/kvmHost";

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { eventually } from "../../../support/image/docker";
+import { eventually } from "../../../support/util/eventually";
 import { type BusyCloud, readField } from "./busyCloud";
 import { killLeader } from "./scenarios";
 import { Workload } from "./workload";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { waitForLeaderPod } from "../../../support/cluster/replicaSettings";
-import { eventually } from "../../../support/image/docker";
 import { skipAfterFailure } from "../../../support/mocha/skip";
+import { eventually } from "../../../support/util/eventually";
 import {
   expectDrain,
   expectSettlement,

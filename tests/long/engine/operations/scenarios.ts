@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../../index";
-import { eventually } from "../../../support/image/docker";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { SunstoneSession } from "../../../support/servers/sunstoneSession";
+import { eventually } from "../../../support/util/eventually";
 import { createRandom } from "../../../support/util/random";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
 import { BusyCloud, password } from "./busyCloud";

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
-import { eventually } from "../../../support/image/docker";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
+import { eventually } from "../../../support/util/eventually";
 import { createRandom } from "../../../support/util/random";
 import { type BusyCloud, readField } from "./busyCloud";
 import { Workload } from "./workload";

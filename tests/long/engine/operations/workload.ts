@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { expect } from "chai";
-import { eventually } from "../../../support/image/docker";
+import { eventually } from "../../../support/util/eventually";
 import { type BusyCloud, readField, vmTemplate } from "./busyCloud";
 
 const names = ["deploy", "cold", "off", "live", "undeploy", "terminate", "backup"] as const;

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { loadBalancerIpAnnotation } from "../../../support/cluster/loadBalancer";
-import { eventually } from "../../../support/image/docker";
 import { readJsonPath } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { skipAfterFailure } from "../../../support/mocha/skip";
 import { projectRoot } from "../../../support/projectFiles";
+import { eventually } from "../../../support/util/eventually";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
 import { ReadmeCloud, readmeAddress } from "../acceptance/cloud";
 

@@ -7,10 +7,11 @@ import {
 } from "../../../../components/hypervisors/hostSetup";
 import type { Pod } from "../../../image/support/pod";
 import { RunningContainer } from "../../../image/support/runningContainer";
-import { buildImage, docker, eventually, tryDocker } from "../../../support/image/docker";
+import { buildImage, docker, tryDocker } from "../../../support/image/docker";
 import type { Cleanup } from "../../../support/mocha/cleanup";
 import { projectRoot } from "../../../support/projectFiles";
 import { resolveOutput } from "../../../support/pulumi/sdkInternals";
+import { eventually } from "../../../support/util/eventually";
 import type { CommandResult } from "../../../support/util/runCommand";
 import { TempDir, createTempDir } from "../../../support/util/tempDir";
 

@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { usePod } from "../../../image/support/suiteHooks";
-import { eventually } from "../../../support/image/docker";
 import { getConfiguredRepository } from "../../../support/image/packageRepository";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { skipAfterFailure, skipBecause } from "../../../support/mocha/skip";
+import { eventually } from "../../../support/util/eventually";
 import { AppArmorHost } from "./appArmorHost";
 
 const library = "/usr/local/lib/opennebula-kubernetes";

@@ -10,8 +10,8 @@ import { runWithClientLibrary } from "../../../image/support/mysqlClient";
 import type { Pod } from "../../../image/support/pod";
 import type { RunningContainer } from "../../../image/support/runningContainer";
 import { usePod, useTestImage } from "../../../image/support/suiteHooks";
-import { eventually } from "../../../support/image/docker";
 import { skipBecause } from "../../../support/mocha/skip";
+import { eventually } from "../../../support/util/eventually";
 import { type CertificateFiles, TestCa } from "../../../support/util/testCa";
 
 const host = mariaDbEnvironment.OPENNEBULA_DB_HOST;

@@ -1,10 +1,11 @@
 import { expect } from "chai";
 import { BusyFrontEnd, type FrontEndOptions } from "../../../image/support/busyFrontEnd";
 import { mariaDbEnvironment, startMariaDb } from "../../../image/support/mariaDb";
-import { eventually, requireDocker } from "../../../support/image/docker";
+import { requireDocker } from "../../../support/image/docker";
 import { getTestImage } from "../../../support/image/testImage";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { skipBecause } from "../../../support/mocha/skip";
+import { eventually } from "../../../support/util/eventually";
 import {
   abandonMigration,
   expectRunningOn,

@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import type { BusyFrontEnd } from "../../../image/support/busyFrontEnd";
-import { docker, eventually } from "../../../support/image/docker";
+import { docker } from "../../../support/image/docker";
+import { eventually } from "../../../support/util/eventually";
 
 /** A fault that can be injected into a front-end, together with its recovery. */
 export interface FrontEndFault {

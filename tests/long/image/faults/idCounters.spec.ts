@@ -4,10 +4,11 @@ import { DatabaseRelay } from "../../../image/support/databaseRelay";
 import { startMariaDb } from "../../../image/support/mariaDb";
 import type { Pod } from "../../../image/support/pod";
 import { callAsOneadmin, type RpcValue } from "../../../image/support/xmlRpc";
-import { eventually, requireDocker } from "../../../support/image/docker";
+import { requireDocker } from "../../../support/image/docker";
 import { getTestImage } from "../../../support/image/testImage";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { skipBecause } from "../../../support/mocha/skip";
+import { eventually } from "../../../support/util/eventually";
 
 describe("oned after the reply to a committed INSERT is lost", () => {
   const remains = new Cleanup();
