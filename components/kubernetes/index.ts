@@ -18,7 +18,6 @@ export {
 export * from "./issuer";
 export { findLeaderPod } from "./leader";
 export * from "./metadata";
-export type { Plain } from "./plain";
 export { scheduleRule, getMaxIntervalSeconds, isEverDue, spreadSchedule } from "./schedule";
 export * from "./scope";
 export * from "./volumes";

@@ -1,5 +1,5 @@
 import { leaderLabel, getPodName, parseEvents } from "../kubernetes";
-import type { Node, Pod } from "../kubernetes/kinds";
+import type { Node, Pod } from "../kubeTypes";
 import { shell } from "../util";
 import {
   allowForbidden,

@@ -1,5 +1,5 @@
 import type { ObjectReference } from "../kubernetes";
-import type { Node, Pod } from "../kubernetes/kinds";
+import type { Node, Pod } from "../kubeTypes";
 
 /** Reads objects from the cluster. A rejected request throws an error with the HTTP status in `code`. */
 export interface ObjectReader {

@@ -5,7 +5,7 @@ import {
   getObjectPath,
   type ObjectReference,
 } from "../kubernetes";
-import type { Pod, StatefulSet } from "../kubernetes/kinds";
+import type { Pod, StatefulSet } from "../kubeTypes";
 import { startComponent } from "../pod";
 import { getArray, isObject } from "../util";
 import { readReplicas, type Replica } from "./availability";

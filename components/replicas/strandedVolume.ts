@@ -4,7 +4,7 @@ import type {
   PersistentVolume,
   PersistentVolumeClaim,
   Pod,
-} from "../kubernetes/kinds";
+} from "../kubeTypes";
 import { allowForbidden, forbidden, isReady, type ObjectReader } from "./liveObjects";
 
 /** A volume of a pod that no schedulable node can mount. */

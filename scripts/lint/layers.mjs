@@ -11,6 +11,7 @@ const componentLayers = [
   "pulumiInternals",
   "yaml",
   "kubeClient",
+  "kubeTypes",
   "validation",
   "daemons",
   "kubernetes",

@@ -82,8 +82,9 @@ export function waitForPod<T>(
     const blocker = isPresent ? getStartBlocker(problem) : "it is missing, or still terminating";
     // A terminating pod may wait for running operations until the end of its grace period.
     const mayDrain = Date.parse(pod?.metadata?.deletionTimestamp ?? "") > Date.now();
-    if (problem?.state !== "failed" && !timer.hasExpired(mayDrain ? undefined : blocker))
+    if (problem?.state !== "failed" && !timer.hasExpired(mayDrain ? undefined : blocker)) {
       return undefined;
+    }
     const message = `Pod ${ref.name} in namespace ${ref.namespace ?? ""} doesn't start: ${blocker ?? problem?.text ?? ""}`;
     throw new CodedError("MigrationFailed", message);
   });

@@ -1,6 +1,6 @@
 import type { input } from "@pulumi/kubernetes/types";
 import * as v from "valibot";
-import type { Plain } from "../../../components/kubernetes";
+import type { Plain } from "../../../components/kubeTypes";
 import { packageName, shell } from "../../../components/util";
 import { toObjectRef, type KubeApi } from "../kubernetes/client";
 import { getInstanceName } from "../kubernetes/frontEnd";

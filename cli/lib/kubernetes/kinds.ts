@@ -1,8 +1,8 @@
 // In a rendered manifest, a placeholder string replaces each unknown or secret value, even a list or a map. Iterate over those
 // with `listKnownItems`, `listKnownStrings` and `getKnownObject`.
-import type { Kinds, KubeObject } from "../../../components/kubernetes/kinds";
+import type { Kinds, KubeObject } from "../../../components/kubeTypes";
 
-export type * from "../../../components/kubernetes/kinds";
+export type * from "../../../components/kubeTypes";
 
 /** Narrows a rendered manifest or a live object to the type of its kind. */
 export function isKind<Kind extends keyof Kinds>(

@@ -2,6 +2,8 @@
 import type { input } from "@pulumi/kubernetes/types";
 import type { Plain } from "./plain";
 
+export type { Plain };
+
 /** The fields that objects of all kinds have. */
 export type KubeObject = Plain<{
   apiVersion: string;
