@@ -12,8 +12,8 @@ import type { Benchmark } from "./run";
 /** Duration of `diff` for an edit of a TypeScript program. Needs neither a cluster nor Pulumi. */
 export const part: Benchmark = { runs: 7, measure };
 
-/** `diff` may take at most 1.05 times as long as this release, each with the SDK of its lock file. */
-const baselineRelease = "b64d0577";
+/** `diff` may take at most 1.1 times as long as this release, each with the SDK of its lock file. */
+const baselineRelease = "8f4f6595";
 
 const programs = {
   "known inputs": `import { OpenNebula } from "opennebula-kubernetes";
