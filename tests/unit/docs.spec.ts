@@ -121,6 +121,12 @@ describe("the handwritten pages", () => {
     expect(Object.keys(scripts)).to.include.members([...named, "start", "test"]);
   });
 
+  it("deploy the README's program in the tutorial", () => {
+    expect(readExamples("docs/getting-started/deploy.md")[0]).to.equal(
+      readExamples("README.md")[0],
+    );
+  });
+
   it("show the program of examples/transforms", () => {
     expect(readExamples("docs/configuration/customization.md")).to.include(
       readText("examples/transforms/index.ts"),

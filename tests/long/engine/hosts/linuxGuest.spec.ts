@@ -9,12 +9,11 @@ import { coreServices } from "../../../support/cluster/replicaSettings";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import { forceDeletePod, kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
-import { skipBecause } from "../../../support/mocha/skip";
 import { projectRoot } from "../../../support/projectFiles";
 import { eventually } from "../../../support/util/eventually";
 import type { KvmHost } from "../../cluster/faults/kvmHost";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
-import { LinuxGuest, linuxImageVariable, serveLinuxImage } from "./linuxGuest";
+import { LinuxGuest, requireLinuxImage, serveLinuxImage } from "./linuxGuest";
 import { UserCloud } from "./userCloud";
 
 const namespace = "linux-guest";
@@ -86,8 +85,7 @@ describe("A Linux guest with OpenNebula's contextualization", function () {
   }
 
   before(async function () {
-    const image = process.env[linuxImageVariable];
-    if (image === undefined) skipBecause(this, `${linuxImageVariable} names no Linux image`);
+    const image = requireLinuxImage(this);
     await requireRealHosts(this);
     await once(mirror.listen(0, getWorkstationAddress()), "listening");
     remains.add(() => Promise.resolve(void mirror.close()));

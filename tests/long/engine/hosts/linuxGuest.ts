@@ -2,26 +2,48 @@ import { once } from "node:events";
 import { createReadStream, statSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import type { Context } from "mocha";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import type { Cleanup } from "../../../support/mocha/cleanup";
+import { skipBecause } from "../../../support/mocha/skip";
 import { closeServer } from "../../../support/servers/fakeHttpServer";
 import { eventually } from "../../../support/util/eventually";
 import type { KvmHost } from "../../cluster/faults/kvmHost";
 
 /** The variable with the path of a qcow2 image of Linux, with OpenNebula's `context-linux` and its dependencies. */
-export const linuxImageVariable = "OPENNEBULA_TEST_GUEST_IMAGE";
+const linuxImageVariable = "OPENNEBULA_TEST_GUEST_IMAGE";
+
+/** Returns the path of the Linux image, or skips the test or suite without one. */
+export function requireLinuxImage(context: Context): string {
+  const image = process.env[linuxImageVariable];
+  if (image === undefined) skipBecause(context, `${linuxImageVariable} names no Linux image`);
+  return image;
+}
 
 /** Serves the image that the variable names, and returns its URL. */
 export async function serveLinuxImage(remains: Cleanup, file: string): Promise<string> {
-  const server = createServer((_, response) => {
-    createReadStream(file).pipe(response.setHeader("Content-Length", statSync(file).size));
+  return `${await serveMarketplace(remains, "linux", file)}/linux.qcow2`;
+}
+
+/** Serves a qcow2 image as the only appliance of a marketplace, and returns the endpoint. Every other path is the image. */
+export async function serveMarketplace(
+  remains: Cleanup,
+  name: string,
+  file: string,
+): Promise<string> {
+  const { size } = statSync(file);
+  const files = [{ type: "OS", dev_prefix: "vd", size }];
+  const appliances = [{ _id: { $oid: "0" }, name, version: "1", format: "qcow2", files }];
+  const server = createServer((request, response) => {
+    if (request.url?.endsWith("/appliance")) response.end(JSON.stringify({ appliances }));
+    else createReadStream(file).pipe(response.setHeader("Content-Length", size));
   });
   remains.add(() => {
     closeServer(server);
   });
   await once(server.listen(0, getWorkstationAddress()), "listening");
   const { address, port } = server.address() as AddressInfo;
-  return `http://${address}:${port}/linux.qcow2`;
+  return `http://${address}:${port}`;
 }
 
 /** One request of a guest to OneGate: the guest's uptime in seconds, and the HTTP status, or 0 without a response. */
