@@ -41,7 +41,7 @@ fetch_after_cutover() {
   refuse_newer "$SET"
   check_kind
   # After a rollback, the hosts have the source's drivers again.
-  HOME=$PLACE /usr/bin/ruby "$LIBRARY/enrolment/delivery_record.rb" forget
+  HOME=$VOLUME/home /usr/bin/ruby "$LIBRARY/enrolment/delivery_record.rb" forget
   # On a volume that replaces a lost one, the backup is as outdated as any other.
   if [[ -z ${OPENNEBULA_STARTED_MARKER:-} || -s $VOLUME/home/.one/one_key ]]; then
     : >"$CURRENT"
