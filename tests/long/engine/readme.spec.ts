@@ -153,6 +153,7 @@ describe("the tutorial, from an empty directory to a guest that reports READY", 
       "NETWORK=YES,NETCFG_TYPE=interfaces",
     );
     await type(`${create.trim()} --raw 'OS=[MACHINE=pc] FEATURES=[ACPI=yes]'`);
+    await waitForOutput(`${one} onevm list`, /\bfirst +runn\b/, 180);
     await waitForOutput(readBlock("Start a VM, 4"), /^READY="YES"/m, 600);
   });
 
