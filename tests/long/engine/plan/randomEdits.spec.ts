@@ -80,7 +80,7 @@ const surroundingEdits: readonly Edit[] = [
   ["{ token: result }", '{ token: result, user: "a" }'],
   ['ServiceAccount("reader"', 'ServiceAccount("writer"'],
   ["Token: false", "Token: true"],
-  ['new k8s.core.v1.ConfigMap("record"', '// ("record"'],
+  ['new k8s.core.v1.ConfigMap("record"', 'false && new k8s.core.v1.ConfigMap("record"'],
 ];
 const layoutEdits: readonly Edit[] = [
   ["=> ", "=> /* A comment. */ "],
