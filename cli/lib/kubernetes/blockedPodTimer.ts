@@ -1,5 +1,5 @@
-/** How long a pod may be blocked from starting. */
-interface Patience {
+/** When a blocked pod is reported, and when the wait for it times out. */
+interface TimerOptions {
   /** Seconds after which a blocker is reported. */
   readonly quietSeconds: number;
   /** Default: 300, which is enough for a new node to join or a registry to recover. */
@@ -13,7 +13,7 @@ export class BlockedPodTimer {
 
   constructor(
     private readonly report: (blocker: string) => void,
-    private readonly patience: Patience,
+    private readonly options: TimerOptions,
   ) {}
 
   /** Records what blocks the pod now, if anything. Returns true once the timeout has passed. `now` is in seconds. */
@@ -23,7 +23,7 @@ export class BlockedPodTimer {
       return false;
     }
     this.since ??= now;
-    const { quietSeconds, timeoutSeconds = 300 } = this.patience;
+    const { quietSeconds, timeoutSeconds = 300 } = this.options;
     if (now - this.since >= timeoutSeconds) return true;
     if (now - this.since >= quietSeconds && !this.reported.has(blocker)) {
       this.reported.add(blocker);
