@@ -115,7 +115,7 @@ describe("the tutorial, from an empty directory to a guest that reports READY", 
     expect(output).to.contain(`${server.host.name}: Waiting to be enrolled.`);
     expectQuietUpdate(output);
     const text = readFileSync(join(projectRoot, "docs", page), "utf8");
-    const [sample = ""] = /^Outputs:\n[^]*?^```/m.exec(text) ?? [];
+    const sample = requireInitialized(/^Outputs:\n[^]*?^```/m.exec(text)?.[0]);
     expect(listKeys(output)).to.include.members(listKeys(sample));
   });
 
