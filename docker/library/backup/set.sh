@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Writes a backup set to the directory SET: the database, related files and a manifest.
 
-load database/live identity/credentials
+load backup/checksums database/live identity/credentials
 
 # Each monitoring table and its time column.
 readonly MONITORING_TABLES=(vm_monitoring:last_poll host_monitoring:last_mon_time)
@@ -121,16 +121,11 @@ copy_files() {
   cp -L /etc/opennebula/hostkey/ssh_host_key{,.pub} "$SET/host-key/"
 }
 
-print_checksums() (
-  cd "$SET" && find . -type f -print0 | sort -z | xargs -0 sha256sum |
-    jq -Rn '[inputs | capture("^(?<value>[0-9a-f]+)  [.]/(?<key>.*)$")] | from_entries'
-)
-
 write_manifest() {
   local schema checksums version id restored
   schema=$(ask_live "SELECT version FROM local_db_versioning ORDER BY oid DESC LIMIT 1") ||
     stop "failed to query the database schema version, for the reason above."
-  checksums=$(print_checksums)
+  checksums=$(print_checksums "$SET")
   restored=$(get_restore_marker) || stop "failed to query the time of the last restore, for the reason above."
   version=$(<"$HOME/remotes/VERSION")
   id=$(get_cloud_id)

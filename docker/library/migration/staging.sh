@@ -50,7 +50,7 @@ store_backup() {
     rm "${facts%/*}/zone"
   fi
   id=$(HOME=$SET/home get_cloud_id)
-  checksums=$(print_checksums)
+  checksums=$(print_checksums "$SET")
   jq --arg cloud "$id" --arg migration "$2" --slurpfile checksums <(echo "$checksums") \
     '{version, schema, cloud: $cloud, time: (now | todate), migration: $migration, checksums: $checksums[0]}' "$facts" >"$TMPDIR/manifest.json"
   mv "$TMPDIR/manifest.json" "$SET/"

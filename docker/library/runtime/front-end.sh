@@ -31,7 +31,8 @@ write_identity() {
 run_in_front_end() {
   local file identities=(-i "$TMPDIR/key")
   for file in "$TMPDIR"/next-ssh-private-key-*; do [[ ! -s $file ]] || identities+=(-i "$file"); done
-  ssh -F /dev/null "${identities[@]}" -o IdentitiesOnly=yes -o BatchMode=yes -o ConnectTimeout="${CONNECT_SECONDS:-10}" \
+  # Most CPUs accelerate AES, which matters for a large database.
+  ssh -F /dev/null "${identities[@]}" -o Ciphers=^aes128-gcm@openssh.com -o IdentitiesOnly=yes -o BatchMode=yes -o ConnectTimeout="${CONNECT_SECONDS:-10}" \
     -o ServerAliveInterval="${ALIVE_SECONDS:-15}" -o HostKeyAlias=front-end -o StrictHostKeyChecking=yes \
     -o GlobalKnownHostsFile=/dev/null -o UserKnownHostsFile="$TMPDIR/known_hosts" \
     "oneadmin@$OPENNEBULA_FRONT_END" "$@"

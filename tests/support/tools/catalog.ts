@@ -8,9 +8,9 @@ export const baseCommands = `node npm npx
 
 /** Tools that a tool includes. The tool counts as missing if one of them is. */
 export const companions: Readonly<Record<Tool, readonly string[]>> = {
-  // The image's scripts assume Debian's essential commands.
-  bash: `base64 chown cksum cmp comm dd df diff du fallocate flock getent gzip install md5sum mkfifo nice nproc od paste printenv realpath seq
-    setsid sha256sum stat stdbuf sync tac tar timeout truncate yes`.split(/\s+/),
+  // The image's scripts assume Debian's essential commands, and OpenSSL.
+  bash: `base64 chown cksum cmp comm dd df diff du fallocate flock getent gzip install md5sum mkfifo nice nproc od openssl paste printenv realpath
+    seq setsid sha256sum stat stdbuf sync tac tar timeout truncate yes`.split(/\s+/),
   cc: ["as", "ld"],
   gcc: ["as", "ld"],
   // The SDK needs an XML parser, but doesn't depend on one.

@@ -23,6 +23,7 @@ const toolsByFile: Readonly<Record<string, string>> = {
   ceph_backups: "gem:webrick",
   chains: "qemu-img",
   check: "qemu-img",
+  checksums: "jq",
   commands: "gem:aws-sdk-s3 gem:webrick",
   copies_of_disks: "qemu-img",
   copies: "gem:aws-sdk-s3",
