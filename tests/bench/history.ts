@@ -15,8 +15,10 @@ const units = {
   "Longest wait of a write during a backup": "s",
   "New data in a backup": "MB",
   "`vm-backup list`": "s",
+  "oned's share of `vm-backup list`": "s",
   "Memory of `vm-backup list`": "MB",
   "`check`": "s",
+  "oned's share of `check`": "s",
   "Memory of `check`": "MB",
   "`status`": "s",
   "Restart of the pod": "s",
@@ -67,8 +69,10 @@ async function sample(cloud: AgedCloud): Promise<Sample> {
     Backup: backup,
     "New data in a backup": added / 1e6,
     "`vm-backup list`": list.seconds,
+    "oned's share of `vm-backup list`": list.onedSeconds,
     "Memory of `vm-backup list`": list.megabytes,
     "`check`": check.seconds,
+    "oned's share of `check`": check.onedSeconds,
     "Memory of `check`": check.megabytes,
     "`status`": await measureSeconds(status),
     "Longest wait of a write during a backup": await measureWriteWait(cloud),
@@ -93,13 +97,25 @@ async function measureWriteWait(cloud: AgedCloud): Promise<number> {
   return seconds;
 }
 
-/** Runs an entrypoint command in the pod, and returns its duration and the peak memory of its Ruby process. */
+/** Makes each Ruby process report its peak memory in kB, and the seconds that it has waited for oned's API. */
+const probe = `require "net/http"
+  waited = 0
+  Net::HTTP.prepend(Module.new do
+    define_method(:post) do |*arguments|
+      start = Time.now
+      super(*arguments).tap { waited += Time.now - start }
+    end
+  end)
+  at_exit { File.write("/tmp/probe", "#{File.read("/proc/self/status")[/VmHWM:\\s*(\\d+)/, 1]} #{waited}\\n", mode: "a") }`;
+
+/** Runs an entrypoint command in the pod, and returns its duration, oned's share of that, and the peak memory of its Ruby process. */
 async function measureRole({ frontEnd }: AgedCloud, command: string) {
-  const script = `echo 'at_exit { File.write("/tmp/peak", File.read("/proc/self/status")[/VmHWM:\\s*(\\d+)/, 1] + "\\n", mode: "a") }' >/tmp/peak.rb
-    rm -f /tmp/peak; RUBYOPT="$RUBYOPT -r/tmp/peak.rb" entrypoint ${command} >/dev/null && sort -n /tmp/peak | tail -n 1`;
+  const script = `echo '${probe}' >/tmp/probe.rb; rm -f /tmp/probe
+    RUBYOPT="$RUBYOPT -r/tmp/probe.rb" entrypoint ${command} >/dev/null && sort -n /tmp/probe | tail -n 1`;
   const start = performance.now();
-  const kilobytes = Number(await frontEnd.run(script, frontEnd.pod, "sshd"));
-  return { seconds: (performance.now() - start) / 1000, megabytes: kilobytes / 1000 };
+  const output = await frontEnd.run(script, frontEnd.pod, "sshd");
+  const [kilobytes = NaN, onedSeconds = NaN] = output.split(" ").map(Number);
+  return { seconds: (performance.now() - start) / 1000, onedSeconds, megabytes: kilobytes / 1000 };
 }
 
 /** Describes the database's size, and the time in which restic alone stores it in a new repository. */
