@@ -38,7 +38,7 @@ class BackupSetTest < Minitest::Test
     assert_equal [*1..6], list_copied
   end
 
-  def test_a_large_database_is_rewritten_with_all_rows_except_the_oldest_samples
+  def test_a_large_database_has_large_pages_and_all_rows_except_the_oldest_samples
     system('sqlite3', "#{@home}/one.db", <<~SQL, exception: true)
       CREATE TABLE vm_monitoring (last_poll, body); CREATE TABLE host_monitoring (last_mon_time); INSERT INTO host_monitoring VALUES (10), (20);
       INSERT INTO vm_monitoring SELECT value, zeroblob(500000) FROM generate_series(3000, 46000, 600);

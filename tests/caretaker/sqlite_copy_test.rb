@@ -3,15 +3,26 @@ require_relative 'support'
 
 # The copy of a SQLite database that oned is writing to, for a backup, a new replica or a migration.
 class SqliteCopyTest < Minitest::Test
-  # Both ends of the file count the commits, so a copy of two states has two numbers. Each commit also moves pages.
+  # OpenNebula's keys and indexes. Each hundredth VM is live, and the last 10 log records aren't applied.
   TABLES = <<~SQL.freeze
     CREATE TABLE first (commits); INSERT INTO first VALUES (0);
-    CREATE TABLE history (body); INSERT INTO history SELECT zeroblob(20000) FROM generate_series(1, 1000);
+    CREATE TABLE vm_pool (oid INTEGER PRIMARY KEY, body MEDIUMTEXT, state INTEGER); CREATE INDEX state_oid_idx ON vm_pool (state, oid);
+    CREATE TABLE history (vid INTEGER, seq INTEGER, body MEDIUMTEXT, PRIMARY KEY (vid, seq));
+    CREATE TABLE vm_showback (vmid INTEGER, year INTEGER, month INTEGER, body MEDIUMTEXT, PRIMARY KEY (vmid, year, month));
+    CREATE TABLE vm_monitoring (vmid INTEGER, last_poll INTEGER, body MEDIUMTEXT, PRIMARY KEY (vmid, last_poll));
+    CREATE TABLE logdb (log_index BIGINT UNSIGNED PRIMARY KEY, sqlcmd MEDIUMTEXT, fed_index BIGINT UNSIGNED, applied BOOLEAN);
+    CREATE INDEX applied_idx ON logdb (applied);
+    INSERT INTO vm_pool SELECT value, PRINTF('%.*c', 2000 + value % 700, 'v'), IIF(value % 100, 6, 3) FROM generate_series(0, 3499);
+    INSERT INTO history SELECT oid, 0, PRINTF('%.300c', 'h') FROM vm_pool;
+    INSERT INTO vm_showback SELECT oid, 2026, 1, 'cost' FROM vm_pool;
+    INSERT INTO vm_monitoring SELECT value % 35 * 100, value / 35, PRINTF('%.1000c', 'm') FROM generate_series(0, 3499);
+    INSERT INTO logdb SELECT value, 'sql', 18446744073709551615, value < 2490 FROM generate_series(0, 2499);
     CREATE TABLE last (commits); INSERT INTO last VALUES (0);
   SQL
+  # Both ends of the file and a live VM count the commits, so a copy of two states has two numbers. Each commit also moves pages.
   COMMIT = <<~SQL.freeze
     BEGIN IMMEDIATE; UPDATE first SET commits = commits + 1; UPDATE last SET commits = commits + 1;
-    DELETE FROM history WHERE rowid = (SELECT MIN(rowid) FROM history); INSERT INTO history VALUES (randomblob(30000)); COMMIT;
+    UPDATE vm_pool SET body = (SELECT commits FROM first) WHERE oid = 1700; REPLACE INTO history VALUES (1700, 0, randomblob(30000)); COMMIT;
   SQL
   BACKUP = '. "$LIBRARY/load" backup/set; SET=$HOME copy_database'.freeze
   # The source replica gets the functions as text, and has no library of this version.
@@ -55,34 +66,81 @@ class SqliteCopyTest < Minitest::Test
     assert_equal %w[ok], query(@copy, 'PRAGMA integrity_check')
   end
 
-  def test_no_write_fails_while_a_slow_volume_is_read
-    wrap('dd', 'sleep 3')
-    assert_copied_under_writes(BACKUP)
+  def test_the_copy_has_every_row_and_schema_object
+    ['', 'UPDATE vm_pool SET state = 6; UPDATE logdb SET applied = 1', 'UPDATE vm_pool SET state = 8; UPDATE logdb SET applied = 0',
+     'DELETE FROM vm_pool WHERE oid % 3 = 0 OR oid > 3000; UPDATE history SET rowid = rowid + 1e12 WHERE vid % 2; UPDATE logdb SET applied = log_index % 7 > 0',
+     "UPDATE vm_pool SET state = NULL, body = CAST(x'ff0041' AS TEXT) WHERE oid % 5 = 0; CREATE VIEW names AS SELECT oid FROM vm_pool;
+      CREATE TABLE \"my audit\" (id INTEGER PRIMARY KEY AUTOINCREMENT, vm); INSERT INTO \"my audit\" (vm) VALUES (1); ANALYZE;
+      CREATE TRIGGER audit AFTER INSERT ON vm_pool BEGIN INSERT INTO \"my audit\" (vm) VALUES (new.oid); END",
+     'DELETE FROM vm_pool; DELETE FROM logdb'].each do |change|
+      query(@live, change)
+      assert run_script(REPLICA), @output
+      assert_equal describe(@live), describe(@copy), change
+    end
   end
 
-  def test_a_hanging_volume_fails_the_copy_before_it_fails_a_write
-    wrap('dd', 'sleep 600')
-    wrap('timeout', 'echo "$1" >~/limit; set -- 1 "${@:2}"')
-    write_steadily { refute run_script(BACKUP) }
+  def test_writes_between_the_batches_need_no_timeout_and_leave_the_snapshot_intact
+    expected = describe(@live)
+    # A VM is terminated, another is created and terminated, and the log advances. Rewriting a record moves it to the end of its table.
+    between_batches <<~SQL
+      UPDATE vm_pool SET state = 6 WHERE oid = 3400; INSERT INTO history SELECT 3400, MAX(seq) + 1, 'later' FROM history WHERE vid = 3400;
+      INSERT INTO vm_pool SELECT MAX(oid) + 1, 'later', 6 FROM vm_pool; INSERT INTO history SELECT MAX(oid), 0, 'later' FROM vm_pool;
+      INSERT INTO logdb SELECT MAX(log_index) + 1, 'later', 1, 0 FROM logdb; UPDATE logdb SET applied = 1 WHERE applied = 0;
+      REPLACE INTO history SELECT * FROM history WHERE vid IN (1, 3001); UPDATE first SET commits = commits + 1;
+    SQL
+    assert run_script(REPLICA), @output
+    assert_operator Integer(query(@live, 'SELECT commits FROM first').first), :>=, 14
+    assert_equal expected, describe(@copy)
+  end
+
+  def test_a_purge_during_the_copy_leaves_no_vm_without_its_records
+    between_batches 'CREATE TEMP TABLE purged AS SELECT oid FROM vm_pool WHERE state = 6 ORDER BY oid * 37 % 101 LIMIT 200;
+      DELETE FROM vm_pool WHERE oid IN purged; DELETE FROM history WHERE vid IN purged'
+    assert run_script(BACKUP), @output
+    assert_empty query(@copy, "SELECT oid FROM vm_pool EXCEPT SELECT vid FROM history; ATTACH '#{@live}' AS live;
+      SELECT oid FROM live.vm_pool EXCEPT SELECT oid FROM main.vm_pool")
+  end
+
+  def test_a_new_table_during_the_copy_fails_it
+    between_batches 'CREATE TABLE IF NOT EXISTS later (oid)'
+    refute run_script(REPLICA)
+    assert_includes @output, 'tables changed'
+  end
+
+  def test_a_stalled_copy_fails_before_a_write_does
+    edit_script 's/^COMMIT;$/WITH RECURSIVE endless AS (SELECT 1 UNION ALL SELECT * FROM endless) SELECT COUNT(*) FROM endless;/'
+    shorten = 'declare -f supervise_copy >~/function; eval "$(sed -E "s/limit_seconds=[0-9]+/limit_seconds=1/" ~/function)"'
+    write_steadily { refute run_script(BACKUP.sub(';', "; #{shorten};")) }
     assert_includes @output, 'migrate to MariaDB'
-    assert_operator Integer(File.read("#{@home}/limit")) * 1000, :<, read_timeout_ms
+    assert_operator Integer(File.read("#{@home}/function")[/limit_seconds=(\d+)/, 1]) * 1000, :<, read_timeout_ms
   end
 
-  def test_a_failed_read_fails_the_backup
-    wrap('dd', 'exit 1')
+  def test_a_killed_client_fails_the_backup
+    edit_script '/LIMIT 1000;/a .shell kill -KILL $PPID'
     refute run_script(BACKUP)
   end
 
-  def test_a_lost_lock_fails_the_backup
-    wrap('dd', 'kill -KILL "$(cat ~/client)"')
-    wrap('sqlite3', 'echo $$ >~/client')
+  def test_a_full_disk_fails_the_backup
+    edit_script '/^COMMIT;$/a .once /dev/null\\nPRAGMA main.max_page_count = 100;'
     refute run_script(BACKUP)
+    assert_includes @output, 'full'
   end
 
-  def test_a_corrupt_database_fails_the_backup
-    File.write(@live, 'x' * 4096, 2 * 4096)
+  def test_a_corrupt_page_fails_the_backup
+    intact = File.binread(@live)
+    # The second damage lowers the number of rows in the page's header, which no read notices.
+    %w[first vm_pool history logdb].product([["\0" * 4096, 0], ["\0" * 2, 3]]) do |table, (bytes, offset)|
+      File.binwrite(@live, intact)
+      page = Integer(query(@live, "SELECT MIN(pageno) FROM dbstat WHERE name = '#{table}' AND pagetype = 'leaf'").first)
+      File.write(@live, bytes, ((page - 1) * 4096) + offset)
+      refute run_script(BACKUP), "#{table} at #{offset}"
+      assert_includes @output, 'restore.force'
+    end
+    File.binwrite(@live, intact)
+    page = Integer(query(@live, "SELECT MAX(pageno) FROM dbstat WHERE name = 'history' AND pagetype = 'leaf' AND ncell > 5").first)
+    File.write(@live, [2].pack('n'), ((page - 1) * 4096) + 3)
     refute run_script(BACKUP)
-    assert_includes @output, 'corrupt'
+    assert_includes @output, 'the database is corrupt: rows of history are missing'
   end
 
   def test_the_transaction_of_a_killed_writer_is_omitted
@@ -90,7 +148,7 @@ class SqliteCopyTest < Minitest::Test
     Open3.capture2e('sqlite3', @live, 'PRAGMA cache_size = 5; BEGIN; UPDATE first SET commits = 7; DELETE FROM history', '.shell kill -KILL $PPID')
     assert_path_exists "#{@live}-journal"
     assert run_script(BACKUP), @output
-    assert_equal %w[0 1000], query(@copy, 'SELECT commits FROM first; SELECT COUNT(*) FROM history')
+    assert_equal %w[0 3500], query(@copy, 'SELECT commits FROM first; SELECT COUNT(*) FROM history')
   end
 
   def test_commits_in_a_write_ahead_log_are_included
@@ -104,19 +162,42 @@ class SqliteCopyTest < Minitest::Test
   end
 
   # restic then stores only the changed parts.
-  def test_unchanged_pages_keep_their_position
-    query(@live, 'DELETE FROM history WHERE rowid = 1')
-    assert run_script(BACKUP), @output
-    assert FileUtils.identical?(@live, @copy)
+  def test_most_pages_of_the_next_copy_are_the_same
+    pages = Array.new(2) do |round|
+      query(@live, "#{COMMIT} INSERT INTO vm_monitoring SELECT vmid, #{100 + round}, body FROM vm_monitoring WHERE last_poll = 0")
+      assert run_script('. "$LIBRARY/load" database/sqlite-copy; copy_sqlite ~/database.sqlite 65536'), @output
+      File.binread(@copy).unpack('a65536' * (File.size(@copy) / 65_536))
+    end
+    assert_operator (pages.last - pages.first).size, :<, pages.last.size / 10
   end
 
   private
 
   def assert_copied_under_writes(script)
     earlier = write_steadily { assert run_script(script), @output }
-    first, last, integrity = query(@copy, 'SELECT commits FROM first; SELECT commits FROM last; PRAGMA integrity_check')
-    assert_equal [first, 'ok'], [last, integrity]
+    first, *others = query(@copy, 'SELECT commits FROM first; SELECT commits FROM last; SELECT body FROM vm_pool WHERE oid = 1700;
+      SELECT COUNT(*) FROM vm_pool JOIN history ON vid = oid; PRAGMA integrity_check')
+    assert_equal [first, first, '3500', 'ok'], others
     assert_operator Integer(first), :>=, earlier
+  end
+
+  # Returns the schema, and a digest of each table's rows in any order.
+  def describe(file)
+    tables = %w[first last vm_pool history vm_showback vm_monitoring logdb]
+    tables << '"my audit"' if query(file, "SELECT name FROM sqlite_master WHERE name = 'audit'").any?
+    digests = tables.map { |table| "SELECT HEX(sha3_query('SELECT *, 0 FROM #{table} ORDER BY 1, 2'));" }
+    query(file, "SELECT sql FROM sqlite_master WHERE name NOT GLOB 'sqlite_*' ORDER BY name; PRAGMA integrity_check; #{digests.join}")
+  end
+
+  # Runs the statements after the snapshot and after each batch but a table's last. They fail if the copy holds a lock.
+  def between_batches(sql)
+    File.write("#{@home}/writes.sql", sql)
+    edit_script '/^COMMIT;$|LIMIT 1000;/a .shell sqlite3 -bail ~/one.db <~/writes.sql 2>&1'
+  end
+
+  # Edits the SQL script that writes the copy, with a command of sed.
+  def edit_script(command)
+    wrap('sqlite3', %([[ $* == *one.db* ]] || exec < <(sed -E '#{command}')))
   end
 
   # Commits with oned's timeout while the block runs. Returns the number of commits before it.

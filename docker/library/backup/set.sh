@@ -1,17 +1,18 @@
 # shellcheck shell=bash
 # Writes a backup set to the directory SET: the database, related files and a manifest.
 
-load backup/checksums database/live identity/credentials
+load backup/checksums database/live database/sqlite-copy identity/credentials
 
 # Each monitoring table and its time column.
 readonly MONITORING_TABLES=(vm_monitoring:last_poll host_monitoring:last_mon_time)
-# From this size on, a SQLite database is rewritten for deduplication.
+# From this size on, the copy of a SQLite database has large pages.
 readonly LARGE_DATABASE_BYTES=33554432
 
-# print_monitoring_start TABLE COLUMN: prints an SQL query for the time of the first sample to keep. The oldest samples expire all the time,
-# which would shift all others within the backup. Omitting those of the first hour, if there are over three, shifts them once an hour.
-print_monitoring_start() {
-  echo "SELECT CASE WHEN MAX($2) - MIN($2) > 10800 THEN MIN($2) - MIN($2) % 3600 + 3600 ELSE 0 END FROM $1"
+# get_monitoring_start TABLE COLUMN: prints the time of the first sample to keep. The oldest samples expire all the time, which would shift
+# all others within the backup. Omitting those of the first hour, if there are over three, shifts them once an hour. If the query fails, all
+# samples are kept.
+get_monitoring_start() {
+  ask_live "SELECT CASE WHEN MAX($2) - MIN($2) > 10800 THEN MIN($2) - MIN($2) % 3600 + 3600 ELSE 0 END FROM $1" 2>/dev/null || echo 0
 }
 
 # reject_incomplete_database: the server's database is incomplete during a migration or upgrade
@@ -32,9 +33,9 @@ dump_server() {
   local -A conditions=()
   until ask_live "SELECT 1" &>/dev/null || ((SECONDS >= deadline)); do sleep 2; done
   reject_incomplete_database
-  # Ordered by their keys, new samples would change every part of these tables. If a query fails, the first dump has its table.
+  # Ordered by their keys, new samples would change every part of these tables.
   for each in "${MONITORING_TABLES[@]}"; do
-    start=$(ask_live "$(print_monitoring_start "${each%:*}" "${each#*:}")" 2>/dev/null) || start=0
+    start=$(get_monitoring_start "${each%:*}" "${each#*:}")
     ((start > 0)) || continue
     conditions[${each%:*}]="${each#*:} >= $start ORDER BY ${each#*:}, 1"
     ignored+=("--ignore-table=$(</run/one/database.cnf.name).${each%:*}")
@@ -45,20 +46,21 @@ dump_server() {
   done
 }
 
-# rewrite_sqlite_file FILE: restic stores only the parts of a file that have changed, but oned's writes are spread over the whole file.
-# Rewritten with the largest page size, each table is contiguous, and its rows don't contain the numbers of overflow pages.
-rewrite_sqlite_file() {
-  local each statements=
-  (($(stat -c %s "$1") >= LARGE_DATABASE_BYTES)) || return 0
+# dump_sqlite: restic stores only the parts of a file that have changed. With the largest page size, rows don't contain the numbers of
+# overflow pages, so they stay the same when they move.
+dump_sqlite() {
+  local each page_size=4096 starts=()
+  if (($(stat -c %s "$HOME/one.db") >= LARGE_DATABASE_BYTES)); then
+    page_size=65536
+  fi
   for each in "${MONITORING_TABLES[@]}"; do
-    statements+="DELETE FROM ${each%:*} WHERE ${each#*:} < ($(print_monitoring_start "${each%:*}" "${each#*:}"));"
+    starts+=("$(get_monitoring_start "${each%:*}" "${each#*:}")")
   done
-  sqlite3 -bail "$1" "PRAGMA synchronous = OFF; $statements PRAGMA page_size = 65536; VACUUM INTO '$1.new'" && mv -f "$1.new" "$1"
+  copy_sqlite "$SET/database.sqlite" "$page_size" "${starts[@]}"
 }
 
 # The copy is consistent even while oned writes.
 copy_database() {
-  local corruption
   if on_server; then
     if ! dump_server; then
       # The server may have restarted during the first attempt.
@@ -69,12 +71,8 @@ copy_database() {
     tail -n 1 "$SET/database.sql" | grep -a '^-- Dump completed' >/dev/null || stop "the database dump is truncated. Try again."
   else
     [[ -s $HOME/one.db ]] || stop "$HOME/one.db is missing: there is nothing to back up before oned's first start."
-    copy_sqlite "$SET/database.sqlite" || stop "failed to copy the database, for the reason above."
+    dump_sqlite || stop "failed to copy the database, for the reason above. If the database is corrupt, restore a backup with restore.force: true."
     [[ -s $SET/database.sqlite ]] || stop "the database copy is empty. Try again."
-    # A corrupt database must not displace good backups either.
-    corruption=$(sqlite3 -bail "$SET/database.sqlite" "PRAGMA quick_check(1)" 2>&1) || true
-    [[ $corruption == ok ]] || stop "the database is corrupt: $(tail -n 1 <<<"$corruption"). Restore a backup with restore.force: true."
-    rewrite_sqlite_file "$SET/database.sqlite" || stop "failed to rewrite the database copy, for the reason above. The node needs free space for two copies."
   fi
 }
 

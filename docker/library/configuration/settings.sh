@@ -102,7 +102,7 @@ print_database_settings() {
   local user password
   check_connection
   if ! uses_mysql; then
-    # oned and onemonitord drop a write after this time, which must outlast copy_sqlite. Released programs may remove the key.
+    # oned and onemonitord drop a write after this time, which must outlast a step of copy_sqlite. Released programs may remove the key.
     grep -qsE "^$ONED_CONF +rm +DB/TIMEOUT\b" "$SETTINGS/settings" || print_setting "$ONED_CONF" DB/TIMEOUT text 120000
     return 0
   fi

@@ -42,31 +42,6 @@ dump_live() {
     "$(</run/one/database.cnf.name)" "$@"
 }
 
-# copy_sqlite FILE: is consistent under concurrent writes, which wait while the file is read once. `VACUUM INTO` would block them several
-# times as long, and `.backup` starts over after each write. The journal mode stays as it is: WAL doesn't suit NFS, and before SQLite 3.51.3
-# it can lose commits of two writers, such as oned and onemonitord (https://sqlite.org/wal.html#the_wal_reset_bug).
-copy_sqlite() {
-  # The lock is given up before oned stops waiting: DB/TIMEOUT in configuration/settings.sh.
-  local mode output code=0 limit_seconds=100
-  mode=$(ask_live "PRAGMA journal_mode") || return
-  rm -f "$1" || return
-  if [[ $mode == wal ]]; then
-    # An administrator chose this mode. The file lacks the latest commits, and readers block no writer.
-    ask_live "VACUUM INTO '$1'"
-    return
-  fi
-  # This inconsistent copy fills the page cache. Overwriting it is several times faster than writing a new file.
-  cat "$HOME/one.db" >"$1" || return
-  # The transaction holds a shared lock. sqlite3 ignores the exit code of `.shell`.
-  # shellcheck disable=SC2016
-  output=$(COPY=$1 timeout "$limit_seconds" sqlite3 -bail -cmd ".timeout 60000" "$HOME/one.db" "BEGIN; SELECT COUNT(*) FROM sqlite_master" \
-    '.shell dd if="$HOME/one.db" of="$COPY" bs=1M conv=notrunc status=none && echo copied') || code=$?
-  if ((code == 124)); then
-    echo "copying the SQLite database took over $limit_seconds seconds, during which oned can't write. Check the data volume, or migrate to MariaDB." >&2
-  fi
-  ((code == 0)) && [[ $output == *copied* ]]
-}
-
 # run_transaction: runs SQL from stdin, and rolls back on error
 run_transaction() {
   if on_server; then

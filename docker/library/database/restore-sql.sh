@@ -100,7 +100,7 @@ print_outdated_sql() {
 # update_sqlite_file FILE FUNCTION...: runs the SQL that the function prints, in one transaction
 update_sqlite_file() {
   local file=$1 tables statements
-  # A backup of a large database has large pages, which would slow down each write: see rewrite_sqlite_file.
+  # A backup of a large database has large pages, which would slow down each write: see dump_sqlite in backup/set.sh.
   if [[ $(sqlite3 -bail "$file" "PRAGMA page_size") == 65536 ]]; then
     rm -f "$file.new"
     sqlite3 -bail "$file" "PRAGMA page_size = 4096; VACUUM INTO '$file.new'" && mv -f "$file.new" "$file" || return

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Works on the volumes of a front-end. Only an init container that waits may change them.
 
-load database/connection database/live identity/credentials migration/hold storage/datastore-volumes storage/datastores
+load database/connection database/live database/sqlite-copy identity/credentials migration/hold storage/datastore-volumes storage/datastores
 
 require_waiting() {
   # The flag outlasts a reboot of the node, after which the restore container runs again.

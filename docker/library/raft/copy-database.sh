@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Copies the database and related files from a running replica.
 
-load database/connection database/live raft/member-database raft/members
+load database/connection database/live database/sqlite-copy raft/member-database raft/members
 
 # Runs in the source pod's home directory.
 # shellcheck disable=SC2016
@@ -25,7 +25,7 @@ download_database() {
   say "copying the database of $(get_replica_name "$1")"
   rm -rf "$INCOMING_DIR"
   (umask 077 && mkdir -p "$INCOMING_DIR")
-  if ! run_in_replica "$1" bash -s <<<"$(declare -f "${QUERY_FUNCTIONS[@]}" dump_live copy_sqlite copy_database list_host_files)"$'\n'"$SEND_DATABASE" |
+  if ! run_in_replica "$1" bash -s <<<"$(declare -f "${QUERY_FUNCTIONS[@]}" "${SQLITE_COPY_FUNCTIONS[@]}" dump_live copy_database list_host_files)"$'\n'"$SEND_DATABASE" |
     tar -xf - -C "$INCOMING_DIR"; then
     say "failed to receive the database from $(get_replica_name "$1"), for the reason above; retrying"
     return 1

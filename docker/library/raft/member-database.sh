@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Copies and replaces a replica's database: its SQLite file, or its own database on the shared server.
 
-load identity/credentials database/connection database/dump database/live database/tables
+load identity/credentials database/connection database/dump database/live database/sqlite-copy database/tables
 
 # Staging directory for the files from another replica.
 readonly INCOMING_DIR=$HOME/joining

@@ -11,6 +11,7 @@ import { skipAfterFailure, skipBecause } from "../../support/mocha/skip";
 import { eventually } from "../../support/util/eventually";
 
 const countHistory = "SELECT COUNT(*), (SELECT COUNT(*) FROM history) FROM vm_pool";
+const countEdited = "SELECT COUNT(*) FROM vm_pool WHERE body LIKE '%<EDITED>%'";
 
 for (const database of ["SQLite", "MariaDB"]) {
   // The tests share one deployment and run in order.
@@ -82,11 +83,19 @@ for (const database of ["SQLite", "MariaDB"]) {
     });
 
     it("scales to three replicas, and writes fail only in the first pod's restart", async () => {
-      expect(await countOutages(() => update({ replicas: 3 }))).to.be.at.most(1);
+      let edits = 0;
+      const outages = await countOutages(async () => {
+        edits = await cloud.editHistoryDuring(() => update({ replicas: 3 }));
+      });
+      expect(outages).to.be.at.most(1);
       expect(await writers.findLost()).to.deep.equal([]);
       const users = await cloud.query("SELECT COUNT(*) FROM user_pool");
+      const edited = await cloud.query(countEdited, await waitForLeaderPod(cloud.frontEnd));
+      expect(edits).to.be.within(1, Number(edited));
       for (const pod of replicaPodNames) {
         expect(await cloud.query(countHistory, pod), pod).to.equal(history);
+        const hasEdits = async () => (await cloud.query(countEdited, pod)) === edited;
+        await eventually(`${pod} has every edit of a terminated VM`, hasEdits);
         const hasUsers = async () =>
           (await cloud.query("SELECT COUNT(*) FROM user_pool", pod)) === users;
         await eventually(`${pod} has every user`, hasUsers);

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from "node:timers/promises";
 import type { OpenNebulaArgs } from "../../../index";
 import { getSimulatedCloud } from "../../long/cluster/histories/frontEnd";
 import { readField } from "../../long/engine/operations/busyCloud";
@@ -85,6 +86,29 @@ export class AgedCloud {
     const sample = `<MONITORING>${"<CPU_FORECAST><![CDATA[@]]></CPU_FORECAST>".repeat(24)}</MONITORING>`;
     await this.write(`REPLACE INTO vm_monitoring SELECT 100 + n % 100, ${start} + (n - n % 100) / 100 * 30,
       REPLACE('${sample}', '@', n + ${start % 1000}) FROM ${selectNumbers(100 * rounds)};`);
+  }
+
+  /** Runs a function while five terminated VMs a second are edited, and returns the number of acknowledged edits. */
+  async editHistoryDuring(action: () => Promise<unknown>): Promise<number> {
+    const cloud = getSimulatedCloud(this.frontEnd);
+    const finished = new AbortController();
+    const edit = async (): Promise<number> => {
+      let acknowledged = 0;
+      for (let count = 0; !finished.signal.aborted; count++) {
+        // The prime spreads the edits over the whole history. They fail while oned restarts.
+        const call = cloud.call("vm.update", 2 + ((count * 7919) % vmsPerYear), "EDITED=yes", 1);
+        const [result] = await Promise.allSettled([call, delay(200)]);
+        if (result.status === "fulfilled") acknowledged++;
+      }
+      return acknowledged;
+    };
+    const edits = edit();
+    try {
+      await action();
+    } finally {
+      finished.abort();
+    }
+    return edits;
   }
 
   /** Runs the backup Job, and returns the size of the backup and of its new data, in bytes. */
