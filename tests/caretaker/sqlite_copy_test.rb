@@ -86,7 +86,7 @@ class SqliteCopyTest < Minitest::Test
       UPDATE vm_pool SET state = 6 WHERE oid = 3400; INSERT INTO history SELECT 3400, MAX(seq) + 1, 'later' FROM history WHERE vid = 3400;
       INSERT INTO vm_pool SELECT MAX(oid) + 1, 'later', 6 FROM vm_pool; INSERT INTO history SELECT MAX(oid), 0, 'later' FROM vm_pool;
       INSERT INTO logdb SELECT MAX(log_index) + 1, 'later', 1, 0 FROM logdb; UPDATE logdb SET applied = 1 WHERE applied = 0;
-      REPLACE INTO history SELECT * FROM history WHERE vid IN (1, 3001); UPDATE first SET commits = commits + 1;
+      REPLACE INTO history SELECT * FROM history WHERE vid IN (1 + (SELECT commits FROM first), 3001); UPDATE first SET commits = commits + 1;
     SQL
     assert run_script(REPLICA), @output
     assert_operator Integer(query(@live, 'SELECT commits FROM first').first), :>=, 14
@@ -162,13 +162,13 @@ class SqliteCopyTest < Minitest::Test
   end
 
   # restic then stores only the changed parts.
-  def test_most_pages_of_the_next_copy_are_the_same
-    pages = Array.new(2) do |round|
+  def test_new_samples_and_a_live_vm_change_few_blocks_of_the_copy
+    before, after = Array.new(2) do |round|
       query(@live, "#{COMMIT} INSERT INTO vm_monitoring SELECT vmid, #{100 + round}, body FROM vm_monitoring WHERE last_poll = 0")
-      assert run_script('. "$LIBRARY/load" database/sqlite-copy; copy_sqlite ~/database.sqlite 65536'), @output
-      File.binread(@copy).unpack('a65536' * (File.size(@copy) / 65_536))
+      assert run_script(BACKUP), @output
+      File.binread(@copy).unpack('a32768' * (File.size(@copy) / 32_768))
     end
-    assert_operator (pages.last - pages.first).size, :<, pages.last.size / 10
+    assert_operator (after - before).size, :<, after.size / 25
   end
 
   private
