@@ -29,20 +29,22 @@ reject_incomplete_database() {
 
 # dump_server: an update may restart the server before or during the dump. If the server stays down, the next query reports why.
 dump_server() {
-  local deadline=$((SECONDS + 120)) each start ignored=()
-  local -A conditions=()
+  local deadline=$((SECONDS + 120)) names table tables=() column start
   until ask_live "SELECT 1" &>/dev/null || ((SECONDS >= deadline)); do sleep 2; done
   reject_incomplete_database
+  # restic stores a part again if a change before it moves it, so the history of VMs comes first, and the dump has no date.
+  names=$(ask_live "SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE()
+    ORDER BY table_name NOT IN ('history', 'vm_pool', 'vm_showback'), table_name") || return
+  while read -r table; do
+    [[ -z $table || " ${MONITORING_TABLES[*]}" == *" $table:"* ]] || tables+=("$table")
+  done <<<"$names"
+  dump_live --skip-dump-date -- "${tables[@]}" >"$SET/database.sql" || return
   # Ordered by their keys, new samples would change every part of these tables.
-  for each in "${MONITORING_TABLES[@]}"; do
-    start=$(get_monitoring_start "${each%:*}" "${each#*:}")
-    ((start > 0)) || continue
-    conditions[${each%:*}]="${each#*:} >= $start ORDER BY ${each#*:}, 1"
-    ignored+=("--ignore-table=$(</run/one/database.cnf.name).${each%:*}")
-  done
-  dump_live "${ignored[@]}" >"$SET/database.sql" || return
-  for each in "${!conditions[@]}"; do
-    dump_live "--where=${conditions[$each]}" "$each" >>"$SET/database.sql" || return
+  for table in "${MONITORING_TABLES[@]}"; do
+    column=${table#*:} table=${table%:*}
+    grep -qx "$table" <<<"$names" || continue
+    start=$(get_monitoring_start "$table" "$column")
+    dump_live --skip-dump-date "--where=$column >= $start ORDER BY $column, 1" "$table" >>"$SET/database.sql" || return
   done
 }
 

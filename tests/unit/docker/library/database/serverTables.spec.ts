@@ -257,6 +257,22 @@ describe("OpenNebula's tables on a database server", function () {
     expect(output).to.equal(["database.sql", ...errors].join("\n"));
   });
 
+  it("are all backed up once, the history first, and identically while they don't change", async () => {
+    const output = await run(`
+      mkdir -p /run/one; cp /tmp/client.cnf /run/one/database.cnf; echo opennebula >/run/one/database.cnf.name
+      export SET=$HOME/set; mkdir $SET
+      . $LIBRARY/load backup/set
+      query opennebula -e 'CREATE TABLE history (vid INT); CREATE TABLE \`-my orders\` (id INT);
+        CREATE TABLE host_monitoring (hid INT, last_mon_time INT); INSERT INTO host_monitoring VALUES (1, 20), (2, 10)'
+      copy_database; mv $SET/database.sql /tmp/first.sql; sleep 1; copy_database; cmp $SET/database.sql /tmp/first.sql
+      sed -n 's/^CREATE TABLE .\\(.*\\). ($/\\1/p' /tmp/first.sql
+      query -e "DROP DATABASE opennebula; CREATE DATABASE opennebula"; query opennebula </tmp/first.sql
+      machines; query opennebula -e "SELECT GROUP_CONCAT(hid) FROM host_monitoring"`);
+    const others = ["-my orders", "cluster_pool", "pool_control", "user_pool"];
+    const tables = ["history", "vm_pool", ...others, "host_monitoring"];
+    expect(output.split("\n")).to.deep.equal([...tables, "web,live", "2,1"]);
+  });
+
   it("count as fully migrated until SQLite is used again", async () => {
     const output = await run(`${interruptedMigration}
       get_database_address >$MIGRATED_MARKER; (OPENNEBULA_DB_BACKEND= migrate_from_sqlite); ls $HOME
