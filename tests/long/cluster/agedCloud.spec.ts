@@ -39,7 +39,9 @@ for (const database of ["SQLite", "MariaDB"]) {
       }
       const pauses = writers.listPausesSince(start).slice(1);
       process.stdout.write(`      pauses of the writes: ${pauses.join(", ") || "none"} s\n`);
-      return writers.countOutagesSince(start);
+      const outages = writers.listOutagesSince(start);
+      for (const outage of outages) process.stdout.write(`      first failed write: ${outage}\n`);
+      return outages.length;
     }
 
     before(async function () {

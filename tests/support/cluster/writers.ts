@@ -52,7 +52,14 @@ interface Acknowledgement {
   readonly kind: KindName;
   readonly name: string;
   readonly id: string;
+  readonly sent: number;
   readonly time: number;
+}
+
+interface FailedWrite {
+  readonly sent: number;
+  readonly ended: number;
+  readonly error: string;
 }
 
 interface WriterOptions {
@@ -83,7 +90,7 @@ export class Writers {
   readonly outdatedReads: string[] = [];
   /** Number of writes that oned didn't acknowledge. */
   failures = 0;
-  private readonly failureTimes: number[] = [];
+  private readonly failedWrites: FailedWrite[] = [];
   private readonly calls = new Set<Promise<unknown>>();
   private readonly prefix: string;
   private count = 0;
@@ -167,11 +174,21 @@ export class Writers {
     return this.listGaps(time).filter((length) => length > 1);
   }
 
-  /** Returns the number of gaps between acknowledgements in which a write has failed after `time`. */
-  countOutagesSince(time: number): number {
-    const findGap = (failedAt: number) =>
-      this.acknowledged.findIndex((each) => each.time > failedAt);
-    return new Set(this.failureTimes.filter((failedAt) => failedAt > time).map(findGap)).size;
+  /**
+   * Describes each outage after `time`: failed writes between which no write was both sent and acknowledged. The calls that are in
+   * flight when oned stops or starts thus belong to one outage, in whichever order they end.
+   */
+  listOutagesSince(time: number): readonly string[] {
+    const failed = this.failedWrites.filter(({ ended }) => ended > time);
+    failed.sort((a, b) => a.sent - b.sent);
+    const beginsOutage = ({ sent }: FailedWrite, index: number): boolean => {
+      const previous = failed[index - 1];
+      if (previous === undefined) return true;
+      return this.acknowledged.some((each) => each.sent > previous.sent && each.time < sent);
+    };
+    return failed
+      .filter(beginsOutage)
+      .map(({ sent, ended, error }) => `${sent - time} to ${ended - time} ms: ${error}`);
   }
 
   /** Keeps only the first `count` acknowledgements, because no backup contains the later ones. */
@@ -247,13 +264,13 @@ export class Writers {
         `${kind}.allocate`,
         ...objectKinds[kind].allocate(name),
       );
-      this.acknowledged.push({ kind, name, id, time: Date.now() });
+      this.acknowledged.push({ kind, name, id, sent, time: Date.now() });
       record("created");
       return true;
     } catch (error) {
       this.failures += 1;
-      this.failureTimes.push(Date.now());
       this.lastError = String(error);
+      this.failedWrites.push({ sent, ended: Date.now(), error: this.lastError });
       record(this.lastError);
       return false;
     }
