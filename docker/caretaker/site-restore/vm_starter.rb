@@ -98,7 +98,7 @@ module SiteRestore
       return seconds > SCHEDULER_SECONDS if machine.state == MachineState::PENDING
       return true unless machine.active?
 
-      machine.text('LCM_STATE').to_i == ActiveState::UNKNOWN && seconds > SCHEDULER_SECONDS
+      [LCM_INIT, CLEANUP_RESUBMIT, ActiveState::UNKNOWN].include?(machine.text('LCM_STATE').to_i) && seconds > SCHEDULER_SECONDS
     end
 
     # The host may have started the VM before oned was killed. Repeating the deployment would then fail, or overwrite the disks in use.
@@ -127,9 +127,9 @@ module SiteRestore
       end
     end
 
-    # Recreating a VM deletes its disks, so no transfer may ever have begun.
+    # Recreating a VM deletes its disks, so no transfer may ever have ended. A start time proves nothing: oned stores it before it leaves LCM_INIT.
     def undispatched?(machine, step)
-      machine.active? && machine.text('LCM_STATE').to_i == step && machine.text('HISTORY_RECORDS/HISTORY/PSTIME[. > 0]').nil?
+      machine.active? && machine.text('LCM_STATE').to_i == step && machine.text('HISTORY_RECORDS/HISTORY[PETIME > 0 or RSTIME > 0]').nil?
     end
 
     def describe_failure(machine)
