@@ -19,7 +19,9 @@ readonly SQLITE_COPY_FUNCTIONS=(print_snapshot print_batches print_history print
 print_snapshot() {
   local table condition
   local newest_vm="(SELECT COALESCE(MAX(oid), -1) FROM live.vm_pool)"
+  # State 6 is DONE, which a VM never leaves.
   local vms="(SELECT oid FROM live.vm_pool WHERE state IS NOT 6 UNION SELECT $newest_vm)"
+  # Repeats NEWEST_APPLIED of raft/log.sh, because the replica that runs this function gets no constants.
   local newest_applied="(SELECT log_index FROM live.logdb WHERE applied + 0 = 1 ORDER BY log_index DESC LIMIT 1)"
   local records="(SELECT log_index FROM live.logdb WHERE applied = '0' UNION SELECT log_index FROM live.logdb WHERE log_index >= COALESCE($newest_applied, 0))"
   echo "BEGIN;"
@@ -71,6 +73,7 @@ print_copy_script() {
   names=$(ask_live "SELECT name $schema = 'table' ORDER BY name = 'logdb', name") && [[ -n $names ]] || return
   mapfile -t tables <<<"$names"
   echo "PRAGMA page_size = $1; PRAGMA main.synchronous = OFF; PRAGMA cell_size_check = ON;"
+  # This PRAGMA prints the mode, which would count as a finding.
   printf '%s\n' ".once /dev/null" "PRAGMA main.journal_mode = OFF;"
   ask_live "SELECT sql || ';' $schema IN ('table', 'index') ORDER BY type DESC, name;
     SELECT 'CREATE TEMP' || SUBSTR(sql, LENGTH('CREATE ')) || ';' $schema = 'table'" || return

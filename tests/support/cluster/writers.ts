@@ -88,8 +88,6 @@ export class Writers {
   readonly acknowledged: Acknowledgement[] = [];
   /** The acknowledged objects that a later read of `startReading` didn't find. */
   readonly outdatedReads: string[] = [];
-  /** Number of writes that oned didn't acknowledge. */
-  failures = 0;
   private readonly failedWrites: FailedWrite[] = [];
   private readonly calls = new Set<Promise<unknown>>();
   private readonly prefix: string;
@@ -103,6 +101,11 @@ export class Writers {
     private readonly options: WriterOptions = {},
   ) {
     this.prefix = options.prefix ?? `w${Date.now().toString(36)}`;
+  }
+
+  /** Number of writes that oned didn't acknowledge. */
+  get failures(): number {
+    return this.failedWrites.length;
   }
 
   /** Starts creating users, with a few calls in flight at most, and waits for the first acknowledgement. */
@@ -268,7 +271,6 @@ export class Writers {
       record("created");
       return true;
     } catch (error) {
-      this.failures += 1;
       this.lastError = String(error);
       this.failedWrites.push({ sent, ended: Date.now(), error: this.lastError });
       record(this.lastError);
