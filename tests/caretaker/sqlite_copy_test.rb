@@ -171,6 +171,18 @@ class SqliteCopyTest < Minitest::Test
     assert_operator (after - before).size, :<, after.size / 25
   end
 
+  # restic splits a file at the unused space of its pages, so the chunks of a moved table rarely match the earlier ones.
+  def test_new_users_and_host_samples_do_not_move_the_samples_of_vms
+    query(@live, 'CREATE TABLE user_pool (body); CREATE TABLE host_monitoring (hid, last_mon_time, body, PRIMARY KEY (hid, last_mon_time))')
+    before, after = Array.new(2) do |round|
+      query(@live, "INSERT INTO user_pool VALUES (randomblob(9000)); INSERT INTO host_monitoring VALUES (0, #{round}, randomblob(9000))")
+      assert run_script(BACKUP), @output
+      assert_equal [(round + 1).to_s], query(@copy, 'SELECT COUNT(*) FROM host_monitoring')
+      query(@copy, "SELECT MIN(pageno), MAX(pageno) FROM dbstat WHERE name = 'vm_monitoring' AND pagetype = 'leaf'")
+    end
+    assert_equal before, after
+  end
+
   private
 
   def assert_copied_under_writes(script)

@@ -12,7 +12,7 @@ load database/live
 
 # Sent to another replica to copy its database.
 # shellcheck disable=SC2034
-readonly SQLITE_COPY_FUNCTIONS=(print_snapshot print_batches print_history print_copy_script supervise_copy copy_sqlite)
+readonly SQLITE_COPY_FUNCTIONS=(print_snapshot print_batches print_history print_samples print_copy_script supervise_copy copy_sqlite)
 
 # print_snapshot TABLE...: prints SQL that copies all but the history to temporary tables. The newest VM and the newest applied log record
 # are included, because they mark where the history ends.
@@ -65,12 +65,20 @@ print_history() {
   fi
 }
 
+# print_samples TABLE CONDITION: prints SQL that copies the matching monitoring samples
+print_samples() {
+  # New samples change their whole index. Copied in one statement from a temporary table, its pages don't lie between the samples.
+  print_batches temp "$1" "$2" || return
+  echo "INSERT INTO main.$1 SELECT * FROM temp.$1; SELECT 'ok';"
+}
+
 # print_copy_script PAGE_SIZE VM_SAMPLES_SINCE HOST_SAMPLES_SINCE: each line of the script's output is "ok", unless the database is corrupt
 print_copy_script() {
   local names tables table schema="FROM sqlite_master WHERE name NOT GLOB 'sqlite_*' AND type"
-  # What changes least comes first, so that it keeps its place in the file. A purge deletes a VM before its history records, so in this
-  # order each VM in the copy has them.
-  names=$(ask_live "SELECT name $schema = 'table' ORDER BY name = 'logdb', name") && [[ -n $names ]] || return
+  # restic stores many pages again if they move, so what changes least comes first: terminated VMs, the log, samples, and the live cloud.
+  # A purge deletes a VM before its history records, so in this order each VM in the copy has them.
+  names=$(ask_live "SELECT name $schema = 'table' ORDER BY name = 'host_monitoring', name = 'vm_monitoring', name = 'logdb', name") &&
+    [[ -n $names ]] || return
   mapfile -t tables <<<"$names"
   echo "PRAGMA page_size = $1; PRAGMA main.synchronous = OFF; PRAGMA cell_size_check = ON;"
   # This PRAGMA prints the mode, which would count as a finding.
@@ -85,14 +93,13 @@ print_copy_script() {
     history) print_history history vid vm_pool oid ;;
     vm_showback) print_history vm_showback vmid vm_pool oid ;;
     logdb) print_history logdb log_index logdb log_index ;;
-    # New samples change their whole index. Copied in one statement from a temporary table, its pages don't lie between the samples.
-    vm_monitoring) print_batches temp vm_monitoring "last_poll >= $2" ;;
-    host_monitoring) print_batches temp host_monitoring "last_mon_time >= $3" ;;
+    vm_monitoring) print_samples vm_monitoring "last_poll >= $2" ;;
+    host_monitoring) print_samples host_monitoring "last_mon_time >= $3" ;;
     esac || return
   done
   echo "SELECT 'ok'; DETACH live;"
   for table in "${tables[@]}"; do
-    echo "INSERT INTO main.\"$table\" SELECT * FROM temp.\"$table\"; SELECT 'ok';"
+    [[ $table == vm_monitoring || $table == host_monitoring ]] || echo "INSERT INTO main.\"$table\" SELECT * FROM temp.\"$table\"; SELECT 'ok';"
   done
 }
 
