@@ -53,6 +53,8 @@ describe("disaster recovery with the commands from the manual", function () {
       ...getPassphraseEnv(),
     };
     await project.remove(name);
+    // Deleting a volume waits for its PVC.
+    await deleteNamespace(name);
     const jsonPath = `{.items[?(@.spec.storageClassName=="${retainingClass}")].metadata.name}`;
     const volumes = (await readJsonPath(jsonPath, "pv"))
       .split(" ")
