@@ -41,23 +41,26 @@ export function openFrontEnd(
   return sendScript({ place: `pod ${pod.name}`, run }, "bash -c", buildOverlay());
 }
 
-/** Builds a script that runs the role `migration` with the image's library, except for the directory of that name. */
+/** Builds a script that runs this release's role `migration` and its own files with the rest of the image's library. */
 function buildOverlay(): string {
   const library = join(packageRoot(), "docker/library");
-  const write = (target: string, file = target): string =>
-    `printf %s ${quoteLiteral(readFileSync(join(library, file), "utf8"))} >"$LIBRARY/${target}"`;
+  const files = [
+    "roles/migration",
+    "database/sqlite-copy.sh",
+    ...readdirSync(join(library, "migration")).map((name) => `migration/${name}`),
+  ];
+  const write = (file: string): string =>
+    `printf %s ${quoteLiteral(readFileSync(join(library, file), "utf8"))} >"$LIBRARY/${file}"`;
   return `set -e
 image=${libraryDirectory}
 [[ -e $image/roles/migration ]] || exit ${unknownCommandExitCode}
 TMPDIR=$(mktemp -d -p /tmp)
 trap 'rm -rf "$TMPDIR"' EXIT
 export TMPDIR LIBRARY=$TMPDIR/library ROLE=migration HOME=/var/lib/one
-mkdir "$LIBRARY" && ln -s "$image"/* "$LIBRARY" && rm "$LIBRARY/migration" && mkdir "$LIBRARY/migration"
-${readdirSync(join(library, "migration"))
-  .map((name) => write(`migration/${name}`))
-  .join("\n")}
-${write("role", "roles/migration")}
-bash "$LIBRARY/role" "$@"`;
+cp -rs "$image" "$LIBRARY"
+rm -f "$LIBRARY"/{${files.join(",")}}
+${files.map(write).join("\n")}
+bash "$LIBRARY/roles/migration" "$@"`;
 }
 
 /** Polls a pod until `check` returns a result. Throws if the pod has failed, or is missing or blocked for 5 minutes. */
