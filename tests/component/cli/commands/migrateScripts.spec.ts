@@ -11,10 +11,11 @@ import {
 } from "../../../support/image/release";
 import { skipBecause } from "../../../support/mocha/skip";
 import { useTools } from "../../../support/mocha/tools";
+import { projectRoot } from "../../../support/projectFiles";
 import { copyImageScripts } from "../../../support/scripts/imageScripts";
-import { runForOutput } from "../../../support/util/runCommand";
+import { runCommand, runForOutput } from "../../../support/util/runCommand";
 
-/** Runs the script that the CLI sends on this machine, with the library and home directory in `directory`. */
+/** Returns a program that runs the CLI's script locally instead of in a pod, with the library and home directory in `directory`. */
 function openLocalFrontEnd(directory: string): Program {
   const run: Parameters<typeof openFrontEnd>[0]["run"] = async (_, __, command, streams) => {
     const script = String(streams.stdin?.read())
@@ -32,8 +33,9 @@ describe("The scripts that `migrate` sends to a pod", () => {
 
   for (const commit of [releaseWithoutDrain, releaseWithoutAddressWait, "HEAD"]) {
     it(`export a SQLite database with the library of ${commit}`, async function () {
-      const cwd = await extractCommit(commit, "docker").catch(() => undefined);
-      if (cwd === undefined) skipBecause(this, `the clone lacks commit ${commit}`);
+      const { code } = await runCommand("git", ["cat-file", "-e", commit], { cwd: projectRoot });
+      if (code !== 0) skipBecause(this, `the clone lacks commit ${commit}`);
+      const cwd = await extractCommit(commit, "docker");
       copyImageScripts(join(cwd, "library"), join(cwd, "docker"));
       mkdirSync(join(cwd, "home"));
       const query = (file: string, sql: string) => runForOutput("sqlite3", [file, sql], { cwd });
