@@ -1,11 +1,9 @@
 import { expect } from "chai";
 import { toDesiredState } from "../../cli/lib/pulumi/desiredState";
 import { OpenNebula } from "../../index";
-import { previousRelease, releaseWithoutDrain } from "../support/image/release";
+import { previousRelease, releaseWithoutDrain, requireCommit } from "../support/image/release";
 import { useFakeApiServer } from "../support/kubernetes/fakeApiServer";
-import { skipBecause } from "../support/mocha/skip";
 import { useTools } from "../support/mocha/tools";
-import { projectRoot } from "../support/projectFiles";
 import { evaluateFunction } from "../support/pulumi/evaluateInProcess";
 import {
   listCommandLines,
@@ -17,7 +15,6 @@ import { listDifferences } from "../support/releases/differences";
 import { listPrograms, observeProgram, observeTypes } from "../support/releases/programs";
 import { loadRelease, loadWorkTree, type Release } from "../support/releases/release";
 import { minimal } from "../support/scenarios";
-import { runCommand } from "../support/util/runCommand";
 
 const hostCommands = [
   / > outputs > (enrol|prepare)Command$/,
@@ -81,10 +78,7 @@ describe("today's code, compared with a release", () => {
       }
 
       before(async function () {
-        const { code } = await runCommand("git", ["cat-file", "-e", commit], { cwd: projectRoot });
-        if (code !== 0) {
-          skipBecause(this, "this clone lacks the commit. Run `git fetch --unshallow`");
-        }
+        await requireCommit(this, commit);
         release = await loadRelease(commit);
         // These commands run in child processes, beside the other tests.
         offline = compare("offline", observeOfflineCommands).catch((error: unknown) => error);

@@ -1,8 +1,10 @@
 import { mkdirSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import type { Context } from "mocha";
+import { skipBecause } from "../mocha/skip";
 import { projectRoot } from "../projectFiles";
-import { runForOutput } from "../util/runCommand";
+import { runCommand, runForOutput } from "../util/runCommand";
 import { createTempDir } from "../util/tempDir";
 
 /** The commit of the previous release. Upgrade tests start from it, and benchmarks compare with it. */
@@ -22,6 +24,14 @@ export const releaseWithoutAddressWait = "8f4f6595";
 
 /** The last release whose pods stop without waiting for running operations. */
 export const releaseWithoutDrain = "31d5adb1";
+
+/** Skips the current test or suite if the clone lacks a commit, as a shallow clone does. */
+export async function requireCommit(context: Context, commit: string): Promise<void> {
+  const { code } = await runCommand("git", ["cat-file", "-e", commit], { cwd: projectRoot });
+  if (code !== 0) {
+    skipBecause(context, `this clone lacks commit ${commit}. Run \`git fetch --unshallow\``);
+  }
+}
 
 /** Extracts paths of a commit, or its whole tree, into a temporary directory. Throws if the clone lacks the commit. */
 export async function extractCommit(commit: string, ...paths: readonly string[]): Promise<string> {

@@ -8,12 +8,11 @@ import {
   extractCommit,
   releaseWithoutAddressWait,
   releaseWithoutDrain,
+  requireCommit,
 } from "../../../support/image/release";
-import { skipBecause } from "../../../support/mocha/skip";
 import { useTools } from "../../../support/mocha/tools";
-import { projectRoot } from "../../../support/projectFiles";
 import { copyImageScripts } from "../../../support/scripts/imageScripts";
-import { runCommand, runForOutput } from "../../../support/util/runCommand";
+import { runForOutput } from "../../../support/util/runCommand";
 
 /** Returns a program that runs the CLI's script locally instead of in a pod, with the library and home directory in `directory`. */
 function openLocalFrontEnd(directory: string): Program {
@@ -33,8 +32,7 @@ describe("The scripts that `migrate` sends to a pod", () => {
 
   for (const commit of [releaseWithoutDrain, releaseWithoutAddressWait, "HEAD"]) {
     it(`export a SQLite database with the library of ${commit}`, async function () {
-      const { code } = await runCommand("git", ["cat-file", "-e", commit], { cwd: projectRoot });
-      if (code !== 0) skipBecause(this, `the clone lacks commit ${commit}`);
+      await requireCommit(this, commit);
       const cwd = await extractCommit(commit, "docker");
       copyImageScripts(join(cwd, "library"), join(cwd, "docker"));
       mkdirSync(join(cwd, "home"));

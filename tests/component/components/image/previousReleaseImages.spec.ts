@@ -7,8 +7,12 @@ import {
   type ImageInputs,
   extractImageInputs,
 } from "../../../support/image/imageContract";
-import { extractCommit, previousRelease, releaseWithoutTls } from "../../../support/image/release";
-import { skipBecause } from "../../../support/mocha/skip";
+import {
+  extractCommit,
+  previousRelease,
+  releaseWithoutTls,
+  requireCommit,
+} from "../../../support/image/release";
 import { useTools } from "../../../support/mocha/tools";
 import { projectRoot } from "../../../support/projectFiles";
 import { copyImageScripts } from "../../../support/scripts/imageScripts";
@@ -88,10 +92,8 @@ describe("the image of a previous release", () => {
 
     for (const [commit, feature] of Object.entries(releases)) {
       it(`with the scripts of ${commit} (${feature})`, async function () {
+        await requireCommit(this, commit);
         const library = await extractLibrary(commit);
-        if (library === undefined) {
-          skipBecause(this, "this clone lacks the commit. Run `git fetch --unshallow`");
-        }
         const files = Object.values(current)
           .flat()
           .flatMap((object) => Object.entries(getObjectFiles(object)));
@@ -106,10 +108,9 @@ describe("the image of a previous release", () => {
   });
 });
 
-/** Extracts the image scripts of a commit and returns their directory, or undefined if the clone lacks the commit. */
-async function extractLibrary(commit: string): Promise<string | undefined> {
-  const directory = await extractCommit(commit, "docker").catch(() => undefined);
-  if (directory === undefined) return undefined;
+/** Extracts the image scripts of a commit and returns their directory. */
+async function extractLibrary(commit: string): Promise<string> {
+  const directory = await extractCommit(commit, "docker");
   copyImageScripts(join(directory, "installed"), join(directory, "docker"));
   return join(directory, "installed");
 }
