@@ -248,6 +248,23 @@ class ReconcilerTest < Minitest::Test
     assert_equal [['vm.recover', 7, 2]], @cloud.changes
   end
 
+  def test_a_driver_takes_its_input_while_it_is_blocked
+    input, oned = IO.pipe
+    proceed, go = IO.pipe
+    driver = fork do
+      oned.close
+      $stdin.reopen(input)
+      OpenNebulaDriver.new('scheduler').start_driver
+      proceed.gets
+      exit!($stdin.read.size == 4_000_000)
+    end
+    # Far more than a pipe holds.
+    written = Thread.new { oned.write("#{'x' * 999}\n" * 4000) }.join(10)
+    go.puts
+    oned.close
+    assert_equal [true, true], [!written.nil?, Process.wait2(driver).last.success?]
+  end
+
   def test_repeats_a_call_that_oned_rejected_but_not_one_that_timed_out
     add_vm('PROLOG')
     @cloud.failure = Cloud::Refusal

@@ -37,6 +37,7 @@ module Operations
     end
 
     def start_driver
+      buffer_input
       start_tracking if Activity::KINDS.key?(@driver_name)
       super
     end
@@ -65,6 +66,27 @@ module Operations
     end
 
     private
+
+    # oned writes to a driver while it holds locks that its reader needs. A driver that stops reading while it answers would deadlock it.
+    def buffer_input
+      source = $stdin.dup
+      reader, writer = IO.pipe
+      $stdin.reopen(reader)
+      reader.close
+      lines = Queue.new
+      Thread.new do
+        source.each_line { |line| lines << line }
+      ensure
+        lines.close
+      end
+      Thread.new do
+        while (line = lines.pop)
+          writer.write(line)
+        end
+      ensure
+        writer.close
+      end
+    end
 
     def name_object(id) = "#{Activity::KINDS.fetch(@driver_name)} #{id}"
 
