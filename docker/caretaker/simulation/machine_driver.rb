@@ -17,7 +17,8 @@ module Simulation
     end
 
     def run
-      while (line = @input.gets)
+      # A block, so that each thread keeps its own variables.
+      @input.each_line do |line|
         action, machine, data = line.split(' ', 3)
         case action
         when 'INIT' then say('INIT', 'SUCCESS')

@@ -114,6 +114,20 @@ describe("The simulated VMs", () => {
     return `${stdout}${stderr}`.trim();
   }
 
+  it("each get their own response in a burst", async () => {
+    const vms = Array.from({ length: 30 }, (_, id) => id);
+    const { stdout } = await scripts.script(
+      `mkdir -p /var/lib/one/datastores && cd ${simulation}
+      coproc ruby machine_driver.rb
+      printf 'DEPLOY %s ${data("kvm1")}\\n' ${vms.join(" ")} >&"\${COPROC[1]}"
+      for _ in ${vms.join(" ")}; do read -r -t 5 -u "\${COPROC[0]}" line && echo "$line"; done
+      echo FINALIZE >&"\${COPROC[1]}"`,
+    );
+    expect(stdout.trim().split("\n")).to.have.members(
+      vms.map((id) => `DEPLOY SUCCESS ${id} one-${id}`),
+    );
+  });
+
   it("run on at most one host after each action", async () => {
     const messages = [
       "INIT",
