@@ -143,7 +143,7 @@ describe("A VM on a host that is being drained", () => {
 
 describe("A VM's scheduling requirement", () => {
   const scripts = ScriptSandbox.forSuite("gem:nokogiri");
-  const host = `<HOST><ID>7</ID><CLUSTER_ID>100</CLUSTER_ID><TEMPLATE><ARCH>x86_64</ARCH><GPU>2</GPU></TEMPLATE><HOST_SHARE><DATASTORES><ID>1</ID><ID>5</ID></DATASTORES></HOST_SHARE></HOST>`;
+  const host = `<HOST><ID>7</ID><CLUSTER_ID>100</CLUSTER_ID><TEMPLATE><ARCH>x86_64</ARCH><GPU>2</GPU></TEMPLATE><HOST_SHARE><DATASTORES><ID>1</ID><ID>5</ID></DATASTORES></HOST_SHARE><VMS>${ids(3, 4)}</VMS></HOST>`;
   const requirements: readonly (readonly [string, boolean])[] = [
     ["", true],
     ["(CLUSTER_ID = 0 | CLUSTER_ID = 100) & !(PIN_POLICY = PINNED)", true],
@@ -156,6 +156,13 @@ describe("A VM's scheduling requirement", () => {
     [`${"(".repeat(99)}CLUSTER_ID = 100${")".repeat(99)}`, true],
     [Array.from({ length: 500 }, () => "CLUSTER_ID = 100").join(" & "), true],
     ['"HOST_SHARE/DATASTORES/ID" @> 5', true],
+    ['"/HOST/TEMPLATE/GPU" = 2', true],
+    ['GPU = "2.0"', false],
+    ["GPU = 2.0", true],
+    ["ARCH < 1", false],
+    ["CURRENT_VMS = 4 & CURRENT_VMS != 9", true],
+    ["CURRENT_VMS != 4", false],
+    ['"//GPU" = 2', false],
   ];
 
   it("is evaluated as OpenNebula evaluates it", async () => {
