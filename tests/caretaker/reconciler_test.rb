@@ -248,6 +248,41 @@ class ReconcilerTest < Minitest::Test
     assert_equal [['vm.recover', 7, 2]], @cloud.changes
   end
 
+  # Returns the changes of passes in which the driver's answer is `age` seconds old.
+  def run_after_drop(age, dropped: true)
+    add_vm('PROLOG')
+    run_driver('TRANSFER', 'SUCCESS')
+    FileUtils.touch(Dir["#{Operations::Ledger::DIRECTORY}/*"], mtime: Time.now - age)
+    FileUtils.touch(Operations::Ledger::DROPPED_WRITES, mtime: Time.now - (dropped ? 0 : 3600))
+    run_passes(8, takeover: false)
+    assert_empty @cloud.changes
+    FileUtils.touch(Operations::Ledger::DROPPED_WRITES, mtime: Time.now - Operations::Reconciler::DROP_SECONDS)
+    run_passes(30, takeover: false)
+    @cloud.changes
+  end
+
+  def test_repeats_an_answered_action_once_after_oned_has_dropped_a_write
+    assert_equal [['vm.recover', 7, 2]], run_after_drop(60)
+  end
+
+  def test_repeats_no_answered_action_without_a_dropped_write
+    assert_empty run_after_drop(60, dropped: false)
+  end
+
+  def test_repeats_no_action_that_oned_has_continued_since_the_dropped_write
+    assert_empty run_after_drop(0)
+  end
+
+  def test_confirms_a_boot_whose_state_was_dropped_only_if_this_deployment_runs
+    { ['running', 'deployment.1'] => %i[connect_network confirm_boot], ['running', 'deployment.0'] => [], ['paused', 'deployment.1'] => [] }
+      .each { |(domain, file), steps| assert_equal steps, decide('PROLOG', build_views(nil, domain, files: [file])).steps }
+  end
+
+  def test_a_dropped_write_repeats_nothing_while_a_host_still_works
+    @views = build_views(processes: ['tar (PID 9)'])
+    assert_empty run_after_drop(60)
+  end
+
   def test_a_driver_takes_its_input_while_it_is_blocked
     input, oned = IO.pipe
     proceed, go = IO.pipe

@@ -5,6 +5,8 @@ module Operations
   # the driver answers, and is empty afterward.
   module Ledger
     DIRECTORY = '/run/one/ledger'.freeze
+    # runtime/supervisor.sh touches it for each change of a state that oned fails to store.
+    DROPPED_WRITES = '/run/one/dropped-writes'.freeze
     # oned may send an action before it stores the object's state.
     KEEP_SECONDS = 10
 
@@ -21,6 +23,18 @@ module Operations
       def abandoned?(operation)
         pid = read(operation).to_i
         pid.positive? && !File.exist?("/proc/#{pid}")
+      end
+
+      # @return [Time, nil] when this oned last dropped a write
+      def read_last_drop = (File.mtime(DROPPED_WRITES) if File.exist?(DROPPED_WRITES))
+
+      # Returns true if a driver has received or answered an action for the object since that time.
+      # @param object [#to_s]
+      # @param time [Time]
+      def changed_since?(object, time)
+        File.mtime("#{DIRECTORY}/#{object}") > time
+      rescue Errno::ENOENT
+        false
       end
 
       # @param object [#to_s]

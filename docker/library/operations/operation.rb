@@ -9,7 +9,7 @@ module Operations
   # An object in a transient state that no driver is working on. Subclasses define `KIND`, `RESOURCE`, `state` and `decide`, and one method per step.
   class Operation
     ONE = 'npx opennebula-kubernetes one'.freeze
-    MESSAGE = 'A restart of the front-end interrupted this operation. Try it again.'.freeze
+    MESSAGE = 'A restart of the front-end, or a database failure, interrupted this operation. Try it again.'.freeze
 
     attr_reader :id
 

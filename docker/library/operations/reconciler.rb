@@ -23,12 +23,15 @@ module Operations
     QUEUE_SECONDS = 90
     # Seconds that a leader's first pass may take. A later one finds this leader's own operations too.
     TAKEOVER_SECONDS = 30
+    # Seconds after a dropped write in which its operation is found, and that oned then gets to continue the operation.
+    DROP_SECONDS = 45
     # Seconds before steps are repeated that failed.
     RETRY_SECONDS = 60
     SETTLING = 'The front-end is settling it. Check again in a minute.'.freeze
 
     # An operation across passes: when it is reported, whether its work is lost, the last decision, and the time and failure of the last attempt.
-    Progress = Struct.new(:due, :lost, :decision, :attempted, :failure, :logged)
+    # `dropped_at` is the time of the last dropped write that may have been this operation's, and `exposed_at` when that was noticed.
+    Progress = Struct.new(:due, :lost, :decision, :attempted, :failure, :logged, :exposed_at, :dropped_at)
 
     # @param cloud [Cloud]
     # @param elected_at [Integer] when this oned became the leader, in seconds since 1970
@@ -62,13 +65,13 @@ module Operations
       lost = operations.select { |operation| @progress[operation.key].lost }
       settle_all(lost) if lost.any? && now >= @fenced_at
       report(operations)
-      @progress.empty? && !@rollback_due
+      @progress.empty? && !@rollback_due && !find_recent_drop
     end
 
     private
 
     def choose_period
-      changed_recently = now - @changed_at < 10 * SLOW_PERIOD
+      changed_recently = now - @changed_at < 10 * SLOW_PERIOD || find_recent_drop
       changed_recently ? PERIOD : SLOW_PERIOD
     end
 
@@ -107,11 +110,32 @@ module Operations
       @changed_at = now if candidates.map(&:key) != @progress.keys
       @progress = candidates.to_h do |operation|
         progress = @progress[operation.key] || Progress.new(now + QUEUE_SECONDS, inherited?(operation))
+        track_drop(operation, progress)
         progress.lost ||= Ledger.abandoned?(operation)
         progress.lost = false if Ledger.answered?(operation)
         [operation.key, progress]
       end
       @inheriting = false
+    end
+
+    def find_recent_drop
+      drop = Ledger.read_last_drop
+      drop if drop && Time.now - drop < DROP_SECONDS
+    end
+
+    # oned goes on after a write has failed, and never repeats it. The driver's answer is then void.
+    def track_drop(operation, progress)
+      drop = find_recent_drop
+      if drop && drop != progress.dropped_at && operation.changed_at <= drop.to_i
+        progress.dropped_at = drop
+        progress.exposed_at = now
+      end
+      return unless progress.exposed_at && now - progress.exposed_at >= DROP_SECONDS
+      return if Ledger.changed_since?(operation, Time.now - DROP_SECONDS)
+
+      Ledger.delete(operation)
+      progress.exposed_at = nil
+      progress.lost = true
     end
 
     # Returns true if the operation began under the previous leader.

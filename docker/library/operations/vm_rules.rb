@@ -80,6 +80,8 @@ module Operations
     end
 
     def decide_transfer
+      # oned boots the VM even if it fails to store the state BOOT.
+      return plan(:connect_network, :confirm_boot) if %w[PROLOG PROLOG_UNDEPLOY].include?(state) && @view.state == 'running' && booted?
       return advise_stray_domain if @view.domain? || @source_view.domain?
 
       if state == 'PROLOG'

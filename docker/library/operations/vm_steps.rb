@@ -24,6 +24,15 @@ module Operations
       reject
     end
 
+    # No API call leads from a transfer to RUNNING without another boot, so this first stores the state that oned has dropped.
+    def confirm_boot
+      stored, missing = [read('LCM_STATE'), ActiveState::BOOTS.first].map { |code| "'<LCM_STATE>#{code}</LCM_STATE><PREV_STATE>'" }
+      @cloud.call('system.sql', "UPDATE vm_pool SET body = REPLACE(body, #{stored}, #{missing}) WHERE oid = #{id}", false)
+      raise Problem, "oned has changed the VM's state meanwhile" unless reload.state == 'BOOT'
+
+      confirm
+    end
+
     # No driver ends the cleanup of a deployment that never began.
     def recreate
       recover(RecoverOperation::RECREATE)

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # Background jobs of the oned container that track running operations and reconcile interrupted ones.
 
-load database/live operations/activity runtime/replicas runtime/waiting
+load database/live operations/activity runtime/replicas runtime/supervisor runtime/waiting
 
 readonly LEASE=/run/one/raft/lease REPORT=/run/one/interrupted.json LEDGER=/run/one/ledger
-# Seconds between two runs of the reconciler. A crashed driver or a database outage also interrupts operations.
+# Seconds between two runs of the reconciler. A crashed driver also interrupts operations.
 readonly RECONCILE_PERIOD=120
 
 # watch_operations: call it before oned starts
@@ -69,7 +69,16 @@ reconcile_periodically() {
       say "failed to look for interrupted operations, for the reason above"
     # A later run can't tell the previous leader's operations from those that wait in this oned.
     options=()
-    pause "$RECONCILE_PERIOD"
+    await_next_run
+  done
+}
+
+# await_next_run: returns early after a dropped write
+await_next_run() {
+  local end=$((SECONDS + RECONCILE_PERIOD))
+  while ((SECONDS < end)); do
+    pause 2
+    [[ ! $DROPPED_WRITES -nt $REPORT ]] || break
   done
 }
 

@@ -6,12 +6,16 @@ load runtime/watchdog runtime/waiting storage/vm-logs
 
 # The line with which oned gives up on a driver, and its reason after the fixed 10 s: DriverManager.h and Driver.h.
 readonly DRIVER_FAILURE='^[^[]*\[Z[0-9]*\]\[DrM\]\[E\]: Unable to start driver ' DRIVER_TIMEOUT='Driver initialization time out'
+# The lines with which oned drops a change of an object's state. operations/ledger.rb reads the time of the file.
+readonly DROPPED_WRITES=/run/one/dropped-writes
+readonly DROPPED_WRITE='^[^[]*\[Z[0-9]*\]\[ONE\]\[E\]: \(MySQL connection error\|SQL command was: \(UPDATE\|INSERT INTO\|REPLACE INTO\) \(vm_pool\|history\|image_pool\|marketplaceapp_pool\|network_pool\|logdb\) \)'
 
 # supervise_oned COMMAND...: runs the command that starts oned, passes signals on to it, and exits with its code. Exits with 75
 # if a driver timed out, so that `up` waits for the container's next start.
 supervise_oned() {
   local log copier oned guard tries code=0 failure=$TMPDIR/driver-failure
-  exec {log}> >(LC_ALL=C exec stdbuf -oL sed -e "/$DRIVER_FAILURE/w $failure" -e "/$VM_LINE/w /dev/stderr" >&2 2> >(spool_vm_lines))
+  exec {log}> >(LC_ALL=C exec stdbuf -oL sed -e "/$DRIVER_FAILURE/w $failure" -e "/$VM_LINE/w /dev/stderr" \
+    -e "/$DROPPED_WRITE/e touch $DROPPED_WRITES" >&2 2> >(spool_vm_lines))
   copier=$!
   "$@" 2>&"$log" {log}>&- &
   oned=$!

@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { pushDatabaseImage } from "../../../support/image/auxiliaryImages";
 import { skipAfterFailure } from "../../../support/mocha/skip";
+import { expectSettlementAfterDroppedWrites } from "./droppedWrites";
 import { expectLateSettlement } from "./moments";
 import {
   expectDrain,
@@ -19,6 +20,9 @@ describe("Running operations with one replica and the bundled database", functio
   const getCloud = useBusyCloud("operations-single", async () => ({
     database: { bundled: { reference: await pushDatabaseImage(), size: "1Gi" } },
   }));
+
+  it("settle without a restart after the database has rejected their next states", () =>
+    expectSettlementAfterDroppedWrites(getCloud()));
 
   it("finish during an update, which names them", async () => {
     const cloud = getCloud();
