@@ -1,4 +1,5 @@
 require_relative '../check/hypervisors'
+require_relative '../operations/activity'
 require_relative '../placement/requirement'
 require_relative '../runtime/clock'
 require_relative '../runtime/host_state'
@@ -62,10 +63,13 @@ module VmBackup
       @cloud.update('vm', @id, **cleared)
     end
 
-    # The way to HOLD leads through PENDING, where the scheduler may take the VM.
+    # The way to HOLD leads through PENDING, where the scheduler would take the VM at once.
     def hold
       machine = show
-      prevent_boot(machine) { %w[resume hold].each { |action| @cloud.call('vm.action', action, @id) } } if machine.state == MachineState::UNDEPLOYED
+      return unless machine.state == MachineState::UNDEPLOYED
+
+      Operations::Activity.pause_placement
+      prevent_boot(machine) { %w[resume hold].each { |action| @cloud.call('vm.action', action, @id) } }
     end
 
     private

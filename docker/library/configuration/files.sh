@@ -10,7 +10,7 @@ readonly LINES_FILE=$TMPDIR/lines USER_LINES=$TMPDIR/user-lines
 
 # write_configuration HOME [COUNT]: applies all of the user's settings, or the first COUNT
 write_configuration() {
-  local addresses address_count built_in_count
+  local addresses address_count built_in_count scheduler_keys
   rm -rf "$STAGED_ROOT" "$ORIGINAL"
   mkdir -p "$STAGED_ROOT/etc/one" "$STAGED_ROOT/var/lib/one/remotes/etc"
   cp -a "$PRISTINE/etc/." "$STAGED_ROOT/etc/one/"
@@ -23,8 +23,11 @@ write_configuration() {
   addresses=$(read_initial_addresses)
   print_host_address_lines "$addresses" | write_secret "$LINES_FILE"
   address_count=$(wc -l <"$LINES_FILE")
+  scheduler_keys=$(list_scheduler_keys)
+  echo "$scheduler_keys" >"$STAGED_ROOT/etc/one/.scheduler-keys"
   {
     print_pod_settings
+    print_scheduler_settings "$scheduler_keys"
     print_raft_settings
     print_federation_settings "$1"
     print_address_settings

@@ -73,6 +73,22 @@ print_pod_settings() {
   has_ipv6 || print_setting "$MONITORD_CONF" NETWORK/ADDRESS quoted 0.0.0.0
 }
 
+# list_scheduler_keys: prints the scheduler's keys in oned.conf that the user sets
+list_scheduler_keys() {
+  { read_user_settings "$SETTINGS/settings" && list_secret_settings; } |
+    sed -nE "s%^$ONED_CONF +(set|ins) +(SCHED_MAD/EXECUTABLE|SCHED_MAX_WND_[A-Z]+|MAX_ACTIONS_PER_[A-Z]+) .*%\2%p"
+}
+
+# print_scheduler_settings KEYS: library/scheduler finds the waiting VMs itself, so oned needn't match them all again and again. A custom
+# driver and a user's scheduling window need oned's requests.
+print_scheduler_settings() {
+  local key never=2000000000
+  ! grep -q ^SCHED_ <<<"$1" || return 0
+  for key in SCHED_MAX_WND_TIME SCHED_MAX_WND_LENGTH SCHED_RETRY_TIME; do
+    print_setting "$ONED_CONF" "$key" text "$never"
+  done
+}
+
 print_raft_settings() {
   has_replicas || return 0
   local ordinal=${OPENNEBULA_POD##*-}

@@ -12,6 +12,8 @@ module Operations
     # A follower that drains this leader renews this file, as does `pause`. It then pauses placement for some seconds.
     PAUSE_MARKER = '/run/one/placement-paused'.freeze
     PAUSE_SECONDS = 30
+    # Its time is that of the last change to an object's state.
+    EVENT_MARKER = '/run/one/state-changed'.freeze
     # As in activity.sh.
     QUIET_SECONDS = 3
     # The script that kills what exited drivers have left running.
@@ -48,6 +50,12 @@ module Operations
         retry
       end
 
+      def pause_placement = FileUtils.touch(PAUSE_MARKER)
+      def record_event = FileUtils.touch(EVENT_MARKER, mtime: Time.now)
+
+      # @return [Time, nil]
+      def read_last_event = (File.mtime(EVENT_MARKER) if File.exist?(EVENT_MARKER))
+
       # Returns true while this pod shouldn't start new work.
       def draining?
         File.exist?(DRAIN_MARKER) || placement_paused?
@@ -56,7 +64,7 @@ module Operations
       # Pauses placement for a follower that is about to stop.
       # @return [String] the lines of the drivers that were active just now. Empty once all are quiet.
       def drain_for_follower
-        FileUtils.touch(PAUSE_MARKER)
+        pause_placement
         Dir["#{DIRECTORY}/*"].select { |file| recently_active?(file) }.map { |file| "#{File.read(file)}\n" }.join
       rescue Errno::ENOENT
         # A driver was replaced meanwhile. The follower asks again.

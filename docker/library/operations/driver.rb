@@ -3,11 +3,13 @@ require_relative 'lease'
 require_relative 'ledger'
 
 module Operations
-  # Patches OpenNebulaDriver, the base class of oned's drivers: they publish their actions, run them only under the leader's lease, and place
-  # no VMs during a drain.
+  # Patches OpenNebulaDriver, the base class of oned's drivers: they always read their input, publish their actions, and run them only under
+  # the leader's lease. The scheduler's driver places VMs itself.
   module Driver
     # Actions that no object's state waits for.
     UNTRACKED = /\A(?:INIT|POLL|MONITOR|STAT)\z|ADDRESS/
+    # The hook driver's messages that announce a new state or more capacity. It gets most API calls too, including the scheduler's own.
+    PLACEMENT_EVENT = /<HOOK_TYPE>STATE<|<CALL>one\.(?:vm\.resize|host\.update|cluster\.update)</
     PERIOD = 0.2
     # Seconds that an action waits for the lease. A new leader gets it with its first heartbeats.
     LEASE_WAIT = 10
@@ -39,13 +41,16 @@ module Operations
     def start_driver
       buffer_input
       start_tracking if Activity::KINDS.key?(@driver_name)
+      start_scheduler if @driver_name == 'scheduler' && @placer
       super
     end
 
-    def trigger_action(name, id, *)
+    def trigger_action(name, id, *arguments)
+      return @scheduler.request if name == :PLACE && @scheduler
       # oned doesn't wait for the scheduler's answer, and asks again later.
       return if %i[PLACE OPTIMIZE].include?(name) && Activity.draining?
 
+      Activity.record_event if placement_event?(name, arguments.last)
       tracked = @triggers && !UNTRACKED.match?(name)
       Ledger.record_receipt(name_object(id)) if tracked
       super
@@ -88,6 +93,14 @@ module Operations
       end
     end
 
+    def start_scheduler
+      require_relative '../scheduler/service'
+      program = File.join(@local_scripts_path, @placer, 'place')
+      @scheduler = Scheduler::Service.new(@config, program) { |id, error| send_message('LOG', 'E', id, [error].pack('m0')) }
+      Thread.new { @scheduler.run }.abort_on_exception = true
+    end
+
+    def placement_event?(name, message) = name == :EXECUTE && PLACEMENT_EVENT.match?(message.to_s[0, 200].unpack1('m'))
     def name_object(id) = "#{Activity::KINDS.fetch(@driver_name)} #{id}"
 
     def start_tracking

@@ -92,6 +92,11 @@ class Cloud
     document('system.sqlquery', "SELECT oid FROM #{source}").xpath('RESULT/ROW').map { |row| Integer(row.text) }
   end
 
+  # The rows of an SQL query, each as text by column name.
+  def query(sql)
+    document('system.sqlquery', sql).xpath('RESULT/ROW').map { |row| row.element_children.to_h { |column| [column.name, column.text] } }
+  end
+
   # oned refuses to show an object that doesn't exist.
   def exists?(kind, id)
     show(kind, id) && true

@@ -59,7 +59,6 @@ export class TenantCloud {
     const settings = [
       { file: flow, path: ":autoscaler_interval", value: "2" },
       { file: flow, path: ":default_cooldown", value: "0" },
-      { file: "/etc/one/oned.conf", path: "SCHED_MAX_WND_TIME", value: "1" },
       { file: "/etc/one/oned.conf", path: "LOG_CALL_FORMAT", value: '"Req:%i %m %l20 session %a"' },
     ];
     const args = { services: { ...lowCpuServices, hem: { enabled: false } }, settings };

@@ -54,8 +54,8 @@ export async function expectDrain<T>(cloud: BusyCloud, stop: () => Promise<T>): 
     const script = "ls /run/one/public/draining /run/one/placement-paused 2>/dev/null || true";
     await eventually("the leader drains", async () => (await cloud.run(script)) !== "", 600, 2000);
     const vm = await workload.createVm(0, false);
-    // Longer than the scheduler's window.
-    await sleep(20_000);
+    // Longer than the period of the scheduler's full rounds.
+    await sleep(12_000);
     expect(await workload.describeVm(vm)).to.equal("pending");
     expect(await workload.describeVm(workload.vms.deploy)).to.equal("3/1 on 0");
     expect(await session.check(sunstone)).to.equal(200);
