@@ -147,6 +147,15 @@ const checkAlerts: readonly Alert[] = [
       "Their work on a host still runs, a host is down, or no automatic step is safe. `npx opennebula-kubernetes check` gives the remedy for each.",
   },
   {
+    severity: "critical",
+    name: "PlacementStopped",
+    expr: "opennebula_placement_stalled_vms{MINE} > 0",
+    for: "5m",
+    summary: "VM placement has stopped, while {{ $value }} VMs are pending.",
+    description:
+      "New VMs don't start. `npx opennebula-kubernetes check` gives the reason, and the log of the `oned` container has the details.",
+  },
+  {
     severity: "warning",
     name: "CheckLate",
     expr: `time() - opennebula_check_timestamp_seconds{MINE} > ${2 * 24 * 3600}`,

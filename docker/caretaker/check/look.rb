@@ -17,6 +17,7 @@ require_relative 'overlays'
 require_relative 'owners'
 require_relative 'picture'
 require_relative 'running'
+require_relative 'stalled_placement'
 require_relative 'stores'
 require_relative 'summary'
 require_relative 'unused'
@@ -83,7 +84,7 @@ module Check
       duplicates = Duplicates.new(answers)
       silent = @hypervisors.silent.merge(duplicates.reasons)
       @picture = Picture.new(before, answers.except(*silent.keys), silent, settled, (after.keys - before.keys).to_set)
-      RULES.flat_map { |rule| rule.new(@picture, @stores).findings } + Forgeries.new(@picture, @cloud).findings + duplicates.findings
+      [*RULES.map { |rule| rule.new(@picture, @stores) }, Forgeries.new(@picture, @cloud), duplicates, StalledPlacement.new(@cloud)].flat_map(&:findings)
     end
 
     def records

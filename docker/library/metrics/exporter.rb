@@ -11,6 +11,7 @@ require_relative 'oned'
 require_relative 'refusals'
 require_relative 'replicas'
 require_relative 'results'
+require_relative 'stalled_placement'
 require_relative 'vm_backups'
 require_relative 'writable'
 require_relative 'zone'
@@ -26,7 +27,7 @@ module Metrics
     def initialize(oned, front_end:)
       @oned, @front_end = oned, front_end
       @hosts, @zone = Hosts.new(oned), Zone.new(oned)
-      @parts = [@hosts, MachineStates.new(oned), Datastores.new(oned), @zone, VmBackups.new(oned), Failover.new(oned)]
+      @parts = [@hosts, MachineStates.new(oned), Datastores.new(oned), @zone, VmBackups.new(oned), Failover.new(oned), StalledPlacement.new(oned)]
       @refused = Refused.new
       @lock = Mutex.new
     end

@@ -72,6 +72,7 @@ const cases: readonly (readonly [string, raised: number, quiet: number, ...serie
     10,
     buildSeries("interrupted_operations", "0x5 1x30", { kind: "vm" }),
   ],
+  ["PlacementStopped", 12, 9, buildSeries("placement_stalled_vms", "0x5 3x30")],
   ["CheckLate", 2950, 2900, buildSeries("check_timestamp_seconds", "60x3000")],
   ["HostOutOfService", 1460, 1440, buildSeries("host_state", "2x5 4x700 8x800", host)],
   [
