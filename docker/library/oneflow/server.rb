@@ -1,3 +1,4 @@
+require_relative 'promptness'
 require_relative 'resumption'
 
 # Runs OneFlow so that it does only what oned allows its caller, or in the background the service's owner. A service is a document
@@ -20,6 +21,8 @@ module Oneflow
     def initialize(*)
       OpenNebula::ServicePool.prepend(Pool)
       ServiceAutoScaler.prepend(Scaling)
+      EventManager.prepend(Promptness::Events)
+      OpenNebula::VirtualMachine.prepend(Promptness::Actions)
       super
     end
 
