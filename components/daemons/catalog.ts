@@ -17,7 +17,7 @@ const schemaUpgradeTiming = { ...startupTiming, failureThreshold: 6 * 3600 };
 const oned = {
   name: "oned",
   key: "oned",
-  requests: { cpu: "250m", memory: "512Mi" },
+  requests: { cpu: "250m", memory: "768Mi" },
   configuration: { file: "/etc/one/oned.conf", log: { path: "LOG/DEBUG_LEVEL", max: 5 } },
   needs: ["database", "uploads"],
   ports: [
@@ -136,7 +136,8 @@ function defineApiServer<Name extends "oneflow" | "onegate" | "oneform" | "oneks
     }),
     name,
     key: name,
-    requests: { cpu: "25m", memory: "64Mi" },
+    // OneFlow's memory grows with the VM events that it receives, even without a service.
+    requests: { cpu: "25m", memory: name === "oneflow" ? "128Mi" : "64Mi" },
     configuration: {
       file: `/etc/one/${name}-server.conf`,
       log: { path: ":log/:level", max: 3 },

@@ -8,7 +8,7 @@ describe("The CPU request of the raft container", () => {
   itDeploys({
     "takes a part of oned's default, so that the pod needs no more room": {
       args: scenarios["replicas"],
-      objects: { "StatefulSet one": { [oned]: { cpu: "150m", memory: "512Mi" }, [raft]: "125m" } },
+      objects: { "StatefulSet one": { [oned]: { cpu: "150m", memory: "768Mi" }, [raft]: "125m" } },
     },
     "takes nothing from a custom request": {
       args: {
@@ -18,7 +18,7 @@ describe("The CPU request of the raft container", () => {
       objects: { "StatefulSet one": { [oned]: { cpu: "1" }, [raft]: "25m" } },
     },
     "doesn't affect a single replica": {
-      objects: { "StatefulSet one": { [oned]: { cpu: "250m", memory: "512Mi" } } },
+      objects: { "StatefulSet one": { [oned]: { cpu: "250m", memory: "768Mi" } } },
     },
   });
 });

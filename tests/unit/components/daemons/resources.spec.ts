@@ -4,7 +4,7 @@ const path = "services.oned.resources";
 
 describeValidation("container resources", (resources) => ({ services: { oned: { resources } } }), {
   valid: [
-    { requests: { cpu: "250m", memory: "512Mi" } },
+    { requests: { cpu: "250m", memory: "768Mi" } },
     { requests: { cpu: 2, memory: 536870912 } },
     { requests: { cpu: "2" }, limits: { cpu: "2000m" } },
     { requests: { memory: "1Gi" }, limits: { memory: "1073741824" } },
