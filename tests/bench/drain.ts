@@ -13,6 +13,7 @@ import { createTempDir } from "../support/util/tempDir";
 import { formatFigure, measureSeconds, repeat } from "./figure";
 import { measureLoad } from "./load";
 import type { Benchmark } from "./run";
+import { buildVmCopySql } from "./vmCopies";
 
 /** The restart time and memory of an idle front-end, compared with the image and manifests of an earlier release. */
 export const part: Benchmark = { runs: 3, measure };
@@ -119,15 +120,7 @@ async function compareSizes(frontEnd: TestFrontEnd, runs: number): Promise<strin
   const time =
     "TIMEFORMAT=%R; { time bash /usr/local/lib/opennebula-kubernetes/operations/drain 300; } 2>&1";
   const measureWith = async (count: number): Promise<number[]> => {
-    const columns =
-      "name, body, uid, gid, state, lcm_state, resched, owner_u, group_u, other_u, short_body, body_json";
-    await callAsOneadmin(
-      frontEnd,
-      "system.sql",
-      `WITH RECURSIVE ids(id) AS (SELECT 1 UNION SELECT id + 1 FROM ids LIMIT ${count - 1})
-      INSERT OR IGNORE INTO vm_pool SELECT id, ${columns} FROM ids, vm_pool WHERE oid = 0`,
-      false,
-    );
+    await callAsOneadmin(frontEnd, "system.sql", buildVmCopySql(0, count - 1), false);
     return repeat(runs, async () => 1000 * Number(await frontEnd.run(time)));
   };
   const small = await measureWith(1000);

@@ -14,6 +14,8 @@ const benchmarks = [
   "firstVm",
   "up",
   "vmStart",
+  "vmOperations",
+  "placement",
   "restore",
   "history",
   "monitoring",

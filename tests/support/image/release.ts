@@ -25,6 +25,9 @@ export const releaseWithoutAddressWait = "8f4f6595";
 /** The last release whose pods stop without waiting for running operations. */
 export const releaseWithoutDrain = "31d5adb1";
 
+/** The last release that leaves placement to oned's plans, with the packaged scheduler settings. */
+export const releaseWithPackagedScheduler = "60ba8b1b";
+
 /** Skips the current test or suite if the clone lacks a commit, as a shallow clone does. */
 export async function requireCommit(context: Context, commit: string): Promise<void> {
   const { code } = await runCommand("git", ["cat-file", "-e", commit], { cwd: projectRoot });
