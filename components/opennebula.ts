@@ -17,11 +17,11 @@ import {
   runPreflight,
   scheduleJobs,
 } from "./steps";
-import { Guards } from "./updateGuards";
+import { type GuardedOutputs, Guards } from "./updateGuards";
 import { componentType } from "./util";
 
 /** Deploys an OpenNebula front-end on Kubernetes, to manage KVM hosts outside the cluster. */
-export class OpenNebula extends pulumi.ComponentResource {
+export class OpenNebula extends pulumi.ComponentResource implements GuardedOutputs {
   /** Address at which hypervisors reach the front-end to copy disk images (OpenNebula's `HOSTNAME`), or "auto". */
   declare public readonly hostname: pulumi.Output<string>;
   /** Address to which hypervisors send monitoring data (OpenNebula's `MONITOR_ADDRESS`), or "auto". */

@@ -4,3 +4,4 @@ export { createMoveDrain } from "./addressMove";
 export { Guards, guardTypePrefix, getVolumeRecordName } from "./guards";
 export { listUpdateRejections, listUpdateWarnings } from "./inputChanges/checks";
 export { listClaimRescueCommands, listOtherClaims } from "./lostVolumes";
+export type { GuardedOutputs, InputPath, Resolved } from "./inputChanges/inputPath";

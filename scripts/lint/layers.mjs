@@ -50,8 +50,8 @@ function isBelow(order, from, to) {
 
 function checkComponentImport(from, to) {
   if (to[0] !== "components") return "components/ must not import from outside itself.";
-  // Like the top-level files, the constructor's steps combine all modules.
-  const isInModule = from.length > 2 && from[1] !== "steps";
+  // Like the top-level files, the constructor's steps and the update guards combine all modules.
+  const isInModule = from.length > 2 && !["steps", "updateGuards"].includes(from[1]);
   if (!isInModule || from[1] === to[1]) return undefined;
   if (isBelow(componentLayers, from[1], to[1])) return undefined;
   return `components/${from[1]} must not import components/${to[1]}, which isn't a lower layer.`;

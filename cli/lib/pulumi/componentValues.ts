@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { OpenNebulaArgs } from "../../../components/args";
 import type { OpenNebula } from "../../../components/opennebula";
 import { isObject, type Json, type JsonObject } from "../util/json";
-import type { Resolved, SerializedFields } from "../util/serialized";
+import type { SerializedFields } from "../util/serialized";
 
 /** A front-end's inputs, with each secret revealed or masked by a string. */
 export type FrontEndInputs = SerializedFields<OpenNebulaArgs>;
@@ -20,16 +20,7 @@ export type RecordedOutputs = SerializedFields<
 /** The name of a top-level input. */
 export type InputName = keyof OpenNebulaArgs;
 
-/** The path of an input, such as "backup.repository.s3". A path ends at a list or a map. */
-export type InputPath = FieldPath<OpenNebulaArgs>;
-
-type FieldPath<T> = T extends string | number | boolean | readonly unknown[]
-  ? never
-  : string extends keyof T
-    ? never
-    : {
-        [Key in keyof T & string]: Key | `${Key}.${FieldPath<Resolved<NonNullable<T[Key]>>>}`;
-      }[keyof T & string];
+export type { InputPath } from "../../../components/updateGuards";
 
 /** Types the inputs of a front-end whose secrets are revealed or masked. The component has validated them. */
 export function toFrontEndInputs(inputs: Json | undefined): FrontEndInputs {

@@ -1,9 +1,6 @@
 // Resource inputs and outputs as Pulumi serializes them, where any value may be unknown or secret.
-import type * as pulumi from "@pulumi/pulumi";
+import type { Resolved } from "../../../components/updateGuards";
 import { isObject, type Json, type JsonObject } from "./json";
-
-/** Removes the Outputs and Promises from a union, and leaves the plain value. */
-export type Resolved<T> = T extends pulumi.OutputInstance<infer Value> ? Value : Awaited<T>;
 
 /** The placeholder or mask of a whole object. Each field reads as undefined. */
 type HiddenObject<T> = string & { readonly [Key in keyof T]?: never };

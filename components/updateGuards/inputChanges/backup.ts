@@ -1,8 +1,9 @@
 import { getExposedBackupsWarning } from "../../backupReplication";
 import { listRetainedGenerations } from "../../credentials";
-import { getValue, GuardError } from "../../util";
+import { GuardError } from "../../util";
 import { formatViolation, type HookInputs, isSameAt } from "../../validation";
 import { hasLastUpdateFailed } from "./comparison";
+import { getInput, isSameInput } from "./inputPath";
 import { readGenerations } from "./keyRotation";
 
 const generations = "backupPasswordGenerations";
@@ -11,12 +12,10 @@ const generations = "backupPasswordGenerations";
 export function checkBackupPassword(inputs: HookInputs): void {
   checkGeneratedPassword(inputs);
   const { oldInputs, newInputs, oldOutputs } = inputs;
-  const [before, after] = [oldInputs, newInputs].map((args) => getValue(args, "backup"));
-  const previous = getValue(before, "password");
-  if (previous === undefined || after === undefined) return;
+  const [previous, next] = [oldInputs, newInputs].map((args) => getInput(args, "backup.password"));
+  if (previous === undefined || getInput(newInputs, "backup") === undefined) return;
   // Skip the check if the repository changes too: the new one is empty or has unrelated backups.
-  if (isSameAt(["repository"], before, after) === false) return;
-  const next = getValue(after, "password");
+  if (isSameInput("backup.repository", oldInputs, newInputs) === false) return;
   if (next === undefined) {
     throw new GuardError(
       "BackupPasswordRemoved",
@@ -24,7 +23,7 @@ export function checkBackupPassword(inputs: HookInputs): void {
     );
   }
   const [oldFallback, newFallback] = [oldInputs, newInputs].map((args) =>
-    getValue(args, "keyRotation", "formerBackupPassword"),
+    getInput(args, "keyRotation.formerBackupPassword"),
   );
   const isNew = (password: unknown): boolean => isSameAt([], previous, password) === false;
   const isReverted = isSameAt([], oldFallback, next) !== false;
@@ -53,8 +52,8 @@ function checkGeneratedPassword({ oldInputs, newInputs }: HookInputs): void {
     const violation = `would delete password ${dropped} from the stack, but backups may be encrypted with it. Keep ${JSON.stringify(before)}, or continue with ${JSON.stringify([next, ...before.slice(0, 1)])}.`;
     throw new GuardError("BackupPasswordDropped", formatViolation(property, after, violation));
   }
-  const backup = getValue(newInputs, "backup");
-  const isGenerated = backup !== undefined && getValue(backup, "password") === undefined;
+  const backup = getInput(newInputs, "backup");
+  const isGenerated = backup !== undefined && getInput(newInputs, "backup.password") === undefined;
   if (isGenerated || after.every((generation) => before.includes(generation))) return;
   const violation =
     "has no effect, because `backup` has no generated password. Revert it. To rotate a custom password, use `keyRotation.formerBackupPassword`.";
@@ -69,6 +68,6 @@ export function checkBackupExposure({ oldInputs, newInputs }: HookInputs): void 
   const problem = getExposedBackupsWarning(newInputs ?? {});
   if (problem === undefined || getExposedBackupsWarning(oldInputs ?? {}) !== undefined) return;
   const isFirst = Object.keys(oldInputs ?? {}).length === 0;
-  if (isFirst && getValue(newInputs, "restore") !== undefined) return;
+  if (isFirst && getInput(newInputs, "restore") !== undefined) return;
   throw new GuardError("BackupsExposed", problem);
 }

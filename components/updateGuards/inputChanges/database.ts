@@ -1,6 +1,6 @@
 import { defaultMariadbImage } from "../../database";
-import { compareVersions, getValue, GuardError } from "../../util";
-import { formatViolation, type HookInputs, isSameAt } from "../../validation";
+import { compareVersions, GuardError } from "../../util";
+import { formatViolation, type HookInputs } from "../../validation";
 import {
   describeDatabaseInput,
   hasLastUpdateFailed,
@@ -9,6 +9,7 @@ import {
   isServerUnknown,
   sqlite,
 } from "./comparison";
+import { getInput, isSameInput } from "./inputPath";
 
 /** Rejects a database change that would lose the data in SQLite. Returns a warning for other database changes. */
 export function checkDatabaseChange(inputs: HookInputs): string | undefined {
@@ -27,7 +28,7 @@ export function checkDatabaseChange(inputs: HookInputs): string | undefined {
   }
   if (isNewRestore(oldInputs, newInputs)) return undefined;
   if (from !== sqlite) return describeUnmigratedData(from, to);
-  if (getValue(newInputs, "database", "migrateFrom") !== undefined) return undefined;
+  if (getInput(newInputs, "database.migrateFrom") !== undefined) return undefined;
   throw new GuardError(
     "DatabaseNotMigrated",
     `database: is set to ${to}, but the existing users, hosts and VMs are in SQLite. Migrate them with \`migrateFrom: "sqlite"\`, or start over in another \`namespace\`.`,
@@ -35,7 +36,7 @@ export function checkDatabaseChange(inputs: HookInputs): string | undefined {
 }
 
 function getReplicas(inputs: unknown): number {
-  const replicas = getValue(inputs, "replicas");
+  const replicas = getInput(inputs, "replicas");
   return typeof replicas === "number" ? replicas : 1;
 }
 
@@ -52,7 +53,7 @@ const property = "database.bundled.reference";
  * the newer server may never have started.
  */
 export function checkDatabaseDowngrade({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
-  if (hasLastUpdateFailed(oldOutputs) || isSameAt(["namespace"], oldInputs, newInputs) !== true) {
+  if (hasLastUpdateFailed(oldOutputs) || isSameInput("namespace", oldInputs, newInputs) !== true) {
     return;
   }
   const [from, to] = [oldInputs, newInputs].map(getBundledReference);
@@ -63,10 +64,8 @@ export function checkDatabaseDowngrade({ oldInputs, newInputs, oldOutputs }: Hoo
 }
 
 function getBundledReference(inputs: unknown): unknown {
-  const bundled = getValue(inputs, "database", "bundled");
-  return bundled === undefined
-    ? undefined
-    : (getValue(bundled, "reference") ?? defaultMariadbImage);
+  const bundled = getInput(inputs, "database.bundled");
+  return bundled === undefined ? undefined : (getInput(inputs, property) ?? defaultMariadbImage);
 }
 
 /** Returns the release series in an image tag, such as "11.4", or undefined if the tag has none. */

@@ -1,24 +1,27 @@
-import { derivePublicKey, listRetainedGenerations } from "../../credentials";
+import { derivePublicKey, type KeyRotation, listRetainedGenerations } from "../../credentials";
+import type { HypervisorState } from "../../hypervisors";
 import { getArray, getValue, GuardError } from "../../util";
 import { formatViolation, type HookInputs } from "../../validation";
 import { hasLastUpdateFailed } from "./comparison";
+import { getInput, getOutput } from "./inputPath";
 
 const keys = [
-  { generations: "sshKeyGenerations", credential: "sshPrivateKey" },
-  { generations: "hostKeyGenerations", credential: "sshHostKey" },
+  { generations: "sshKeyGenerations", credential: "credentials.sshPrivateKey" },
+  { generations: "hostKeyGenerations", credential: "credentials.sshHostKey" },
 ] as const;
 
 // The rotatable passwords. A new one can be activated at once, but the old one must stay valid for one update.
 const passwords = [
-  { generations: "databasePasswordGenerations", owner: ["database", "bundled"] },
-  { generations: "backupPasswordGenerations", owner: ["backup"] },
+  { generations: "databasePasswordGenerations", owner: "database.bundled" },
+  { generations: "backupPasswordGenerations", owner: "backup" },
 ] as const;
 
 /** Rejects activating a key that hasn't been distributed to the hypervisors yet. */
 export function checkKeyRotation({ oldInputs, newInputs }: HookInputs): void {
   for (const { generations, credential } of keys) {
-    const path = ["credentials", credential];
-    if ([oldInputs, newInputs].some((inputs) => getValue(inputs, ...path) !== undefined)) continue;
+    if ([oldInputs, newInputs].some((inputs) => getInput(inputs, credential) !== undefined)) {
+      continue;
+    }
     const before = readGenerations(oldInputs, generations);
     const after = readGenerations(newInputs, generations);
     const [active] = after;
@@ -32,7 +35,7 @@ export function checkKeyRotation({ oldInputs, newInputs }: HookInputs): void {
 /** Rejects a lower generation of the monitoring keys. They are derived from the number, so replaced keys would be valid again. */
 export function checkMonitorKeyGeneration({ oldInputs, newInputs }: HookInputs): void {
   const [before, after] = [oldInputs, newInputs].map(
-    (inputs) => getValue(inputs, "keyRotation", "monitorKeyGeneration") ?? 1,
+    (inputs) => getInput(inputs, "keyRotation.monitorKeyGeneration") ?? 1,
   );
   if (typeof before !== "number" || typeof after !== "number" || after >= before) return;
   const violation = `is lower than the deployed ${before}, which would make replaced monitoring keys valid again. Set it to ${before}, or to ${before + 1} for new keys.`;
@@ -43,7 +46,7 @@ export function checkMonitorKeyGeneration({ oldInputs, newInputs }: HookInputs):
 /** Rejects removing a password that may still be in use. */
 export function checkPasswordRotation({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
   for (const { generations, owner } of passwords) {
-    if ([oldInputs, newInputs].some((inputs) => getValue(inputs, ...owner) === undefined)) continue;
+    if ([oldInputs, newInputs].some((inputs) => getInput(inputs, owner) === undefined)) continue;
     const before = readGenerations(oldInputs, generations);
     const [active] = before;
     const after = readGenerations(newInputs, generations);
@@ -68,8 +71,8 @@ export function checkPasswordRotation({ oldInputs, newInputs, oldOutputs }: Hook
 }
 
 /** Returns the valid generations of a key or password, with the active one first. */
-export function readGenerations(inputs: unknown, generations: string): number[] {
-  const list = getValue(inputs, "keyRotation", generations);
+export function readGenerations(inputs: unknown, generations: keyof KeyRotation): number[] {
+  const list = getInput(inputs, `keyRotation.${generations}`);
   return Array.isArray(list) ? list.filter((item) => typeof item === "number") : [1];
 }
 
@@ -84,8 +87,8 @@ export function checkSshKeyChange(inputs: HookInputs): void {
   const { oldInputs, newInputs } = inputs;
   const [previousKey, customKey] = [oldInputs, newInputs].map(getCustomKey);
   // Skip the checks for a new restore, because it supplies the SSH key that matches the restored database.
-  if (getValue(newInputs, "restore") !== undefined) {
-    if (getValue(oldInputs, "restore") !== undefined) rejectIneffectiveRotation(inputs);
+  if (getInput(newInputs, "restore") !== undefined) {
+    if (getInput(oldInputs, "restore") !== undefined) rejectIneffectiveRotation(inputs);
   } else if (customKey !== undefined) checkCustomKey(customKey, inputs);
   else if (previousKey === undefined) checkGenerations(inputs);
   else {
@@ -97,7 +100,7 @@ export function checkSshKeyChange(inputs: HookInputs): void {
 }
 
 function getCustomKey(inputs: unknown): unknown {
-  return getValue(inputs, "credentials", "sshPrivateKey");
+  return getInput(inputs, "credentials.sshPrivateKey");
 }
 
 /** Rejects rotating the SSH key while `restore` is set, because the front-end keeps using the backup's key. */
@@ -115,9 +118,11 @@ function checkCustomKey(privateKey: unknown, { oldInputs, oldOutputs }: HookInpu
   // Skip an invalid key, which input validation rejects, and an unknown one, which the update checks again.
   if (key === undefined) return;
   const previous = getCustomKey(oldInputs);
-  const active = stripComment(getValue(oldOutputs, "sshPublicKey"));
+  const active = stripComment(getOutput(oldOutputs, "sshPublicKey"));
   if (key === active || (typeof previous === "string" && key === derivePublicKey(previous))) return;
-  const distributed = getArray(oldInputs, "keyRotation", "furtherSshPublicKeys").map(stripComment);
+  const distributed = getArray(getInput(oldInputs, "keyRotation.furtherSshPublicKeys")).map(
+    stripComment,
+  );
   const reason = distributed.includes(key)
     ? findDistributionGap(oldOutputs)
     : "the last deployment didn't distribute it";
@@ -142,20 +147,24 @@ function checkGenerations({ oldInputs, newInputs, oldOutputs }: HookInputs): voi
 /** Returns why hypervisors may lack the keys of the last deployment, or undefined if all have them. */
 function findDistributionGap(outputs: unknown): string | undefined {
   if (hasLastUpdateFailed(outputs)) return "the last update didn't finish";
-  const hosts = getArray(outputs, "hypervisorStates").filter(isMissingKeys);
+  const hosts = getArray(getOutput(outputs, "hypervisorStates")).filter(isMissingKeys);
   if (hosts.length === 0) return undefined;
-  const names = hosts.map((host) => String(getValue(host, "name"))).join(", ");
+  const names = hosts.map((host) => String(getHostField(host, "name"))).join(", ");
   return `${names} didn't receive it and must be brought back online or removed from \`hypervisors\``;
 }
 
 /** Returns true if an enrolled host lacks a key. New hosts that never authorized the front-end lose nothing. */
 function isMissingKeys(host: unknown): boolean {
-  const [id, error, state, hasKeys] = ["id", "error", "state", "hasSshKeys"].map((key) =>
-    getValue(host, key),
+  const [id, error, state, hasKeys] = (["id", "error", "state", "hasSshKeys"] as const).map((key) =>
+    getHostField(host, key),
   );
   if (id === undefined || (typeof error === "string" && / in yet\b/.test(error))) return false;
   // Older images don't report `hasSshKeys`, so assume that an offline or failing host lacks the keys.
   return typeof hasKeys === "boolean" ? !hasKeys : error !== undefined || state === "off";
+}
+
+function getHostField(host: unknown, key: keyof HypervisorState): unknown {
+  return getValue(host, key);
 }
 
 function stripComment(key: unknown): string | undefined {

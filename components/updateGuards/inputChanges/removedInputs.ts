@@ -1,10 +1,11 @@
-import { getValue, GuardError } from "../../util";
+import { GuardError } from "../../util";
 import { type HookInputs } from "../../validation";
-import { hasLastUpdateFailed, isSet } from "./comparison";
+import { hasLastUpdateFailed } from "./comparison";
+import { getInput, hasInput } from "./inputPath";
 
 /** Rejects removing `storage.datastores`, which would detach the volume with the front-end's images. */
 export function checkDatastoresRemoval({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
-  const [had, has] = [oldInputs, newInputs].map((inputs) => isSet(inputs, "storage", "datastores"));
+  const [had, has] = [oldInputs, newInputs].map((inputs) => hasInput(inputs, "storage.datastores"));
   // Allow the removal after a failed update, because only the pod knows whether the images were moved.
   if (!had || has || hasLastUpdateFailed(oldOutputs)) return;
   throw new GuardError(
@@ -15,8 +16,8 @@ export function checkDatastoresRemoval({ oldInputs, newInputs, oldOutputs }: Hoo
 
 /** Rejects removing `federation` from a slave zone, which would be left without a master or local users. */
 export function checkFederationRemoval({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
-  if (getValue(oldInputs, "federation", "mode") !== "slave") return;
-  if (getValue(newInputs, "federation") !== undefined || hasLastUpdateFailed(oldOutputs)) return;
+  if (getInput(oldInputs, "federation.mode") !== "slave") return;
+  if (getInput(newInputs, "federation") !== undefined || hasLastUpdateFailed(oldOutputs)) return;
   throw new GuardError(
     "FederationRemoved",
     'federation: can\'t be removed, because this zone gets its users from the master. To leave the federation and keep the users, set `federation.mode` to "master".',

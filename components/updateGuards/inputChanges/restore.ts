@@ -1,16 +1,22 @@
+import type { Credentials } from "../../credentials";
 import { type Scope, withHooks } from "../../kubernetes";
 import { getArray, getValue, GuardError } from "../../util";
 import { beforeUpdate, type HookInputs } from "../../validation";
 import { hasLastUpdateFailed } from "./comparison";
+import { getInput } from "./inputPath";
 
-const credentials = ["oneadminPassword", "sshPrivateKey", "sshHostKey"] as const;
+const credentials = [
+  "oneadminPassword",
+  "sshPrivateKey",
+  "sshHostKey",
+] satisfies (keyof Credentials)[];
 
 /** Rejects removing `restore` if that would lose the credentials from the backup. */
 export function checkRestoreRemoval({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
-  const hasRestore = (inputs: unknown): boolean => getValue(inputs, "restore") !== undefined;
+  const hasRestore = (inputs: unknown): boolean => getInput(inputs, "restore") !== undefined;
   // After a failed update, leave this to the StatefulSet's check: the restore may never have happened.
   if (!hasRestore(oldInputs) || hasRestore(newInputs) || hasLastUpdateFailed(oldOutputs)) return;
-  requireCredentials(getValue(newInputs, "credentials"));
+  requireCredentials(getInput(newInputs, "credentials"));
 }
 
 /** Whether the last update finished. The component's hook sets this before the StatefulSet changes. */

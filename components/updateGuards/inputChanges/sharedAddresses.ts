@@ -1,6 +1,8 @@
 import { isIP } from "node:net";
+import type { ProxiedService } from "../../network";
 import { getArray, getString, getValue } from "../../util";
-import { type HookInputs, isSameAt } from "../../validation";
+import { type HookInputs } from "../../validation";
+import { getInput, isSameInput } from "./inputPath";
 
 /** Returns a warning if inputs that had the same IP address get different ones, as when a move omits one of them. */
 export function checkSharedAddresses({ oldInputs, newInputs }: HookInputs): string | undefined {
@@ -23,23 +25,23 @@ export function checkSharedAddresses({ oldInputs, newInputs }: HookInputs): stri
 
 /** Returns the IP addresses in each input that can name the front-end. Omits DNS names and unknown values. */
 function listAddresses(inputs: unknown): Map<string, string[]> {
-  const annotations = Object.keys(getValue(inputs, "expose", "annotations") ?? {});
+  const annotations = Object.values(getInput(inputs, "expose.annotations") ?? {});
   const exposed = [
-    ...getArray(inputs, "expose", "externalIPs"),
-    ...annotations.flatMap((key) => getString(inputs, "expose", "annotations", key)?.split(",")),
+    ...getArray(getInput(inputs, "expose.externalIPs")),
+    ...annotations.flatMap((value) => getString(value)?.split(",")),
   ];
-  const url = getString(inputs, "onegateEndpoint") ?? "";
+  const url = getString(getInput(inputs, "onegateEndpoint")) ?? "";
   const candidates: (readonly [string, unknown[]])[] = [
-    ["expose", isSameAt(["expose"], inputs, inputs) ? exposed : []],
-    ...["hostname", "monitorAddress", "tproxy.onegateRemoteAddr"].map(
-      (path) => [path, [getValue(inputs, ...path.split("."))]] satisfies [string, unknown[]],
+    ["expose", isSameInput("expose", inputs, inputs) ? exposed : []],
+    ...(["hostname", "monitorAddress", "tproxy.onegateRemoteAddr"] as const).map(
+      (path) => [path, [getInput(inputs, path)]] satisfies [string, unknown[]],
     ),
     ["onegateEndpoint", URL.canParse(url) ? [new URL(url).hostname.replace(/[[\]]/g, "")] : []],
-    ...getArray(inputs, "tproxy", "entries").map(
+    ...getArray(getInput(inputs, "tproxy.entries")).map(
       (entry) =>
         [
-          `tproxy.entries (port ${JSON.stringify(getValue(entry, "servicePort"))})`,
-          [getValue(entry, "remoteAddr")],
+          `tproxy.entries (port ${JSON.stringify(getEntryField(entry, "servicePort"))})`,
+          [getEntryField(entry, "remoteAddr")],
         ] satisfies [string, unknown[]],
     ),
   ];
@@ -51,4 +53,8 @@ function listAddresses(inputs: unknown): Map<string, string[]> {
       return addresses.length === 0 ? [] : [[input, addresses] as const];
     }),
   );
+}
+
+function getEntryField(entry: unknown, key: keyof ProxiedService): unknown {
+  return getValue(entry, key);
 }

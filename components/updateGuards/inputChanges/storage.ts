@@ -1,7 +1,8 @@
 import { getDataClaimName } from "../../kubernetes";
-import { getValue, GuardError } from "../../util";
+import { GuardError } from "../../util";
 import { type HookInputs, isSameAt } from "../../validation";
-import { hasLastUpdateFailed, isSet } from "./comparison";
+import { hasLastUpdateFailed } from "./comparison";
+import { getInput, getOutput, hasInput, type InputPath, isSameInput } from "./inputPath";
 
 /** The arguments of a hook, and the PVCs that may be removed because they were never bound. */
 export interface RemovalInputs extends HookInputs {
@@ -19,7 +20,7 @@ export function listRemovableClaims(frontEnd: string): string[] {
  */
 export function checkDataRemoval(inputs: RemovalInputs): void {
   const { oldInputs, oldOutputs } = inputs;
-  const isDeletable = getValue(oldInputs, "storage", "retain") === false;
+  const isDeletable = getInput(oldInputs, "storage.retain") === false;
   if (!isDeletable && !hasLastUpdateFailed(oldOutputs)) return;
   const { property, description } = findRemovedData(inputs) ?? {};
   if (property === undefined || description === undefined) return;
@@ -37,8 +38,8 @@ function findRemovedData(
 ): { property: string; description: string } | undefined {
   const { name = "", oldInputs, newInputs, oldOutputs, unboundClaims = [] } = inputs;
   // A front-end that is renamed with an alias got its default namespace from the previous name.
-  const previous = getValue(oldInputs, "namespace") ?? getValue(oldOutputs, "namespace") ?? name;
-  const next = getValue(newInputs, "namespace") ?? name;
+  const previous = getInput(oldInputs, "namespace") ?? getOutput(oldOutputs, "namespace") ?? name;
+  const next = getInput(newInputs, "namespace") ?? name;
   const isManaged = createsNamespace(oldInputs);
   const description = isManaged ? "the data volume and its namespace" : "the data volume";
   if (isSameAt([], previous, next) === false) return { property: "namespace", description };
@@ -52,7 +53,7 @@ function findRemovedData(
 }
 
 function createsNamespace(inputs: unknown): boolean {
-  return getValue(inputs, "createNamespace") !== false;
+  return getInput(inputs, "createNamespace") !== false;
 }
 
 /** Volumes whose PVCs the component creates, unless the user supplies one. */
@@ -61,32 +62,46 @@ const volumes = [
     property: "storage.existingClaim",
     getClaimName: (name: string) => getDataClaimName(name),
     description: "the data volume",
-    isCreated: (inputs: unknown) => !isSet(inputs, "storage", "existingClaim"),
+    isCreated: (inputs: unknown) => !hasInput(inputs, "storage.existingClaim"),
   },
   {
     property: "storage.datastores.existingClaim",
     getClaimName: (name: string) => `${name}-datastores`,
     description: "the datastores volume",
     isCreated: (inputs: unknown) =>
-      isSet(inputs, "storage", "datastores") &&
-      !isSet(inputs, "storage", "datastores", "existingClaim"),
+      hasInput(inputs, "storage.datastores") &&
+      !hasInput(inputs, "storage.datastores.existingClaim"),
   },
   {
     property: "database",
     getClaimName: (name: string) => getDataClaimName(`${name}-database`),
     description: "the volume of `database.bundled`",
-    isCreated: (inputs: unknown) => isSet(inputs, "database", "bundled"),
+    isCreated: (inputs: unknown) => hasInput(inputs, "database.bundled"),
   },
 ];
 
-/** Input paths of the volumes whose PVCs the component creates. */
-const volumePaths = [
-  ["storage"],
-  ["storage", "datastores"],
-  ["database", "bundled"],
-  ["backup", "repository", "volume"],
-  ["vmBackup", "repository", "volume"],
-] as const;
+/** The inputs of a volume whose PVC the component creates, unless the user supplies one. */
+interface ClaimInputs {
+  readonly volume: InputPath;
+  readonly existingClaim?: InputPath;
+  readonly immutable: readonly InputPath[];
+}
+
+const claimInputs: readonly ClaimInputs[] = [
+  ...(
+    [
+      "storage",
+      "storage.datastores",
+      "backup.repository.volume",
+      "vmBackup.repository.volume",
+    ] as const
+  ).map((volume): ClaimInputs => ({
+    volume,
+    existingClaim: `${volume}.existingClaim`,
+    immutable: [`${volume}.storageClass`, `${volume}.accessMode`],
+  })),
+  { volume: "database.bundled", immutable: ["database.bundled.storageClass"] },
+];
 
 /**
  * Rejects changing the StorageClass or access mode of a volume. Both are immutable, so a retained PVC would fail the
@@ -94,26 +109,26 @@ const volumePaths = [
  */
 export function checkImmutableClaimFields({ oldInputs, newInputs }: HookInputs): void {
   // Skip the check if the namespace changes, because all PVCs are then created anew.
-  if (isSameAt(["namespace"], oldInputs, newInputs) === false) return;
-  const isDeletable = getValue(oldInputs, "storage", "retain") === false;
-  for (const path of volumePaths) {
-    const [before, after] = [oldInputs, newInputs].map((inputs) => getValue(inputs, ...path));
-    const isManaged = [before, after].every(
-      (volume) => (path.length === 1 || isSet(volume)) && !isSet(volume, "existingClaim"),
+  if (isSameInput("namespace", oldInputs, newInputs) === false) return;
+  const isDeletable = getInput(oldInputs, "storage.retain") === false;
+  for (const { volume, existingClaim, immutable } of claimInputs) {
+    const isManaged = [oldInputs, newInputs].every(
+      (inputs) =>
+        (volume === "storage" || hasInput(inputs, volume)) &&
+        !(existingClaim && hasInput(inputs, existingClaim)),
     );
-    const changed = ["storageClass", "accessMode"].find((field) => {
-      const [from, to] = [before, after].map((args) => getValue(args, field) ?? defaults[field]);
+    const changed = immutable.find((path) => {
+      const fallback = path.endsWith(".accessMode") ? "ReadWriteOnce" : undefined;
+      const [from, to] = [oldInputs, newInputs].map((inputs) => getInput(inputs, path) ?? fallback);
       // Track whether both values are explicit, because spelling out the default StorageClass isn't a change.
-      const isExplicit = isSet(from) && isSet(to);
+      const isExplicit = from !== undefined && to !== undefined;
       // A value that is unknown in the preview is checked again in the update.
       return isSameAt([], from, to) === false && (isDeletable || isExplicit);
     });
     if (!isManaged || changed === undefined) continue;
     throw new GuardError(
       "ImmutableVolumeField",
-      `${path.join(".")}.${changed}: can't be changed on an existing volume, and \`up\` never deletes volumes. Revert the change. To move to another volume, see docs/operations/change-storage-class.md.`,
+      `${changed}: can't be changed on an existing volume, and \`up\` never deletes volumes. Revert the change. To move to another volume, see docs/operations/change-storage-class.md.`,
     );
   }
 }
-
-const defaults: Readonly<Record<string, unknown>> = { accessMode: "ReadWriteOnce" };

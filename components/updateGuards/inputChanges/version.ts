@@ -1,5 +1,5 @@
-import { compareVersions, getValue, GuardError, isOutput } from "../../util";
-import { type HookInputs, formatViolation } from "../../validation";
+import { compareVersions, GuardError, isOutput } from "../../util";
+import { formatViolation, type HookInputs } from "../../validation";
 import {
   describeDatabaseInput,
   hasLastUpdateFailed,
@@ -7,13 +7,14 @@ import {
   isNewRestore,
   sqlite,
 } from "./comparison";
+import { getInput } from "./inputPath";
 
 /** Rejects an OpenNebula version that can't use the existing database: a downgrade, or a skipped major version. */
 export function checkVersionChange({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
-  const [from, to] = [oldInputs, newInputs].map((inputs) => getValue(inputs, "version"));
+  const [from, to] = [oldInputs, newInputs].map((inputs) => getInput(inputs, "version"));
   if (typeof from !== "string" || typeof to !== "string") return;
   if (hasLastUpdateFailed(oldOutputs) || hasOtherData(oldInputs, newInputs)) return;
-  const force = getValue(newInputs, "restore", "force");
+  const force = getInput(newInputs, "restore.force");
   // Skip the check for a new forced restore, or if `force` is unknown. The restore checks the version later.
   const isReplaced = isOutput(force) || (force === true && isNewRestore(oldInputs, newInputs));
   if (isReplaced) return;
@@ -48,7 +49,6 @@ function getMajor(version: string): number {
 function hasOtherData(oldInputs: unknown, newInputs: unknown): boolean {
   if (hasOtherVolume(oldInputs, newInputs)) return true;
   const [from, to] = [describeDatabaseInput(oldInputs), describeDatabaseInput(newInputs)];
-  const isMigrated =
-    from === sqlite && getValue(newInputs, "database", "migrateFrom") !== undefined;
+  const isMigrated = from === sqlite && getInput(newInputs, "database.migrateFrom") !== undefined;
   return from !== to && !isMigrated;
 }
