@@ -43,10 +43,11 @@ export class LazyDesiredState {
   readonly getError = (): Promise<string | undefined> =>
     this.evaluate().then(() => undefined, getErrorMessage);
 
-  private evaluate(): Promise<DesiredState> {
+  /** Returns the desired state, or rejects with the program's error. */
+  readonly evaluate = (): Promise<DesiredState> => {
     const { execOptions, evaluate } = this.context;
     const defaults = { program: undefined, json: false, requiredEngine: undefined, quiet: true };
     this.evaluation ??= evaluate({ stack: this.stack, cwd: execOptions.cwd, ...defaults });
     return this.evaluation;
-  }
+  };
 }

@@ -5,21 +5,25 @@ import { findCommandPod } from "../../lib/kubernetes/frontEnd";
 import type { StatefulSet } from "../../lib/kubernetes/kinds";
 import { getName, getNamespace } from "../../lib/kubernetes/objects";
 import { getRecordedOutputs } from "../../lib/pulumi/componentValues";
+import type { DesiredState } from "../../lib/pulumi/desiredState";
 import { getDeclaredObject, type StateResource } from "../../lib/pulumi/state/deployment";
 import { listStateFrontEnds } from "../../lib/pulumi/state/state";
+import { getErrorMessage } from "../../lib/util/errors";
 import { formatList, formatShortList } from "../../lib/util/format";
 import { getPlainString, listKnownItems } from "../../lib/util/serialized";
-import type { UpContext } from "./context";
 import type { UpOptions } from "./options";
+
+const bypass = "run `pulumi destroy`, which doesn't check this.";
 
 /**
  * Returns why `destroy` must be rejected, if it would lose data unintentionally. `destroy` follows the state of the
  * last `up`, but since then the program may have enabled retention, or other workloads may have moved into the
- * namespace.
+ * namespace. If the program or the cluster can't tell, that is a reason too.
  */
 export async function findUnintendedLoss(
   api: Pick<KubeApi, "list"> | undefined,
-  { stateResources, getDesiredState }: Pick<UpContext, "stateResources" | "getDesiredState">,
+  stateResources: readonly StateResource[],
+  evaluate: () => Promise<DesiredState>,
   deleted = stateResources,
 ): Promise<string | undefined> {
   const { deleted: pvcs, namespaces } = getVolumeOutcome(deleted);
@@ -30,12 +34,15 @@ export async function findUnintendedLoss(
   const frontEnds = stateResources
     .filter(({ type }) => type === componentType)
     .map(({ urn }) => ({ urn, name: urn.split("::").at(-1) ?? "" }));
-  const desired = (await getDesiredState(30))?.frontEnds ?? {};
   for (const { urn, name } of frontEnds) {
-    const args = desired[name];
-    const isRetained = args !== undefined && args.storage?.retain !== false;
     const volumes = lost.filter(({ parent }) => parent === urn).map((pvc) => pvc.name);
-    if (!isRetained || volumes.length === 0) continue;
+    if (volumes.length === 0) continue;
+    const desired = await evaluate().catch(getErrorMessage);
+    if (typeof desired === "string") {
+      return `\`destroy\` would delete ${formatShortList(volumes)}, and can't tell whether the program retains that data, because the program failed:\n${desired}\nFix the program, or ${bypass}`;
+    }
+    const args = desired.frontEnds?.[name];
+    if (args === undefined || args.storage?.retain === false) continue;
     return (
       `The program retains the data of ${name}, but that setting isn't deployed yet, so \`destroy\` would delete ${formatShortList(volumes)}. ` +
       "Run `up` first, and give a Namespace that the program declares `retainOnDelete: true`. To delete the data, set `storage: { retain: false }`."
@@ -63,11 +70,13 @@ async function findSharedNamespace(
   namespaces: readonly string[],
   frontEnds: readonly string[],
 ): Promise<string | undefined> {
-  // Treat a failed list request, such as a forbidden one, as empty. RBAC still blocks unauthorized deletions.
-  const list: KubeApi["list"] = async (...args: Parameters<KubeApi["list"]>) =>
-    (await api?.list(...args).catch(() => [])) ?? [];
   for (const namespace of namespaces) {
-    const foreign = await listUnrelatedWorkloads({ list }, namespace, frontEnds);
+    const foreign = api
+      ? await listUnrelatedWorkloads(api, namespace, frontEnds).catch(getErrorMessage)
+      : "The cluster is unreachable.";
+    if (typeof foreign === "string") {
+      return `\`destroy\` would delete the namespace ${namespace}, and can't tell whether it contains other workloads:\n${foreign}\nRestore your access to the cluster, or ${bypass}`;
+    }
     if (foreign.length === 0) continue;
     return (
       `Namespace ${namespace} also contains other workloads (${formatShortList(foreign)}), which \`destroy\` would delete with it. ` +

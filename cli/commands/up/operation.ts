@@ -187,9 +187,8 @@ async function runRefreshOrDestroy(
   const { command, options: pulumiArgs } = upOptions;
   const isDestroy = command === "destroy" && !upOptions.isPreview;
   const deleted = isDestroy ? listDestroyTargets(upOptions, stateResources) : [];
-  const { get: getDesiredState } = new LazyDesiredState(stack, context);
-  const stackState = { stateResources, getDesiredState };
-  const rejection = await findUnintendedLoss(cluster?.api, stackState, deleted);
+  const { evaluate } = new LazyDesiredState(stack, context);
+  const rejection = await findUnintendedLoss(cluster?.api, stateResources, evaluate, deleted);
   if (rejection !== undefined) throw new UsageError("UnintendedDataLoss", rejection);
   const instructions = await scheduleMonitoringStop(cluster?.api, deleted);
   const code = await pulumi.run([command, "--stack", stack, ...pulumiArgs], execOptions);

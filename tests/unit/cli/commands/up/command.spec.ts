@@ -177,11 +177,6 @@ describe("up, preview, refresh and destroy", () => {
       ["are retained", [backups], " Volumes to be retained: one-backup."],
       ["are deleted", [data], " Volumes to be deleted with all their data: data-one-0."],
       [
-        "are deleted with their namespace",
-        [object("Namespace", "one"), data, backups],
-        " data-one-0 and one-",
-      ],
-      [
         "are retained with their namespace",
         [object("Namespace", "one", { retainOnDelete: true }), data, backups],
         "all their data: data-one-0. Volumes to be retained: one-backup.",

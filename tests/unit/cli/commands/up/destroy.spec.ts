@@ -27,6 +27,16 @@ function buildStateResources(name: string): StateResource[] {
 }
 
 describe("findUnintendedLoss", () => {
+  const evaluate = () => Promise.reject(new Error("no program"));
+
+  it("rejects deleting a namespace whose workloads it can't list", async () => {
+    const inputs = buildKubeObject("Namespace", "one");
+    const state = [{ urn: "namespace", type: "kubernetes:core/v1:Namespace", inputs }];
+    const api = { list: () => Promise.reject(new Error("pods is forbidden")) };
+    expect(await findUnintendedLoss(api, state, evaluate)).to.contain("pods is forbidden");
+    expect(await findUnintendedLoss(undefined, state, evaluate)).to.contain("is unreachable");
+  });
+
   it("rejects deleting a namespace in which another front-end of the stack keeps running", async () => {
     const inputs = buildKubeObject("Namespace", "one");
     const deleted = [
@@ -38,12 +48,11 @@ describe("findUnintendedLoss", () => {
       buildKubeObject("Pod", `${name}-0`, { metadata: buildMetadata(name) }),
     );
     const api = { list: () => Promise.resolve(pods) };
-    const getDesiredState = () => Promise.resolve(undefined);
-    const rejection = await findUnintendedLoss(api, { stateResources, getDesiredState }, deleted);
+    const rejection = await findUnintendedLoss(api, stateResources, evaluate, deleted);
     expect(rejection ?? "")
       .to.contain("Pod two-0")
       .and.not.to.contain("one-0");
-    expect(await findUnintendedLoss(api, { stateResources, getDesiredState })).to.equal(undefined);
+    expect(await findUnintendedLoss(api, stateResources, evaluate)).to.equal(undefined);
   });
 });
 

@@ -145,9 +145,23 @@ describe("changes made outside of the CLI", () => {
       expect(
         (await operation.runWithState(destroy, buildDesiredState(false), "--yes")).code,
       ).to.equal(0);
-      expect(
-        (await operation.runWithState(destroy, new Error("no program"), "--yes")).code,
-      ).to.equal(0);
+    });
+
+    it("deletes no data if the program fails", async () => {
+      createStack(pvc);
+      const { code, text } = await operation.runWithState(
+        destroy,
+        new Error("no program"),
+        "--yes",
+      );
+      expect([code, pulumi.commands]).to.deep.equal([2, []]);
+      expect(text).to.contain("data-one-0").and.to.contain("no program");
+    });
+
+    it("needs no program if the data is retained", async () => {
+      createStack({ ...pvc, retainOnDelete: true });
+      const { code } = await operation.runWithState(destroy, new Error("no program"), "--yes");
+      expect(code).to.equal(0);
     });
 
     it("deletes a PVC with its namespace only if the PVC's volume is retained", async () => {
@@ -164,6 +178,9 @@ describe("changes made outside of the CLI", () => {
       expect(
         (await operation.runWithState(destroy, buildDesiredState(true), "--yes")).code,
       ).to.equal(0);
+      expect(operation.logged.join()).to.contain(
+        "data-one-0, unless their reclaim policy is Retain",
+      );
     });
 
     it("accepts a real state whose volumes and namespace are retained or only read", async () => {
@@ -171,10 +188,8 @@ describe("changes made outside of the CLI", () => {
       const stateResources = parseShape(exportedStateShape, text, "the state").deployment.resources;
       const pods = [buildKubeObject("Pod", "others")];
       const api = { list: () => Promise.resolve(pods) };
-      const getDesiredState = () => Promise.resolve(undefined);
-      expect(await findUnintendedLoss(api, { stateResources, getDesiredState })).to.equal(
-        undefined,
-      );
+      const evaluate = () => Promise.reject(new Error("no program"));
+      expect(await findUnintendedLoss(api, stateResources, evaluate)).to.equal(undefined);
     });
 
     it("rejects deleting a namespace that contains other workloads", async () => {
