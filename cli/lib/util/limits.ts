@@ -19,6 +19,9 @@ export const limits = {
   errorOutput: 1 << 20,
   /** Size of a file that is copied for a program in a compiled language, in bytes. Larger files are linked. */
   copiedFile: 16 << 20,
+  /** Number and total size of the files in such a copy. */
+  copiedFiles: 100_000,
+  copiedBytes: 1 << 30,
   /** Run time of a program, in minutes. */
   programMinutes: 30,
   /** Number of stacks in one comparison. */

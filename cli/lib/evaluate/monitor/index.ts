@@ -17,8 +17,9 @@ export async function runWithMonitorServer(
   if (shieldedLanguages.includes(project.language)) {
     return runAgainst(new MockMonitor(launch), launch, output);
   }
-  const copy = new ProjectCopy(project.directory);
+  const copy = new ProjectCopy();
   try {
+    copy.fill(project.directory);
     const directory = copy.locate(project.directory);
     const inCopy = { ...launch, project: { ...project, directory }, cwd: copy.locate(cwd) };
     const monitor = new MockMonitor({ ...launch, copyRoot: copy.root });

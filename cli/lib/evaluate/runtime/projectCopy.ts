@@ -2,7 +2,9 @@
 import * as fs from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import * as path from "node:path";
-import { tryOrUndefined } from "../../util/errors";
+import { onExit } from "signal-exit";
+import { tryOrUndefined, UsageError } from "../../util/errors";
+import { formatSizeLimit } from "../../util/format";
 import { findWorkTree } from "../../util/git";
 import { limits } from "../../util/limits";
 
@@ -13,9 +15,14 @@ const linkedDirectories = new Set([".git", "node_modules"]);
 export class ProjectCopy {
   /** The directory that stands for the file system's root. Without this prefix, a copy's path is its original's. */
   readonly root = fs.realpathSync(fs.mkdtempSync(path.join(tmpdir(), "opennebula-copy-")));
+  private readonly cancelRemoval = onExit(() => {
+    this.remove();
+  });
+  private files = 0;
+  private bytes = 0;
 
-  constructor(projectDir: string) {
-    process.once("exit", this.remove);
+  /** Copies the repository that contains a directory. */
+  fill(projectDir: string): void {
     const project = fs.realpathSync(projectDir);
     const repository = findWorkTree(project) ?? project;
     // A repository of dotfiles contains the whole home directory.
@@ -30,10 +37,10 @@ export class ProjectCopy {
     return this.toCopyPath(fs.realpathSync(directory));
   }
 
-  readonly remove = (): void => {
-    process.off("exit", this.remove);
+  remove(): void {
+    this.cancelRemoval();
     fs.rmSync(this.root, { recursive: true, force: true });
-  };
+  }
 
   private toCopyPath(original: string): string {
     return path.join(this.root, original.replace(/^(\w):/, "$1"));
@@ -52,8 +59,10 @@ export class ProjectCopy {
     // Follow a link to a file, because a write would follow it to the user's file.
     const stats = tryOrUndefined(() => fs.statSync(original));
     const isCopied = isReadable(original) && !linkedDirectories.has(entry.name);
+    const isSmall = stats?.isFile() === true && stats.size <= limits.copiedFile;
+    this.countFile(original, isCopied && isSmall ? stats.size : 0);
     if (isCopied && entry.isDirectory()) this.copyDirectory(original);
-    else if (isCopied && stats?.isFile() && stats.size <= limits.copiedFile) {
+    else if (isCopied && isSmall) {
       fs.copyFileSync(original, copy, fs.constants.COPYFILE_FICLONE);
       // Build tools compare modification times.
       fs.utimesSync(copy, stats.atime, stats.mtime);
@@ -61,6 +70,16 @@ export class ProjectCopy {
       const target = path.resolve(path.dirname(original), fs.readlinkSync(original));
       fs.symlinkSync(this.toCopyPath(target), copy, "junction");
     } else fs.symlinkSync(original, copy, "junction");
+  }
+
+  private countFile(file: string, bytes: number): void {
+    this.files += 1;
+    this.bytes += bytes;
+    if (this.files <= limits.copiedFiles && this.bytes <= limits.copiedBytes) return;
+    throw new UsageError(
+      "RepositoryTooLarge",
+      `The program runs in a copy of its repository, which exceeded ${limits.copiedFiles.toLocaleString("en-US")} files or ${formatSizeLimit(limits.copiedBytes)} in ${path.dirname(file)}. Move large directories out of the repository, or use a sparse checkout.`,
+    );
   }
 
   /** Links everything outside the copied directory, so that relative paths such as `../sdk` still resolve. */

@@ -102,4 +102,39 @@ describe("the user's files in an offline evaluation of a compiled program", () =
     expect(existsSync(project.resolve("infra/new.saved"))).to.equal(false);
     expect(readdirSync(temporary).filter((name) => name.includes("copy"))).to.deep.equal([]);
   });
+
+  const createScriptProject = (script: string) => {
+    const project = new UserProject({
+      "Pulumi.yaml": "name: sample\nruntime: { name: go, options: { binary: ./program } }\n",
+      program: `#!/bin/sh\n${script}`,
+    });
+    chmodSync(project.resolve("program"), 0o755);
+    return project;
+  };
+  const listCopies = (directory: string) =>
+    readdirSync(directory).filter((name) => name.includes("copy"));
+
+  for (const signal of ["INT", "TERM", "HUP"]) {
+    it(`leave no copy behind after SIG${signal}`, async () => {
+      const project = createScriptProject(
+        `touch "$TMPDIR/started"; kill -${signal} $PPID; sleep 5`,
+      );
+      const temporary = createTempDir();
+      await project.runCli("opennebulaRehearse", [], { TMPDIR: temporary });
+      expect(readdirSync(temporary)).to.include("started");
+      expect(listCopies(temporary)).to.deep.equal([]);
+    });
+  }
+
+  it("aren't copied beyond the limit", async () => {
+    const project = createScriptProject("exit 0");
+    project.write("data", "x".repeat(16 << 20));
+    for (let index = 0; index < 64; index++) {
+      symlinkSync(project.resolve("data"), project.resolve(`data-${index}`));
+    }
+    const temporary = createTempDir();
+    const { stderr } = await project.runCli("opennebulaRehearse", [], { TMPDIR: temporary });
+    expect(stderr).to.contain("exceeded 100,000 files or 1024 MiB");
+    expect(listCopies(temporary)).to.deep.equal([]);
+  });
 });
