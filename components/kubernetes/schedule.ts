@@ -29,79 +29,10 @@ const everyPattern = /^@every ((?:[0-9]+(?:\.[0-9]+)?(?:h|m|s))+)$/;
 const maxLength = 500;
 
 /** Accepts the schedule formats of a Kubernetes CronJob. */
-export const scheduleRule: Rule<string> = (value) => {
-  if (value.length <= maxLength && isSchedule(value)) return undefined;
-  if (macros.test(`@${value}`)) return `must start with "@". Use "@${value}".`;
-  const suggestion = suggestSchedules(value.slice(0, maxLength)).find(isSchedule);
-  return suggestion !== undefined
-    ? `is not a valid CronJob schedule. Use "${suggestion}".`
-    : 'is not a valid CronJob schedule. Use the five cron fields, minute first, such as "0 2 * * *", or "@hourly".';
-};
-
-/** Suggests cron schedules for a time of day, Sunday as 7, or the syntax of another scheduler. */
-function suggestSchedules(value: string): string[] {
-  // Also recognize the schedule syntax of AWS, cron(…) and rate(1 day), and the "H" of Jenkins.
-  const text = value
-    .trim()
-    .toLowerCase()
-    .replace(/^(?:cron|rate)\((.*)\)$/, "$1")
-    .replace(/^h(?=[ /])/, "0");
-  const [, hour, minute = "0"] =
-    /^(?:daily |every day |täglich )?(?:at |um )?(\d{1,2}):(\d\d)(?::\d\d)?(?: uhr)?$/.exec(text) ??
-    [];
-  const [, full, half] = /^(?:at |um )?(\d{1,2}) ?(am|pm|uhr)$/.exec(text) ?? [];
-  const wholeHour = (Number(full) % (half === "uhr" ? 24 : 12)) + (half === "pm" ? 12 : 0);
-  const [, amount, unit] = /^(?:every )?(\d+) ?(m|h)(?:in|inutes?|ours?)?$/.exec(text) ?? [];
-  const parts = text.split(/\s+/);
-  const days = (parts[4] ?? "")
-    .replaceAll(/(?<!\/)\b7\b/g, "0")
-    .replaceAll(/(\d)-0\b/g, "$1-6,0")
-    .replaceAll(/[a-z]+/g, toCronWeekday);
-  const hours = parts[1] === "24" ? "0" : (parts[1] ?? "");
-  return [
-    ...(/\b\d{1,2}:\d\d\b/.test(text) ? [convertCalendarEvent(text)] : []),
-    ...(hour === undefined ? [] : [`${Number(minute)} ${Number(hour)} * * *`]),
-    ...(full === undefined ? [] : [`0 ${wholeHour} * * *`]),
-    ...(amount === undefined || unit === undefined ? [] : [formatInterval(Number(amount), unit)]),
-    ...(/^(1 )?day$/.test(text) ? ["@daily"] : []),
-    ...(/\b(nightly|night|day|tag|nacht|jour|nuit)\b|^täglich/.test(text)
-      ? [`0 ${/\b([01]?\d|2[0-3])\b/.exec(text)?.[1] ?? "2"} * * *`]
-      : []),
-    ...(/^every (hour|week|month)$/.test(text) ? [`@${text.slice(6)}ly`] : []),
-    ...(parts.length === 5 ? [[parts[0], hours, ...parts.slice(2, 4), days].join(" ")] : []),
-    // Try dropping a field, because other schedulers append a year or prepend seconds.
-    ...(/^cron/i.test(value) || /^\d+ \d+ \* \* \* \*$/.test(text)
-      ? [parts.slice(0, 5).join(" ")]
-      : []),
-    ...(parts.length >= 6 ? [parts.slice(1, 6).join(" ")] : []),
-    ...(parts.length === 4 ? [`${text} *`] : []),
-  ];
-}
-
-/** Formats an interval of minutes or hours. A cron step that doesn't divide the hour or day would run unevenly. */
-function formatInterval(amount: number, unit: string): string {
-  if ((unit === "m" ? 60 : 24) % amount !== 0) return `@every ${amount}${unit}`;
-  return unit === "m" ? `*/${amount} * * * *` : `0 */${amount} * * *`;
-}
-
-/** Converts a time of day on some weekdays, as in a systemd calendar event, to a cron schedule. */
-function convertCalendarEvent(text: string): string {
-  const [, hour, minute] = /\b(\d{1,2}):(\d\d)\b/.exec(text) ?? [];
-  const days = text.replace(
-    /\b\d{1,2}:\d\d(:\d\d)?\b|\b(daily|every|day|at|um|uhr|täglich)\b|\s/g,
-    "",
-  );
-  const field = days.replaceAll(/[a-z]+/g, toCronWeekday).replaceAll("..", "-");
-  return `${Number(minute)} ${Number(hour)} * * ${field || "*"}`;
-}
-
-const germanDays = ["so", "mo", "di", "mi", "do", "fr", "sa"];
-
-/** Converts a full English or an abbreviated German weekday to its cron name. */
-function toCronWeekday(word: string): string {
-  const index = germanDays.findIndex((day) => word === day);
-  return weekdays[index] ?? weekdays.find((day) => word.startsWith(day)) ?? word;
-}
+export const scheduleRule: Rule<string> = (value) =>
+  value.length <= maxLength && isSchedule(value)
+    ? undefined
+    : 'is not a valid CronJob schedule. Use the five cron fields, minute first and Sunday as 0, such as "0 2 * * *", or "@hourly".';
 
 function isSchedule(value: string): boolean {
   return (

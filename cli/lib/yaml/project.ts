@@ -6,7 +6,7 @@ import { UsageError } from "../util/errors";
 import { isObject, type JsonObject } from "../util/json";
 import { checkAliasExpansion, readSettingsFile } from "../util/limits";
 import { anyJson, anyObject, maybeString } from "../util/shape";
-import { checkGoYamlCompatibility, checkYamlText, formatYamlError, getYamlHint } from "./mistakes";
+import { formatYamlError } from "./error";
 
 const projectFiles = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
 
@@ -115,18 +115,11 @@ function splitArguments(text: string): string[] {
 /** Reads a file that holds one YAML mapping; an empty file is an empty mapping. */
 export function readYaml(file: string): JsonObject {
   let content: unknown;
-  let text = "";
   try {
-    text = decodeTextFile(readSettingsFile(file));
-    checkYamlText(text);
-    content = parseConfigYaml(text);
-    checkGoYamlCompatibility(text);
+    content = parseConfigYaml(decodeTextFile(readSettingsFile(file)));
     checkAliasExpansion(content);
   } catch (error) {
-    throw new UsageError(
-      "InvalidYaml",
-      `${file}: ${formatYamlError(error)}${getYamlHint(text, error)}`,
-    );
+    throw new UsageError("InvalidYaml", `${file}: ${formatYamlError(error)}`);
   }
   if (content === null || content === undefined) return {};
   if (!isObject(content)) throw new UsageError("InvalidYaml", `${file}: expected a YAML mapping.`);

@@ -31,20 +31,10 @@ export function parseQuantity(quantity: string): number {
 
 const minVolumeSize = "100Mi";
 
-/** Suggests the quantity for a size written with "GB", a space or a decimal comma. */
-function suggestSize(value: string): string {
-  const normalized = value.replaceAll(/\s/g, "").replace(",", ".");
-  const [, suggestion = ""] = /^([0-9.]+[KMGTP]i?)(B|bytes?|o|octets?)?$/i.exec(normalized) ?? [];
-  return suggestion.replace(/[a-z]/i, (unit) => unit.toUpperCase());
-}
-
 export const sizeRule: Rule<string> = (value) => {
   const bytes = parseQuantity(value);
   if (Number.isNaN(bytes) || bytes <= 0) {
-    const corrected = suggestSize(value);
-    return parseQuantity(corrected) > 0
-      ? `is not a Kubernetes quantity. Use "${corrected}".`
-      : 'is not a valid size. Use a Kubernetes quantity such as "20Gi".';
+    return 'is not a valid size. Use a Kubernetes quantity such as "20Gi".';
   }
   if (bytes < 1) {
     return 'is less than one byte, because "m" means milli. Use "M" or "Mi" for megabytes.';
@@ -59,9 +49,6 @@ export function resourceRule(resource: string): Rule<string> {
   return (value) => {
     const amount = parseQuantity(value);
     if (Number.isNaN(amount)) {
-      const [, cores] = /^([\d.,]+) ?(?:v?cpus?|cores?|kerne?|c[oœ]eurs?)$/i.exec(value) ?? [];
-      const corrected = cores?.replace(",", ".") ?? suggestSize(value);
-      if (parseQuantity(corrected) > 0) return `is not a Kubernetes quantity. Use "${corrected}".`;
       return 'is not a Kubernetes quantity. Use a value such as "500m" for CPU or "512Mi" for memory.';
     }
     if (amount < 0) return "must not be negative.";
