@@ -61,7 +61,7 @@ runs:
         for stack in $STACKS; do options+=(--stack "$stack"); done
         if [ "$ENGINE" = true ]; then options+=(--engine); fi
         if [ "$TWIN" = true ]; then options+=(--twin); fi
-        command=(npx --no-install opennebula-diff)
+        command=(npx --no-install opennebula-kubernetes diff)
         # Programs in other languages have no npm packages. Use the compiled CLI in this action's release tag instead.
         if ! "${command[@]}" --help >/dev/null 2>&1; then
           package=$GITHUB_ACTION_PATH

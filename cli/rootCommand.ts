@@ -9,8 +9,8 @@ export function buildProgram(): Command {
     .usage("<command> [options]")
     .description("Run the OpenNebula front-end on Kubernetes.")
     .option("-v, --version", "print the version");
-  for (const [name, { description, aliases = [] }] of Object.entries(commandRegistry)) {
-    program.command(name).description(description).aliases(aliases);
+  for (const [name, { description }] of Object.entries(commandRegistry)) {
+    program.command(name).description(description);
   }
   return program;
 }

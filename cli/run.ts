@@ -79,10 +79,7 @@ function isHelp(arg: string): boolean {
 function moveCommandToFront(args: readonly string[]): readonly string[] {
   const [first = ""] = args;
   if (!first.startsWith("-") || isHelp(first)) return args;
-  const names = Object.entries(commandRegistry).flatMap(([name, { aliases = [] }]) => [
-    name,
-    ...aliases,
-  ]);
+  const names = Object.keys(commandRegistry);
   const position = args.findIndex(
     (arg, index) => names.includes(arg) && !/^(--stack|-s|--cwd)$/.test(args[index - 1] ?? ""),
   );

@@ -22,8 +22,6 @@ const spec = {
   options: {
     stack: stackOption,
     "front-end": frontEndOption,
-    // --json has no effect, but is accepted so that existing scripts keep working.
-    json: { type: "boolean" },
   },
   notes: "Options must precede the command. The exit code is the command's.",
 } as const;

@@ -3,8 +3,6 @@ import type { CommandHandler } from "../lib/pulumi/commandContext";
 interface RegisteredCommand {
   /** One line for the command list in `--help`. */
   readonly description: string;
-  /** Legacy names, which still work but are hidden from the help. */
-  readonly aliases?: readonly string[];
   /** Imports the implementation on demand, which keeps startup fast. */
   readonly load: () => Promise<CommandHandler>;
 }
@@ -21,7 +19,6 @@ export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
   },
   manifests: {
     description: "Render the manifests as YAML, without a cluster or Pulumi",
-    aliases: ["rehearse", "start"],
     load: async () => (await import("./manifests/command.js")).runManifests,
   },
   doctor: {

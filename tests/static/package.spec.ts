@@ -49,8 +49,6 @@ describe("npm package", () => {
         "cli/lib/evaluate/runtime/stackTracePreload.js",
         "cli/lib/temporary/program.js",
         "cli/commands/drill/program.js",
-        "cli/opennebulaDiff.js",
-        "cli/opennebulaRehearse.js",
       ].map((file) => `bin/${file}`),
     ],
     ["the container image's build context", ["docker/Dockerfile", "docker/entrypoint"]],

@@ -118,7 +118,7 @@ describe("the handwritten pages", () => {
     const { scripts } = JSON.parse(readText("package.json")) as { scripts: Record<string, string> };
     const named = listMatches(all, /npm run ([a-z][a-z-]*)/g);
     expect(named).not.to.be.empty;
-    expect(Object.keys(scripts)).to.include.members([...named, "start", "test"]);
+    expect(Object.keys(scripts)).to.include.members([...named, "test"]);
   });
 
   it("deploy the README's program in the tutorial", () => {

@@ -47,7 +47,7 @@ export async function runDemo(
   args: readonly string[],
   cli: CommandContext,
 ): Promise<CommandResult> {
-  const flags = parseCommandArguments(spec, args, cli.execOptions.env);
+  const flags = parseCommandArguments(spec, args);
   if (flags.help) return { text: formatHelp(spec), code: 0 };
   const clusters = new DemoClusterStore(cli.execOptions.env);
   if (flags.delete) return { text: await deleteDemo(flags.context, clusters, cli), code: 0 };

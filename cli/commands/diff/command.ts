@@ -70,7 +70,7 @@ export async function runDiff(
   computePlans = compareRevisions,
 ): Promise<CommandResult> {
   try {
-    const options = parseOptions(args, env);
+    const options = parseOptions(args);
     if (options === undefined) return { text: formatHelp(spec), code: 0 };
     if (options.head === undefined && isDirty(options.cwd)) {
       log("Including uncommitted changes from the working tree.");
@@ -126,8 +126,8 @@ function getCommentScope({ cwd, stacks, program = "" }: DiffOptions): string {
   return [getRepositoryPath(cwd), program, ...[...new Set(stacks)].sort()].join(" ").trim();
 }
 
-function parseOptions(args: readonly string[], env: NodeJS.ProcessEnv): DiffOptions | undefined {
-  const values = parseCommandArguments(spec, args, env);
+function parseOptions(args: readonly string[]): DiffOptions | undefined {
+  const values = parseCommandArguments(spec, args);
   if (values.help) return undefined;
   const { base, stack, comment, program, cwd = "." } = values;
   if (base === undefined) {

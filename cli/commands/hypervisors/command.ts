@@ -36,7 +36,7 @@ export async function runHypervisors(
   log: (text: string) => void = print,
   pause: () => Promise<void> = () => setTimeout(2000),
 ): Promise<CommandResult> {
-  const line = parseStackArguments(hypervisorsSpec, args, context.execOptions.env);
+  const line = parseStackArguments(hypervisorsSpec, args);
   if (line.help || line.positionals.length === 0) {
     return { text: formatGroupHelp(hypervisorsSpec, args), code: 0 };
   }

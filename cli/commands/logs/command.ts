@@ -37,7 +37,7 @@ export async function runLogs(
   context: CommandContext,
   output: Writable = createSafeOutput(process.stdout),
 ): Promise<CommandResult> {
-  const options = parseStackArguments(spec, args, context.execOptions.env);
+  const options = parseStackArguments(spec, args);
   if (options.help) return { text: formatHelp(spec), code: 0 };
   const { follow, previous, timestamps, container, positionals } = options;
   if (positionals.length > 1) {

@@ -31,7 +31,7 @@ export async function runManifests(
   args: readonly string[],
   { execOptions, pulumi }: CommandContext,
 ): Promise<CommandResult> {
-  const options = parseCommandArguments(spec, args, execOptions.env);
+  const options = parseCommandArguments(spec, args);
   if (options.help) return { text: formatHelp(spec), code: 0 };
   const { json, verbose, debug } = options;
   const cwd = path.resolve(execOptions.cwd, options.cwd ?? ".");
@@ -51,9 +51,7 @@ export async function runManifests(
     const out = path.resolve(options.out ?? defaultOut);
     const files = preserveClaimTemplates(out, omitEngineOnlyManifests(evaluation.files));
     writeManifestFiles(out, files);
-    // Also check npm's log level, because `npm run` takes --verbose for itself instead of passing it on.
-    const isVerbose = verbose || execOptions.env["npm_config_loglevel"] === "verbose";
-    const format = json ? formatEvaluationJson : isVerbose ? formatEvaluation : formatOverview;
+    const format = json ? formatEvaluationJson : verbose ? formatEvaluation : formatOverview;
     return { text: format({ ...evaluation, files }, out), code: 0 };
   } catch (error) {
     // Rethrow as a plain error, so that invalid settings and a failing program both exit with 1.

@@ -69,7 +69,7 @@ Exit codes: 0 success, 1 a finding blocks the migration or a step failed, 2 inva
 } as const satisfies CommandGroupSpec<keyof typeof subcommands>;
 
 export const runMigrate: CommandHandler = async (args, context) => {
-  const line = parseStackArguments(spec, args, context.execOptions.env);
+  const line = parseStackArguments(spec, args);
   if (line.help || line.positionals.length === 0) {
     return { text: formatGroupHelp(spec, args), code: 0 };
   }

@@ -39,7 +39,7 @@ export async function runQuickstart(
   args: readonly string[],
   cli: CommandContext,
 ): Promise<CommandResult> {
-  const flags = parseCommandArguments(spec, args, cli.execOptions.env);
+  const flags = parseCommandArguments(spec, args);
   if (flags.help) return { text: formatHelp(spec), code: 0 };
   const { stack, image, registry } = flags;
   const { execOptions, log } = cli;

@@ -43,7 +43,7 @@ export async function runStatus(
   printEarly: (text: string) => void = print,
 ): Promise<CommandResult> {
   const { env } = context.execOptions;
-  const parsed = parseStackArguments(spec, args, env);
+  const parsed = parseStackArguments(spec, args);
   if (parsed.help) return { text: formatHelp(spec), code: 0 };
   // Don't run Pulumi or the program meanwhile: they would compete for the CPU.
   const early = await withTimeoutFallback(readCachedHealth(parsed, context), 3, undefined);

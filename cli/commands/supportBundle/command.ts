@@ -41,7 +41,7 @@ export async function runSupportBundle(
   args: readonly string[],
   context: CommandContext,
 ): Promise<CommandResult> {
-  const options = parseStackArguments(spec, args, context.execOptions.env);
+  const options = parseStackArguments(spec, args);
   if (options.help) return { text: formatHelp(spec), code: 0 };
   const tailLines = parseIntegerOption("tail", options.tail, 1) ?? defaults.tailLines;
   const range = { ...parseSince(options.since), tailLines };

@@ -69,7 +69,7 @@ export async function runUndo(
   prompter: Prompter = createTerminalPrompter(),
   createRunner: typeof createEntrypointRunner = createEntrypointRunner,
 ): Promise<CommandResult> {
-  const line = parseStackArguments(spec, args, context.execOptions.env);
+  const line = parseStackArguments(spec, args);
   if (line.help) return { text: formatHelp(spec), code: 0 };
   const request = parseUndoRequest(line);
   const options = await resolveStackOptions(line, context);

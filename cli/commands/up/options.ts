@@ -1,7 +1,7 @@
 import { shell } from "../../../components/util";
 import type { AdoptionOptions } from "../../lib/adopt/adoption";
 import { findArgumentHint, foreignOptions, toStackName } from "../../lib/args/hints";
-import { checkHyphens, commandName, restoreNpmOptions } from "../../lib/args/parser";
+import { checkHyphens, commandName } from "../../lib/args/parser";
 import { type CommandSpec, flag, stackOption } from "../../lib/args/spec";
 import {
   type CommandLine,
@@ -57,21 +57,13 @@ const variableFlags: Readonly<Record<StackOperation, readonly string[]>> = {
   destroy: ["--preview-only", "--run-program", "--target", "--exclude", "--exclude-protected"],
 };
 
-// Options that `npm run` consumes unless " -- " precedes them. --yes is excluded: .npmrc may set it for npm's own prompts.
-const npmOptions = {
-  flags: [
-    ...Object.keys(localFlags),
-    "continue-on-error",
-    "diff",
-    "expect-no-changes",
-    "preview-only",
-    "refresh",
-    "run-program",
-    "skip-preview",
-    "target-dependents",
-  ],
-  strings: ["stack", "exclude", "parallel", "replace", "target"],
-};
+// With a single hyphen, Pulumi would read these as a group of short flags.
+const longOptions = [
+  ...Object.keys(localFlags),
+  ..."continue-on-error diff exclude expect-no-changes parallel preview-only refresh replace run-program skip-preview stack target target-dependents yes".split(
+    " ",
+  ),
+];
 
 // Options that we reject, with hints. Pulumi doesn't know them, or they could select an unexpected cluster.
 const unsupportedOptions: typeof foreignOptions = [
@@ -103,8 +95,8 @@ export function isUpOrPreview({ command }: Pick<UpOptions, "command">): boolean 
 }
 
 /**
- * Parses the arguments, including the options that `npm run` moved to `env`. Most flags are forwarded, and must mean the same
- * here as to Pulumi, so this uses Pulumi's flag syntax: commander has no `--yes=false` or `-y=false`.
+ * Parses the arguments. Most flags are forwarded, and must mean the same here as to Pulumi, so this uses Pulumi's flag
+ * syntax: commander has no `--yes=false` or `-y=false`.
  */
 export function parseUpOptions(
   command: StackOperation,
@@ -112,8 +104,8 @@ export function parseUpOptions(
   env: NodeJS.ProcessEnv = {},
 ): UpOptions {
   // Remove "--", which npx forwards. After it, Pulumi would interpret `--yes` as a template URL.
-  const args = restoreNpmOptions(argv, env, npmOptions).filter((arg) => arg !== "--");
-  checkHyphens(args, ["yes", ...npmOptions.flags, ...npmOptions.strings]);
+  const args = argv.filter((arg) => arg !== "--");
+  checkHyphens(args, longOptions);
   const commandLine = parseCommandLine(args, localFlagNames);
   const flags = [
     ...commandLine.flags,

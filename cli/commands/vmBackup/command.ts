@@ -23,7 +23,7 @@ export async function runVmBackup(
   },
   pause: () => Promise<void> = () => setTimeout(5000),
 ): Promise<CommandResult> {
-  const line = parseStackArguments(vmBackupSpec, args, context.execOptions.env);
+  const line = parseStackArguments(vmBackupSpec, args);
   if (line.help || line.positionals.length === 0) {
     return { text: formatGroupHelp(vmBackupSpec, args), code: 0 };
   }

@@ -28,20 +28,17 @@ export function hasHelpFlag(args: readonly string[]): boolean {
   return args.includes("--help") || args.includes("-h");
 }
 
-/** Parses a command's arguments, including the options that `npm run` moved to `env`. Throws a `UsageError` if they are invalid. */
+/** Parses a command's arguments. Throws a `UsageError` if they are invalid. */
 export function parseCommandArguments<const Specs extends OptionSpecs>(
   { name, options: ownOptions, argumentsHelp }: ParsingSpec<Specs>,
   argv: readonly string[],
-  env: NodeJS.ProcessEnv,
 ): ParsedArguments<Specs> {
   const options: OptionSpecs = {
     ...ownOptions,
     help: { type: "boolean", short: "h", default: false },
   };
   // With --help, don't parse the other arguments, so that invalid ones can't prevent the help from being shown.
-  const args = hasHelpFlag(argv)
-    ? ["--help"]
-    : addNpmOptions(argv, env, options, argumentsHelp !== undefined);
+  const args = hasHelpFlag(argv) ? ["--help"] : argv;
   checkHyphens(args, Object.keys(options));
   const command = buildCommand(name, options)
     .helpOption(false)
@@ -68,32 +65,6 @@ export function parseCommandArguments<const Specs extends OptionSpecs>(
   });
   const parsed = Object.fromEntries(values) as OptionValues<Specs> & { help: boolean };
   return { ...parsed, positionals: command.args };
-}
-
-/**
- * Options that are never restored from npm's variables, because npm has its own setting of that name. npm always exports
- * its installation prefix, and `npx --yes` confirms a package installation, not our prompts.
- */
-const npmSettings = new Set(["force", "prefix", "registry", "yes"]);
-
-function addNpmOptions(
-  argv: readonly string[],
-  env: NodeJS.ProcessEnv,
-  options: OptionSpecs,
-  hasPositionals: boolean,
-): string[] {
-  const listNames = (type: string): string[] =>
-    Object.keys(options).filter((name) => options[name]?.type === type && !npmSettings.has(name));
-  const flags = listNames("boolean");
-  const args = restoreNpmOptions(
-    argv,
-    env,
-    { flags, strings: listNames("string") },
-    hasPositionals,
-  );
-  // Drop `--flag=false` if it came from npm, as from "json = false" in .npmrc, because it only repeats the default.
-  const disabled = flags.map((name) => `--${name}=false`);
-  return args.filter((arg) => argv.includes(arg) || !disabled.includes(arg));
 }
 
 /** Rejects `-stack live`, which would parse as `-s tack` and a positional argument. */
@@ -176,7 +147,7 @@ function parseArguments(
   }
 }
 
-/** Has commander look up a subcommand by name or alias, and returns its name. Throws a `UsageError` if there is no match. */
+/** Has commander look up a subcommand by name, and returns that name. Throws a `UsageError` if there is no match. */
 export function resolveSubcommand(command: Command, name: string, hint?: string): string {
   let resolved = name;
   for (const subcommand of command.commands) {
@@ -184,53 +155,4 @@ export function resolveSubcommand(command: Command, name: string, hint?: string)
   }
   parseArguments(command, ["--", name], () => hint);
   return resolved;
-}
-
-/** The long names of a command's options, without "--". */
-export interface OptionNames {
-  readonly flags: readonly string[];
-  readonly strings: readonly string[];
-}
-
-/**
- * Restores the options that npm consumed. `npm run up --stack=live` passes no arguments to the script, and sets the environment
- * variable npm_config_stack instead.
- */
-export function restoreNpmOptions(
-  args: readonly string[],
-  env: NodeJS.ProcessEnv,
-  { flags, strings }: OptionNames,
-  hasPositionals = false,
-): string[] {
-  const consumed = [...flags, ...strings].flatMap((name) => {
-    const value = env[`npm_config_${name.replaceAll("-", "_")}`];
-    const isPresent = args.some((arg) => arg.split("=")[0] === `--${name}`);
-    return value === undefined || isPresent ? [] : [{ name, value }];
-  });
-  // For `--stack live`, npm sets the variable to "true" and passes "live" as a positional argument.
-  const detached = consumed.filter(({ name, value }) => value === "true" && strings.includes(name));
-  // npm has turned an option's value into a positional argument. Reject this if it is unclear which one.
-  if (detached.length > (hasPositionals ? 0 : 1)) {
-    const names = detached.map(({ name }) => `--${name}`).join(" and ");
-    throw new UsageError(
-      "OptionConsumedByNpm",
-      `npm separated ${names} from the values. Put " -- " before the options.`,
-    );
-  }
-  const valueIndex = detached.length === 0 ? args.length : findPositional(args, strings);
-  const options = consumed.flatMap((option) => {
-    const { name, value } = option;
-    if (detached.includes(option)) return [`--${name}`, ...args.slice(valueIndex, valueIndex + 1)];
-    if (strings.includes(name)) return value.split("\n\n").map((item) => `--${name}=${item}`);
-    return value === "true" ? [`--${name}`] : [`--${name}=false`];
-  });
-  return [...args.filter((_, index) => index !== valueIndex), ...options];
-}
-
-/** Returns the index of the first positional argument, or `args.length` if there is none. */
-function findPositional(args: readonly string[], strings: readonly string[]): number {
-  const found = args.findIndex(
-    (arg, index) => !arg.startsWith("-") && !strings.includes((args[index - 1] ?? "").slice(2)),
-  );
-  return found < 0 ? args.length : found;
 }

@@ -58,7 +58,7 @@ export async function parseStackOptions<const Specs extends OptionSpecs>(
   args: readonly string[],
   context: PulumiContext,
 ): Promise<StackCommandOptions<CommandSpec<Specs>> | undefined> {
-  const parsed = parseStackArguments(spec, args, context.execOptions.env);
+  const parsed = parseStackArguments(spec, args);
   return parsed.help ? undefined : resolveStackOptions(parsed, context);
 }
 
@@ -66,11 +66,10 @@ export async function parseStackOptions<const Specs extends OptionSpecs>(
 export function parseStackArguments<const Specs extends OptionSpecs>(
   spec: ParsingSpec<Specs>,
   args: readonly string[],
-  env: NodeJS.ProcessEnv,
 ): StackArguments<Specs> {
   const options = { ...spec.options, ...commonOptions };
   // The cast is needed because TypeScript can't infer the type of the merged common and command-specific options.
-  return parseCommandArguments({ ...spec, options }, args, env) as StackArguments<Specs>;
+  return parseCommandArguments({ ...spec, options }, args) as StackArguments<Specs>;
 }
 
 export async function resolveStackOptions<const Specs extends OptionSpecs>(

@@ -33,8 +33,8 @@ export class DiffProject extends UserProject {
     this.write(file, JSON.stringify({ ...existing, config: { "cloud:args": args } }));
   }
 
-  /** Runs `opennebula-diff` in a child process. */
+  /** Runs `diff` in a child process. */
   runDiff(env: Record<string, string>, ...flags: string[]): Promise<CommandResult> {
-    return this.runCli("opennebulaDiff", flags, env);
+    return this.runCli("diff", flags, env);
   }
 }

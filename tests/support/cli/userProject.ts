@@ -41,15 +41,15 @@ export class UserProject extends TempDir {
     this.git("commit", "--quiet", "--allow-empty", "--message", message);
   }
 
-  /** Runs one of the package's executables in the project, such as "opennebulaDiff". */
+  /** Runs a command of the compiled CLI in the project, such as "diff". */
   runCli(command: string, flags: readonly string[], env = {}): Promise<CommandResult> {
-    const file = join(projectRoot, "bin", "cli", `${command}.js`);
+    const file = join(projectRoot, "bin", "cli", "main.js");
     const options = { cwd: this.directory, env: { ...process.env, ...env } };
-    return runCommand(process.execPath, [file, ...flags], options);
+    return runCommand(process.execPath, [file, command, ...flags], options);
   }
 
   render(...flags: string[]): Promise<CommandResult> {
-    return this.runCli("opennebulaRehearse", flags);
+    return this.runCli("manifests", ["--verbose", ...flags]);
   }
 
   /** Reads the rendered manifests, keyed by file name. */

@@ -34,7 +34,6 @@ const helpLines = [
   ["check -yh", "Usage: npx opennebula-kubernetes check"],
   ["backup restore --help", "vm-backup restore"],
   ["one help", "one onehost list"],
-  ["start --help", "Usage: npx opennebula-kubernetes manifests"],
 ] as const;
 
 const acceptedLines = [
@@ -78,7 +77,7 @@ const rejectedLines: Readonly<Record<string, readonly (readonly [string, string]
     ["vm-backup now", "kubectl -n one create job --from=cronjob/one-vm-backup"],
   ],
   UnknownOption: [
-    ["rehearse --outt here", "Did you mean --out?"],
+    ["manifests --outt here", "Did you mean --out?"],
     ["status -stack live", "Did you mean --stack?"],
     ["up -stack live", "Did you mean --stack?"],
     ["status --json=no", "--json takes no value"],

@@ -6,7 +6,6 @@ import {
   resolveKubeContext,
 } from "../../../../components/kubeClient";
 import { componentType } from "../../../../components/util";
-import { commandName } from "../../../lib/args/parser";
 import { resolveEntryPoint } from "../../../lib/evaluate/runtime/languages";
 import { isFrontEnd } from "../../../lib/kubernetes/frontEnd";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
@@ -61,9 +60,6 @@ export async function resolveTarget(
   const planned = explicit ? (explicit.settings ?? { isEncrypted: true }) : configured;
   const stackOptions = { ...upOptions, stack };
   log(describeTarget(stackOptions, planned, state, provider));
-  if (execOptions.env["npm_config_yes"] === "true" && !upOptions.isApproved) {
-    log(`npm consumed --yes. To pass it to Pulumi, run ${commandName} ${upOptions.command} --yes.`);
-  }
   const used = getFrontEndProvider(upOptions, planned, state, provider.env);
   const cluster = used && (await connectCluster(used, provider).catch(() => undefined));
   const identities =

@@ -72,14 +72,7 @@ describe("the `doctor` command", () => {
 
   it("tests the LDAP login only with --ldap", async () => {
     expect((await invokeDoctor()).text).not.to.contain("LDAP");
-    for (const [line, env] of [
-      ["--ldap", {}],
-      ["", { npm_config_ldap: "true" }],
-    ] as const) {
-      expect((await invokeDoctor(line, env)).text).to.match(
-        /^warning {2}LDAP: Skipped: pod one-0/m,
-      );
-    }
+    expect((await invokeDoctor("--ldap")).text).to.match(/^warning {2}LDAP: Skipped: pod one-0/m);
   });
 
   it("reports a missing cluster and a missing Docker CLI, and runs the other checks", async () => {

@@ -39,7 +39,7 @@ describe("the user's files in an offline evaluation", () => {
     project.commit();
     const before = readTree(project);
     const flags = ["--base", "HEAD"];
-    const { code, stdout, stderr } = await project.runCli("opennebulaDiff", flags, {
+    const { code, stdout, stderr } = await project.runCli("diff", flags, {
       API_TOKEN: "real",
     });
     expect(code, stdout + stderr).to.equal(0);
@@ -94,7 +94,7 @@ describe("the user's files in an offline evaluation of a compiled program", () =
     project.commit();
     const temporary = createTempDir();
     const flags = ["--cwd", "infra"];
-    const { stderr } = await project.runCli("opennebulaRehearse", flags, { TMPDIR: temporary });
+    const { stderr } = await project.runCli("manifests", flags, { TMPDIR: temporary });
     expect(stderr).to.equal(`made-up sdk ${realpathSync(project.resolve("infra"))}\n`);
     for (const file of ["infra/key.saved", "infra/linked.saved", "certs/ca.saved"]) {
       expect(project.read(file), file).to.equal("deployed");
@@ -120,7 +120,7 @@ describe("the user's files in an offline evaluation of a compiled program", () =
         `touch "$TMPDIR/started"; kill -${signal} $PPID; sleep 5`,
       );
       const temporary = createTempDir();
-      await project.runCli("opennebulaRehearse", [], { TMPDIR: temporary });
+      await project.runCli("manifests", [], { TMPDIR: temporary });
       expect(readdirSync(temporary)).to.include("started");
       expect(listCopies(temporary)).to.deep.equal([]);
     });
@@ -133,7 +133,7 @@ describe("the user's files in an offline evaluation of a compiled program", () =
       symlinkSync(project.resolve("data"), project.resolve(`data-${index}`));
     }
     const temporary = createTempDir();
-    const { stderr } = await project.runCli("opennebulaRehearse", [], { TMPDIR: temporary });
+    const { stderr } = await project.runCli("manifests", [], { TMPDIR: temporary });
     expect(stderr).to.contain("exceeded 100,000 files or 1024 MiB");
     expect(listCopies(temporary)).to.deep.equal([]);
   });

@@ -136,7 +136,7 @@ for (const [name, language] of Object.entries(languages)) {
     it("prints a plan against another commit", async () => {
       project.commit();
       project.change(language.program, `${reference}:7.4.0`, `${reference}:next`);
-      const { code, stdout, stderr } = await project.runCli("opennebulaDiff", ["--base", "HEAD"]);
+      const { code, stdout, stderr } = await project.runCli("diff", ["--base", "HEAD"]);
       expect(code, stderr).to.equal(3);
       expect(stdout).to.contain("Stack dev, front-end one:");
       expect(stdout).to.contain(`${reference}:next`);

@@ -25,7 +25,7 @@ describe("offline evaluation of a TypeScript ES module", () => {
       ? { NODE_OPTIONS: "--no-experimental-strip-types" }
       : {};
     const project = new UserProject(buildProject("nodejs"));
-    const { code, stderr } = await project.runCli("opennebulaRehearse", [], env);
+    const { code, stderr } = await project.runCli("manifests", [], env);
     expect(stderr).to.contain("runtime.options.nodeargs: --import=tsx");
     expect(code).to.equal(1);
   });

@@ -44,10 +44,14 @@ describe("the `pulumi new` template", () => {
     for (const name of ["@pulumi", "typescript"]) {
       symlinkSync(join(modules, name), project.resolve("node_modules", name));
     }
-    const cli = join(projectRoot, "bin", "cli", "opennebulaRehearse.js");
-    const { code, stdout, stderr } = await runCommand(process.execPath, [cli], {
-      cwd: project.path,
-    });
+    const cli = join(projectRoot, "bin", "cli", "main.js");
+    const { code, stdout, stderr } = await runCommand(
+      process.execPath,
+      [cli, "manifests", "--verbose"],
+      {
+        cwd: project.path,
+      },
+    );
     expect(code, stderr).to.equal(0);
     expect(stdout).to.contain("registry.example.net/cloud/opennebula:7.4.0");
   });

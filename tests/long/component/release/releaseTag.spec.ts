@@ -70,9 +70,13 @@ describe("the tag of a release", function () {
 
   it("provides the component, its types and the CLI to a TypeScript program", async () => {
     await runForOutput("npx", ["--no-install", "tsc", "--noEmit"], { cwd: program.path });
-    const output = await runForOutput("npx", ["--no-install", "opennebula-rehearse"], {
-      cwd: program.path,
-    });
+    const output = await runForOutput(
+      "npx",
+      ["--no-install", "opennebula-kubernetes", "manifests", "--verbose"],
+      {
+        cwd: program.path,
+      },
+    );
     expect(output).to.contain("StatefulSet one");
   });
 

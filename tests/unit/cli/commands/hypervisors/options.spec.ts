@@ -8,8 +8,8 @@ import { parseStackArguments } from "../../../../../cli/lib/pulumi/options";
 import { expectError } from "../../../../support/mocha/errors";
 
 const program = ["--program", "bin/stack/index.js"];
-const parse = (args: readonly string[], env: NodeJS.ProcessEnv = {}): HypervisorsRequest =>
-  parseHypervisorsRequest(parseStackArguments(hypervisorsSpec, [...program, ...args], env));
+const parse = (args: readonly string[]): HypervisorsRequest =>
+  parseHypervisorsRequest(parseStackArguments(hypervisorsSpec, [...program, ...args]));
 
 describe("hypervisors arguments", () => {
   it("accept options before, between and after the action and hosts", () => {
@@ -18,15 +18,14 @@ describe("hypervisors arguments", () => {
       ["--stack", "live", "drain", "kvm1", "--json", "kvm2"],
     ]) {
       expect(parse(args)).to.deep.equal({ action: "drain", hosts: ["kvm1", "kvm2"] });
-      const line = parseStackArguments(hypervisorsSpec, args, {});
+      const line = parseStackArguments(hypervisorsSpec, args);
       expect(line).to.deep.include({ stack: "live", json: true });
     }
   });
 
-  it("select all hosts with --all, even if npm consumed the flag", () => {
+  it("select all hosts with --all", () => {
     const all = { action: "patch", hosts: [] };
     expect(parse(["patch", "--all"])).to.deep.equal(all);
-    expect(parse(["patch"], { npm_config_all: "true" })).to.deep.equal(all);
   });
 
   it("default to all hosts for a forecast", () => {
@@ -67,10 +66,4 @@ describe("hypervisors arguments", () => {
       expect(() => parse(args)).to.throw(detail);
     });
   }
-
-  it("are rejected if npm separated an option from its value", () => {
-    expect(() => parse(["drain", "kvm1", "live"], { npm_config_stack: "true" })).to.throw(
-      "npm separated --stack",
-    );
-  });
 });

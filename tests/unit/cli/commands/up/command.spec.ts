@@ -44,13 +44,6 @@ describe("up, preview, refresh and destroy", () => {
       expect((await operation.run("up")).code).to.equal(7);
     });
 
-    it("ignores npm's own --yes, and explains how to pass it to Pulumi", async () => {
-      createStack();
-      const { log: output } = await operation.run("destroy", { npm_config_yes: "true" });
-      expect(output).to.contain("run npx opennebula-kubernetes destroy --yes");
-      expect(operation.pulumi.commands).to.deep.equal(["destroy --stack dev"]);
-    });
-
     it("reports an outdated Pulumi CLI instead of a missing stack", async () => {
       operation.write(
         "Pulumi.yaml",

@@ -67,26 +67,6 @@ describe("parseUpOptions", () => {
   });
 
   // Without " -- ", npm consumes the options. The command gets environment variables and the remaining arguments.
-  for (const [typed, remaining, variables, stack, options] of [
-    ["--local-state", "", { local_state: "true" }, undefined, ""],
-    ["--stack=live --diff", "", { stack: "live", diff: "true" }, "live", "--diff"],
-    ["--stack live --diff", "live", { stack: "true", diff: "true" }, "live", "--diff"],
-    ["--target=a --target=b", "", { target: "a\n\nb" }, undefined, "--target=a --target=b"],
-    ["--skip-preview", "", { skip_preview: "true" }, undefined, "--skip-preview"],
-    ["--no-refresh", "", { refresh: "" }, undefined, "--refresh=false"],
-    ["--stack=a -- --stack b", "--stack b", { stack: "a" }, "b", ""],
-    ["(yes=true in .npmrc)", "", { yes: "true" }, undefined, ""],
-  ] as const) {
-    it(`restores "${typed}" from npm's environment variables`, () => {
-      const env = Object.fromEntries(
-        Object.entries(variables).map(([name, value]) => [`npm_config_${name}`, value]),
-      );
-      const parsed = parseUpOptions("up", splitArgs(remaining), env);
-      expect(parsed).to.deep.include({ stack, options: splitArgs(options) });
-      expect(parsed.localState).to.equal(typed === "--local-state");
-    });
-  }
-
   for (const [args, code, fact] of [
     ["--stack", "OptionMissingArgument", "--stack"],
     ["--stack --yes", "OptionMissingArgument", "--stack"],
@@ -107,15 +87,6 @@ describe("parseUpOptions", () => {
       );
     });
   }
-
-  it("rejects two options that npm has separated from their values", () => {
-    const env = { npm_config_stack: "true", npm_config_target: "true" };
-    const error = expectError(
-      () => parseUpOptions("up", ["live", "urn:a"], env),
-      "OptionConsumedByNpm",
-    );
-    expect(error.message).to.contain('Put " -- " before');
-  });
 });
 
 describe("flags forwarded to Pulumi", () => {

@@ -3,7 +3,7 @@ import { parseVmBackupRequest, vmBackupSpec } from "../../../../../cli/commands/
 import { parseStackArguments } from "../../../../../cli/lib/pulumi/options";
 
 const parse = (line: string) =>
-  parseVmBackupRequest(parseStackArguments(vmBackupSpec, line.split(" "), {}));
+  parseVmBackupRequest(parseStackArguments(vmBackupSpec, line.split(" ")));
 
 describe("vm-backup arguments", () => {
   it("are split into an action and forwarded arguments, with options in any position", () => {

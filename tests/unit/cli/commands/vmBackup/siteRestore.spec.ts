@@ -41,7 +41,7 @@ const result = {
   vms: [{ ...vm, rtoSeconds: 80, status: "responding" }],
 };
 
-const parse = (args: string) => parseStackArguments(vmBackupSpec, args.split(" "), {});
+const parse = (args: string) => parseStackArguments(vmBackupSpec, args.split(" "));
 const encode = (text: string) => Buffer.from(text).toString("base64");
 
 describe("vm-backup restore --all", () => {

@@ -40,18 +40,4 @@ describe("parseStackOptions", () => {
     scratch.write("Pulumi.next.yaml");
     expect(await read()).to.deep.include({ stack: "dev" });
   });
-
-  it("restores the options that npm consumed", async () => {
-    const env = { npm_config_stack: "true", npm_config_json: "true" };
-    const options = await read("--program bin/stack/index.js live", env);
-    expect(options).to.deep.include({ stack: "live", json: true });
-    expect(options?.program).to.equal(scratch.resolve("bin/stack/index.js"));
-  });
-
-  it("ignores npx --yes, and flags that .npmrc sets to false", async () => {
-    const { yes } = (await read("--repair", { npm_config_yes: "true" })) ?? {};
-    expect(yes).to.equal(false);
-    const off = { npm_config_json: "", npm_config_yes: "" };
-    expect(await read("", off)).to.deep.include({ json: false });
-  });
 });
