@@ -56,6 +56,8 @@ EXPOSE 12633 12634 12616 12474 15030
 # The verification stages are discarded: they contain a database and credentials. This one checks runtime dependencies.
 FROM installed AS verify-packages
 ARG OPENNEBULA_ROLES
+# Space-separated names of patches and preloaded libraries that may have no effect on this OpenNebula release.
+ARG OPENNEBULA_WAIVED_PATCHES
 COPY verify /verify/
 RUN bash /verify/packages
 
@@ -73,15 +75,15 @@ COPY --from=libraries /election_timer.so /address_cache.so /usr/local/lib/openne
 RUN chmod -R a+rX,go-w /usr/local/lib/opennebula-kubernetes /etc/ssh/ssh_config.d && \
     chmod 0755 /usr/local/bin/entrypoint /usr/local/bin/healthy /usr/local/bin/launcher && \
     for program in oned onedb onemonitord onezone; do ln -s launcher "/usr/local/bin/$program"; done && \
-    # The drivers publish their actions: see library/operations/README.md.
-    echo "require '/usr/local/lib/opennebula-kubernetes/operations/driver'" >>/usr/lib/one/ruby/OpenNebulaDriver.rb && \
-    # Rack 3 doesn't rewind a body that it has parsed, so `onegate service scale` fails: https://github.com/OpenNebula/one/commit/788fe95166
-    sed -i 's/request\.body\.read/request.body.tap(\&:rewind).read/' /usr/lib/one/onegate/onegate-server.rb && \
+    # The stage verify-startup reports the patches that don't match.
+    LIBRARY=/usr/local/lib/opennebula-kubernetes bash -c '. "$LIBRARY/configuration/patches.sh" && patch_programs' \
+    >/usr/share/opennebula-kubernetes/mismatches && \
     # The hosts' driver directory from OpenNebula 7.6 on. A pod can't create this link in its read-only root.
     rm -rf /var/lib/one-remotes && ln -s one/remotes /var/lib/one-remotes
 
 # Starts the front-end once, as a pod does.
 FROM assembled AS verify-startup
+ARG OPENNEBULA_WAIVED_PATCHES
 COPY --from=verify-packages /verify /verify/
 RUN bash /verify/startup
 

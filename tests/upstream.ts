@@ -28,7 +28,8 @@ function listFailedPatches(source: string): string[] {
   const env = { ...process.env, LIBRARY: join(projectRoot, "docker/library") };
   return execFileSync("bash", ["-c", script, remotes], { env, encoding: "utf8" })
     .split("\n")
-    .filter(Boolean);
+    .filter(Boolean)
+    .map((line) => `the patch ${line.replace(" ", " doesn't match ")}`);
 }
 
 function listSinatraRoutes(file: string): string[] {

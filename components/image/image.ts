@@ -55,6 +55,11 @@ export interface ImageBuild {
    * up` loads the image into kind, k3d and minikube clusters. Default: false.
    */
   skipPush?: boolean;
+  /**
+   * Patches that this OpenNebula release no longer needs, by the names in the build's error. Any other patch that has
+   * no effect fails the build. Check the release's source first, because patches protect data and access. Default: none.
+   */
+  waivedPatches?: string[];
 }
 
 /** The front-end's container image. Set `reference` or `build`, or neither to use this release's published image. */
@@ -123,12 +128,14 @@ export function planImage(
   context: BuildContext,
   roles: readonly string[] = [],
 ) {
+  const waived = build.waivedPatches?.join(" ") ?? "";
   const buildArgs = {
     BASE_IMAGE: build.baseImage,
     OPENNEBULA_VERSION: version,
     OPENNEBULA_REPOSITORY: build.packageRepository,
     OPENNEBULA_KEY: build.packageKey,
     ...(roles.length > 0 && { OPENNEBULA_ROLES: roles.join(" ") }),
+    ...(waived !== "" && { OPENNEBULA_WAIVED_PATCHES: waived }),
   };
   const hash = createHash("sha256")
     .update(context.digest)
@@ -214,8 +221,14 @@ function resolveBuild(problems: Problems, build: ImageBuild): ImageBuildSettings
     platform: platformRule,
     registry: registryRule,
     password: registryPasswordRule,
+    waivedPatches: patchNameRule,
   });
 }
+
+const patchNameRule: Rule<string> = (value) =>
+  /^[a-z][\w-]*$/.test(value)
+    ? undefined
+    : 'is not the name of a patch. Use the name in the build\'s error, such as "kvm-save".';
 
 const registryPasswordRule: Rule<string> = (value) =>
   value === ""

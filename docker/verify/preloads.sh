@@ -8,7 +8,7 @@ verify_binding() {
   bindings=$(LD_PRELOAD=$library LD_BIND_NOW=1 LD_DEBUG=bindings "$program" --version 2>&1 | grep -F " to $library ") || true
   for symbol in "${@:3}"; do
     grep -F "binding file $program " <<<"$bindings" | grep -F "\`$symbol'" >/dev/null ||
-      report_ineffective "$library doesn't replace $symbol in $program"
+      report_ineffective "$(basename "$library" .so)" "$library doesn't replace $symbol in $program"
   done
 }
 
@@ -21,5 +21,5 @@ verify_onedb_binding() {
   local bindings
   bindings=$(LD_PRELOAD=$1 LD_BIND_NOW=1 LD_DEBUG=bindings ruby -r load_opennebula_paths -e 'require "mysql2"' 2>&1 | grep -F " to $1 ") || true
   grep -F '/mysql2.so ' <<<"$bindings" | grep -F "\`mysql_real_connect'" >/dev/null ||
-    report_ineffective "$1 doesn't replace mysql_real_connect in onedb"
+    report_ineffective failures "$1 doesn't replace mysql_real_connect in onedb"
 }

@@ -8,7 +8,6 @@ const [newest, previous] = all;
 
 /** Files that can't import `supportedVersions`: the text before the versions, and the versions that must follow it. */
 const lists = [
-  ["docker/verify/report.sh", "CHECKED_VERSIONS=", all],
   [".github/workflows/release.yml", "OPENNEBULA_VERSIONS:", all],
   [".github/workflows/real.yml", "OPENNEBULA_TEST_VERSION:", [newest]],
   [".github/workflows/long.yml", "OPENNEBULA_TEST_VERSION:", [newest]],

@@ -51,8 +51,8 @@ write_configuration() {
   limit_logins /etc/one
   install_auth_drivers /var/lib/one/remotes "$1"
   install_host_scripts /var/lib/one/remotes
-  patch_drivers /var/lib/one/remotes | while read -r mismatch; do
-    say "warning: $mismatch of OpenNebula $(<"$PRISTINE/remotes/VERSION"). Test that driver before you rely on it."
+  patch_drivers /var/lib/one/remotes | while read -r patch file; do
+    say "warning: the patch $patch doesn't match $file of OpenNebula $(<"$PRISTINE/remotes/VERSION"). Test that driver before you rely on it."
   done
   copy_user_files remotes "$USER_REMOTES" /var/lib/one/remotes ! -path "$USER_REMOTES/etc/*"
   patch_user_agent /var/lib/one/remotes

@@ -1,13 +1,23 @@
 # shellcheck shell=bash
-# Applies the sed scripts in patches/ to OpenNebula's drivers. Each script lists its targets in a "# Files:" line. A target that ends in "?"
+# Applies the sed scripts in patches/ to OpenNebula's files. Each script lists its targets in a "# Files:" line. A target that ends in "?"
 # exists only in some OpenNebula versions. patch_user_agent needs USER_REMOTES from remotes.sh.
 #
 # A script with several edits to one file describes the complete result in "# Expect:" and "# Reject:" lines, as regular expressions.
 
-# patch_drivers REMOTES: prints one line for each target that is missing or that its patch doesn't match
+# patch_drivers REMOTES: a pod runs it at each start
 patch_drivers() {
+  patch_directory "$1" "$LIBRARY"/configuration/patches/*.sed
+}
+
+# patch_programs: the image build runs it, because a pod can't write there
+patch_programs() {
+  patch_directory /usr/lib/one "$LIBRARY"/configuration/patches/programs/*.sed
+}
+
+# patch_directory DIRECTORY PATCH...: prints "NAME FILE" for each target that is missing or that its patch doesn't match
+patch_directory() {
   local patch targets target file
-  for patch in "$LIBRARY"/configuration/patches/*.sed; do
+  for patch in "${@:2}"; do
     read -ra targets <"$patch"
     for target in "${targets[@]:2}"; do
       [[ $target != *'?' || -e $1/${target%'?'} ]] || continue
@@ -15,7 +25,7 @@ patch_drivers() {
       for file in "$1"/${target%'?'}; do
         # Patterns also match the Bash stubs of drivers that don't support the action.
         [[ $target != *'*'* || ! -f $file ]] || is_ruby_script "$file" || continue
-        apply_patch "$patch" "$file" || echo "the patch ${patch##*/} doesn't match ${file#"$1"/}"
+        apply_patch "$patch" "$file" || echo "$(basename "$patch" .sed) ${file#"$1"/}"
       done
     done
   done

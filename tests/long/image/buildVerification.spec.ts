@@ -9,6 +9,7 @@ import type { CommandResult } from "../../support/util/runCommand";
 const remotes = "/usr/share/opennebula-kubernetes/remotes";
 const library = "/usr/local/lib/opennebula-kubernetes";
 const changeLvmDriver = `sed -i s/conv=sparse/oflag=direct/ ${remotes}/tm/lib/lvm.rb`;
+const waive = (names: string) => `export OPENNEBULA_WAIVED_PATCHES="${names}"`;
 
 describe("image build verification", () => {
   const image = useTestImage();
@@ -48,16 +49,22 @@ describe("image build verification", () => {
     ),
     ["a driver that oned needs", "startup", `rm -r ${remotes}/scheduler`, /oned doesn't start/],
     [
-      "a line that a patch changes",
+      "a line that a patch changes, in any release",
       "startup",
-      changeLvmDriver,
-      /lvm-write-zeros\.sed doesn't match tm\/lib\/lvm\.rb/,
+      `${changeLvmDriver} && echo 7.4.99 >${remotes}/VERSION && ${waive("lvm-write")}`,
+      /lvm-write-zeros doesn't match tm\/lib\/lvm\.rb.*"lvm-write-zeros" to image\.build\.waivedPatches/,
     ],
     [
-      "a line that the monitoring agent needs, even in an unchecked release",
+      "a line that a patch of a program changes",
       "startup",
-      `sed -i /^STDIN=/d ${remotes}/im/run_monitord_client && echo 7.4.99 >${remotes}/VERSION`,
-      /monitoring-key\.sed doesn't match/,
+      `echo >/usr/lib/one/onegate/onegate-server.rb && LIBRARY=${library} bash -c '. $LIBRARY/configuration/patches.sh && patch_programs' >${remotes}/../mismatches`,
+      /onegate-rewind doesn't match onegate\/onegate-server\.rb/,
+    ],
+    [
+      "a line that the monitoring agent needs, even if its patch is waived",
+      "startup",
+      `sed -i /^STDIN=/d ${remotes}/im/run_monitord_client && ${waive("monitoring-key")}`,
+      /monitoring-key doesn't match/,
     ],
     [
       "valid syntax in a patched file",
@@ -101,10 +108,11 @@ describe("image build verification", () => {
     expect(code).to.equal(1);
   });
 
-  it("only warns if a patch doesn't match a release that it wasn't checked against", async () => {
-    const damage = `${changeLvmDriver} && echo 7.4.99 >${remotes}/VERSION`;
+  it("only warns if a waived patch, or one that removes a wait, doesn't match", async () => {
+    const damage = `${changeLvmDriver} && sed -i /^sleep/d ${remotes}/vmm/kvm/shutdown && ${waive("kvm-save lvm-write-zeros")}`;
     const { code, stdout, stderr } = await verifyAfter("startup", damage);
     expect(code, stderr).to.equal(0);
-    expect(stdout).to.contain("WARNING: the patch lvm-write-zeros.sed doesn't match");
+    expect(stdout).to.contain("WARNING: the patch lvm-write-zeros doesn't match");
+    expect(stdout).to.contain("WARNING: the patch kvm-shutdown-wait doesn't match");
   });
 });

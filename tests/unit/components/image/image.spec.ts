@@ -28,6 +28,21 @@ describe("optional image roles", () => {
   });
 });
 
+describe("waived patches", () => {
+  const resolve = (...waivedPatches: string[]) =>
+    resolveTestSettings({ image: { build: { ...build, waivedPatches } } }).image.build;
+
+  it("are passed as a build argument", () => {
+    const settings = resolve("kvm-save", "calls");
+    const plan = settings && planImage("7.4.0", settings, context);
+    expect(plan?.buildArgs.OPENNEBULA_WAIVED_PATCHES).to.equal("kvm-save calls");
+  });
+
+  it("must be names", () => {
+    expect(() => resolve("kvm-save.sed")).to.throw("image.build.waivedPatches[0]");
+  });
+});
+
 // Anyone with the image can read these URLs.
 const urlsWithCredentials = ["packageRepository", "packageKey"].flatMap((property) =>
   ["user:canary", "canary"].map(

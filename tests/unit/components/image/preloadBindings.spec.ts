@@ -16,7 +16,7 @@ describe("the build's check of preloaded libraries", () => {
       "int shared(void); int embedded(void) { return 0; } int main(void) { return shared() + embedded(); }",
     );
     const script = `cd "$1" && . "$2"
-      report_ineffective() { echo "\${1//$PWD\\//}"; }
+      report_ineffective() { echo "\${2//$PWD\\//}"; }
       cc -shared -fPIC -o original.so library.c && cp original.so preload.so
       cc -o program program.c "$PWD/original.so"
       verify_binding "$PWD/program" "$PWD/preload.so" shared embedded`;

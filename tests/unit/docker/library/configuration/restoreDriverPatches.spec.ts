@@ -222,7 +222,7 @@ describe("OpenNebula's patched restore drivers", () => {
 
   it("report an optional file only if it exists and doesn't match", async () => {
     expect(await patchStubDrivers("touch remotes/tm/lib/backup_rbd.rb")).to.equal(
-      "the patch ceph-stop-on-export-error.sed doesn't match tm/lib/backup_rbd.rb\n",
+      "ceph-stop-on-export-error tm/lib/backup_rbd.rb\n",
     );
   });
 
@@ -236,7 +236,7 @@ describe("OpenNebula's patched restore drivers", () => {
     const edits = changes.map(([, file, edit]) => `sed -i '${edit}' remotes/${file}`);
     const showEdits = "trap 'sed -n /partial/p remotes/vmm/kvm/save' EXIT";
     expect(await patchStubDrivers([...edits, showEdits].join("\n"))).to.equal(
-      changes.map(([patch, file]) => `the patch ${patch}.sed doesn't match ${file}\n`).join(""),
+      changes.map(([patch, file]) => `${patch} ${file}\n`).join(""),
     );
   });
 
@@ -244,8 +244,7 @@ describe("OpenNebula's patched restore drivers", () => {
     const change =
       "sed -i s/conv=sparse/oflag=direct/ remotes/tm/lib/lvm.rb; rm remotes/tm/lib/tm_action.rb";
     expect(await patchStubDrivers(change)).to.equal(
-      "the patch lvm-write-zeros.sed doesn't match tm/lib/lvm.rb\n" +
-        "the patch mask-backup-passwords.sed doesn't match tm/lib/tm_action.rb\n",
+      "lvm-write-zeros tm/lib/lvm.rb\n" + "mask-backup-passwords tm/lib/tm_action.rb\n",
     );
   });
 });
