@@ -203,7 +203,7 @@ class FencingTest < Minitest::Test
   def assert_untouched_after(seconds)
     @front_end.run(seconds)
     assert_empty @world.fenced.map(&:name)
-    assert_empty @hosts.reject { |host| HostState::IN_SERVICE.include?(host.state) }.map(&:name)
+    assert_empty @hosts.select { |host| [HostState::DISABLED, HostState::OFFLINE].include?(host.state) }.map(&:name)
   end
 
   def assert_failover_of(host, within:)

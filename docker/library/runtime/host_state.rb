@@ -9,6 +9,4 @@ module HostState
   MONITORED = 2
   DISABLED = 4
   OFFLINE = 8
-  # Neither disabled nor offline.
-  IN_SERVICE = [0, 1, 2, 3, 5, 6].freeze
 end

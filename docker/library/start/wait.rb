@@ -10,7 +10,7 @@ module Start
     include Clock
 
     # Seconds that the start may take, and that a problem may last which seldom ends by itself.
-    LONGEST, STUCK = ENV.fetch('OPENNEBULA_START_SECONDS', 570).to_i, ENV.fetch('OPENNEBULA_STUCK_SECONDS', 45).to_i
+    LONGEST, STUCK = ENV.fetch('OPENNEBULA_START_SECONDS', 570).to_i, 45
     # A pod that has restored its migration passes through that container within a second.
     LIMITS = { 'stuck' => STUCK, 'cutover' => 15 }.freeze
 

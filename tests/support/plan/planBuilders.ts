@@ -1,13 +1,15 @@
 import { expect } from "chai";
 import type { SnapshotResource } from "../../../cli/lib/plan/compare/snapshot";
 import type { PlanStep } from "../../../cli/lib/plan/compare/step";
-import { computeSteps } from "../../../cli/lib/plan/compare/steps";
+import { compareSnapshots } from "../../../cli/lib/plan/compare/steps";
 import { type EnginePreview, type StackPlan, computePlan } from "../../../cli/lib/plan/plan";
 import { frontEndResource, buildFrontEndResource, buildStackSnapshot } from "./snapshotBuilders";
 
 /** Builds a plan step that changes one field of a Role. */
 export function buildRoleStep(before: string, after: string, name = "one"): PlanStep {
-  const [step] = computeSteps(
+  const {
+    steps: [step],
+  } = compareSnapshots(
     buildStackSnapshot(buildFrontEndResource("Role", { text: before }, name)),
     buildStackSnapshot(buildFrontEndResource("Role", { text: after }, name)),
   );

@@ -1,6 +1,6 @@
 import type { SnapshotResource, StackSnapshot } from "../../../cli/lib/plan/compare/snapshot";
 import type { PlanStep } from "../../../cli/lib/plan/compare/step";
-import { computeSteps, isDeletedFirst } from "../../../cli/lib/plan/compare/steps";
+import { compareSnapshots, isDeletedFirst } from "../../../cli/lib/plan/compare/steps";
 import { getAt, isObject } from "../util/jsonPath";
 
 /** A resource in the state. A replacement with the same name has a different ID. */
@@ -29,7 +29,7 @@ export class FakeEngine {
   up(after: StackSnapshot, failingStep = 0): string | undefined {
     const resources = [...this.state.values()].map(({ resource }) => resource);
     const steps = new Map(
-      computeSteps({ ...after, resources }, after).flatMap((step) =>
+      compareSnapshots({ ...after, resources }, after).steps.flatMap((step) =>
         step.after ? [[step.after.key, step] as const] : [],
       ),
     );

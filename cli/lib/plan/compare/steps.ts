@@ -22,10 +22,6 @@ export interface Comparison {
   readonly kept: readonly KeptResource[];
 }
 
-export function computeSteps(before: StackSnapshot, after: StackSnapshot): PlanStep[] {
-  return compareSnapshots(before, after).steps;
-}
-
 /** Computes the steps for the changed resources, in registration order like the Pulumi engine. */
 export function compareSnapshots(before: StackSnapshot, after: StackSnapshot): Comparison {
   const kept: KeptResource[] = [];

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import type { StackSnapshot } from "../../../../cli/lib/plan/compare/snapshot";
-import { computeSteps } from "../../../../cli/lib/plan/compare/steps";
+import { compareSnapshots } from "../../../../cli/lib/plan/compare/steps";
 import { listStepNames } from "../../../support/plan/planBuilders";
 import { readFixture } from "../../../support/projectFiles";
 import { snapshotInProcess } from "../../../support/pulumi/evaluateInProcess";
@@ -40,7 +40,7 @@ describe("values derived from generated names and outputs", () => {
 
   for (const [change, expected] of derivingSteps) {
     it(`change exactly when their source is replaced (${JSON.stringify(change)})`, async () => {
-      const steps = computeSteps(deployed, await evaluateWith(change));
+      const { steps } = compareSnapshots(deployed, await evaluateWith(change));
       expect(listStepNames({ steps })).to.deep.equal(expected);
     });
   }
