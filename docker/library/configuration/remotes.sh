@@ -14,6 +14,7 @@ install_host_scripts() {
   local directory
   install -D -m 0640 -t "$1/im/lib" "$LIBRARY"/monitoring/{envelope,sender}.rb
   install -D -m 0640 "$LIBRARY/tproxy/sync.rb" "$1/vnm/tproxy_sync.rb"
+  install -D -m 0640 -t "$1/vnm" "$LIBRARY/drivers/bridge_claims.rb"
   install -D -m 0640 -t "$1/vmm/kvm" "$LIBRARY/drivers/checkpoint.sh"
   for directory in "$1"/vnm/{802.1Q,bridge,fw,ovswitch,ovswitch_vxlan,vxlan}/{pre,post,clean}.d; do
     [[ ! -d $directory ]] || install -m 0750 "$LIBRARY/operations/network-hook" "$directory/ensure-post"

@@ -12,6 +12,7 @@ import {
   seed,
   useBusyCloud,
 } from "./scenarios";
+import { expectStartBesideLastStop } from "./sharedBridge";
 import { expectNoInterference } from "./slowdowns";
 
 describe("Running operations with one replica and the bundled database", function () {
@@ -20,6 +21,9 @@ describe("Running operations with one replica and the bundled database", functio
   const getCloud = useBusyCloud("operations-single", async () => ({
     database: { bundled: { reference: await pushDatabaseImage(), size: "1Gi" } },
   }));
+
+  it("start a VM while the last other VM leaves its bridge", () =>
+    expectStartBesideLastStop(getCloud()));
 
   it("settle without a restart after the database has rejected their next states", () =>
     expectSettlementAfterDroppedWrites(getCloud()));

@@ -1,6 +1,9 @@
-# Stub driver with the anchor of a patch.
+# Stub driver with the anchors of the patches.
 class VNMDriver
   def initialize(vm_tpl, filter)
     @vm = [vm_tpl, filter]
   end
+
+  def list_bridges = {}
+  def create_bridge(nic) = nic
 end
