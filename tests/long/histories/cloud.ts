@@ -62,7 +62,7 @@ export class Cloud {
   }
 
   /** Calls oned with retries, because a busy database or an election rejects calls for a while. */
-  private async callWithRetries(method: string, ...params: readonly RpcValue[]): Promise<string> {
+  async callWithRetries(method: string, ...params: readonly RpcValue[]): Promise<string> {
     for (let attempt = 1; attempt < 60; attempt++) {
       try {
         return await this.call(method, ...params);

@@ -45,7 +45,9 @@ export class PlacementCloud {
   /** Counts the VMs that meet an SQL condition. */
   async countVms(condition: string): Promise<number> {
     const sql = `SELECT COUNT(*) AS n FROM vm_pool WHERE ${condition}`;
-    return Number(/<n>\D*(\d+)/.exec(await this.admin.call("system.sqlquery", sql))?.[1]);
+    return Number(
+      /<n>\D*(\d+)/.exec(await this.admin.callWithRetries("system.sqlquery", sql))?.[1],
+    );
   }
 
   /** Creates VMs from ten connections, and returns their IDs. */

@@ -39,7 +39,6 @@ describe("VM placement with three replicas", function () {
     expect(await cloud.countVms("state = 1")).to.be.above(100);
     await stop(leader);
     await waitForLeaderPod(cloud.frontEnd, leader);
-    await cloud.admin.listHosts();
   }
 
   it("starts a burst of 1,000 VMs across a handover and a crash of the leader, each once", async () => {
