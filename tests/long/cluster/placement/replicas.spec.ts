@@ -72,7 +72,10 @@ describe("VM placement with three replicas", function () {
     const interrupted = (await admin.listVms()).filter(({ state }) => state !== running);
     expect(interrupted.length).to.be.below(100);
     for (const { id, state } of interrupted) {
-      if (state === "3/0") await admin.call("vm.recover", id, 4);
+      if (state === "3/0") {
+        await admin.call("vm.recover", id, 4);
+        await cloud.tenant.waitForVm(id, "3/15");
+      }
       await admin.call("vm.recover", id, places.get(id) || state === "3/0" ? 1 : 2);
     }
     await cloud.waitUntilRunning(ids, 60);
