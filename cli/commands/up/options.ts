@@ -60,9 +60,20 @@ const variableFlags: Readonly<Record<StackOperation, readonly string[]>> = {
 // With a single hyphen, Pulumi would read these as a group of short flags.
 const longOptions = [
   ...Object.keys(localFlags),
-  ..."continue-on-error diff exclude expect-no-changes parallel preview-only refresh replace run-program skip-preview stack target target-dependents yes".split(
-    " ",
-  ),
+  "continue-on-error",
+  "diff",
+  "exclude",
+  "expect-no-changes",
+  "parallel",
+  "preview-only",
+  "refresh",
+  "replace",
+  "run-program",
+  "skip-preview",
+  "stack",
+  "target",
+  "target-dependents",
+  "yes",
 ];
 
 // Options that we reject, with hints. Pulumi doesn't know them, or they could select an unexpected cluster.
