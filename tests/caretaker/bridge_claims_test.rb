@@ -4,7 +4,7 @@ Image.load('drivers/bridge_claims')
 class BridgeClaimsTest < Minitest::Test
   # A network driver on a host whose bridges have no ports.
   class Driver
-    prepend BridgeClaims
+    prepend Drivers::BridgeClaims
 
     def initialize(id)
       @vm = { 'ID' => id.to_s }
@@ -18,7 +18,7 @@ class BridgeClaimsTest < Minitest::Test
 
   def teardown
     $PROGRAM_NAME = @program
-    FileUtils.rm_rf(BridgeClaims::DIRECTORY)
+    FileUtils.rm_rf(Drivers::BridgeClaims::DIRECTORY)
   end
 
   def start(id, bridge)
@@ -41,7 +41,7 @@ class BridgeClaimsTest < Minitest::Test
   def test_the_claim_of_a_failed_start_expires
     start(1, 'br')
     assert_equal ['br'], stop(2)
-    FileUtils.touch(Dir["#{BridgeClaims::DIRECTORY}/*"], mtime: Time.now - BridgeClaims::EXPIRY_SECONDS - 1)
+    FileUtils.touch(Dir["#{Drivers::BridgeClaims::DIRECTORY}/*"], mtime: Time.now - Drivers::BridgeClaims::EXPIRY_SECONDS - 1)
     assert_empty stop(2)
   end
 end
