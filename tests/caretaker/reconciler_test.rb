@@ -94,7 +94,7 @@ class ReconcilerTest < Minitest::Test
   def test_settles_each_state_from_what_the_hosts_show
     {
       ['PROLOG'] => %i[repeat], ['PROLOG_MIGRATE_POWEROFF'] => %i[repeat], ['EPILOG'] => %i[repeat], ['BOOT'] => %i[repeat],
-      ['BOOT_UNDEPLOY'] => %i[repeat_after_failure], ['BOOT_MIGRATE', nil, 'running'] => %i[connect_network confirm],
+      ['BOOT_UNDEPLOY'] => %i[repeat_after_failure], ['BOOT_MIGRATE', nil, 'running'] => %i[connect_network record_deploy_id confirm],
       ['SHUTDOWN_POWEROFF', nil, 'running'] => %i[fail_operation], ['SHUTDOWN_UNDEPLOY'] => %i[clean_network confirm],
       %w[SAVE_MIGRATE running] => %i[fail_operation], ['SAVE_STOP'] => %i[verify_save_driver repeat], %w[MIGRATE running] => %i[repeat],
       ['MIGRATE', nil, 'paused'] => %i[connect_network resume_domain clean_network clean_source confirm],
@@ -274,8 +274,16 @@ class ReconcilerTest < Minitest::Test
   end
 
   def test_confirms_a_boot_whose_state_was_dropped_only_if_this_deployment_runs
-    { ['running', 'deployment.1'] => %i[connect_network confirm_boot], ['running', 'deployment.0'] => [], ['paused', 'deployment.1'] => [] }
+    { ['running', 'deployment.1'] => %i[connect_network record_deploy_id confirm_boot], ['running', 'deployment.0'] => [],
+      ['paused', 'deployment.1'] => [] }
       .each { |(domain, file), steps| assert_equal steps, decide('PROLOG', build_views(nil, domain, files: [file])).steps }
+  end
+
+  def test_a_confirmed_boot_needs_a_deploy_id
+    add_vm('BOOT', xml: '<DEPLOY_ID>one-7</DEPLOY_ID>').record_deploy_id
+    assert_empty @cloud.changes
+    assert_raises(Problem) { add_vm('BOOT', xml: '<DEPLOY_ID/>').record_deploy_id }
+    assert_includes @cloud.changes.flatten.join, '<DEPLOY_ID>one-7</DEPLOY_ID>'
   end
 
   def test_a_dropped_write_repeats_nothing_while_a_host_still_works

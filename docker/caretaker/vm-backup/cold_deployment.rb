@@ -89,15 +89,13 @@ module VmBackup
       @cloud.call('vm.updateconf', @id, Cloud.template('OS' => { 'MACHINE' => type }), Cloud::APPEND)
     end
 
-    # oned stores no DEPLOY_ID for a VM that has never booted, and has no API for it. Without one, the backup driver's arguments shift, and it writes to
-    # the wrong repository. Returns the reason of a failure, or nil.
+    # oned stores no DEPLOY_ID for a VM that has never booted. Without one, the backup driver's arguments shift, and it writes to the wrong
+    # repository. Returns the reason of a failure, or nil.
     def record_deploy_id
-      empty, named = ['', "one-#{@id}"].map { |name| "'</ETIME><DEPLOY_ID>#{name}</DEPLOY_ID>'" }
-      sql = "UPDATE vm_pool SET body = REPLACE(body, #{empty}, #{named}), short_body = REPLACE(short_body, #{empty}, #{named}) WHERE oid = #{@id}"
       # A concurrent update by oned can undo the change.
       recorded = within(CHANGE_SECONDS, every: POLL_SECONDS) do
         has_id = !show.text('DEPLOY_ID').to_s.empty?
-        @cloud.call('system.sql', sql, false) unless has_id
+        @cloud.store_deploy_id(@id) unless has_id
         has_id
       end
       "its DEPLOY_ID can't be set. See `onevm show #{@id}`" unless recorded

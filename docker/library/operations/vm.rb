@@ -30,6 +30,7 @@ module Operations
     def state = (STATES[read('LCM_STATE').to_i] if read('STATE').to_i == MachineState::ACTIVE)
     def kind = state.start_with?('BACKUP') ? 'backup' : 'vm'
     def key = [*super, read_current('SEQ')]
+    def deploy_id = read('DEPLOY_ID')
     def hosts = [source, host].uniq
     def changed_at = [read('STIME'), *%w[STIME PSTIME RSTIME ESTIME].map { |field| read_current(field) }].map(&:to_i).max
     def dated? = state.match?(/\A(PROLOG|EPILOG|MIGRATE|BACKUP|BOOT\z)/)
@@ -43,7 +44,7 @@ module Operations
 
     # @return [Hash] what probe.rb needs to recognize the VM
     def build_probe_request
-      { id: id, uuid: read('DEPLOY_ID')[/\A[\h-]{36}\z/], directories: [*(locate(read_previous('DS_ID')) if migrating?), directory] }
+      { id: id, uuid: deploy_id[/\A[\h-]{36}\z/], directories: [*(locate(read_previous('DS_ID')) if migrating?), directory] }
     end
 
     private

@@ -81,7 +81,7 @@ module Operations
 
     def decide_transfer
       # oned boots the VM even if it fails to store the state BOOT.
-      return plan(:connect_network, :confirm_boot) if %w[PROLOG PROLOG_UNDEPLOY].include?(state) && @view.state == 'running' && booted?
+      return plan(:connect_network, :record_deploy_id, :confirm_boot) if %w[PROLOG PROLOG_UNDEPLOY].include?(state) && @view.state == 'running' && booted?
       return advise_stray_domain if @view.domain? || @source_view.domain?
 
       if state == 'PROLOG'
@@ -101,7 +101,7 @@ module Operations
 
     def decide_boot
       return advise_stray_domain if source != host && @source_view.domain?
-      return plan(:connect_network, :confirm) if @view.state == 'running'
+      return plan(:connect_network, :record_deploy_id, :confirm) if @view.state == 'running'
       return advise("The domain is #{@view.state} on #{host}. It settles once you resume or stop #{domain} there with `virsh`.") if @view.domain?
 
       script = find_unguarded(%w[vmm/kvm], %w[deploy restore])

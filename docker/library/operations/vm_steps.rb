@@ -24,6 +24,14 @@ module Operations
       reject
     end
 
+    # oned takes a first boot's DEPLOY_ID from the driver's answer. Without one, a termination succeeds and leaves the domain running.
+    def record_deploy_id
+      return unless reload.deploy_id.empty?
+
+      @cloud.store_deploy_id(id)
+      raise Problem, "oned has changed the VM's record meanwhile" if reload.deploy_id.empty?
+    end
+
     # No API call leads from a transfer to RUNNING without another boot, so this first stores the state that oned has dropped.
     def confirm_boot
       stored, missing = [read('LCM_STATE'), ActiveState::BOOTS.first].map { |code| "'<LCM_STATE>#{code}</LCM_STATE><PREV_STATE>'" }

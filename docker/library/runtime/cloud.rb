@@ -92,6 +92,13 @@ class Cloud
     document('system.sqlquery', "SELECT oid FROM #{source}").xpath('RESULT/ROW').map { |row| Integer(row.text) }
   end
 
+  # Sets a VM's empty DEPLOY_ID to the name of its domain. oned has no API for that, and a concurrent update by oned can undo it.
+  def store_deploy_id(id)
+    empty, named = ['', "one-#{id}"].map { |name| "'</ETIME><DEPLOY_ID>#{name}</DEPLOY_ID>'" }
+    call('system.sql', "UPDATE vm_pool SET body = REPLACE(body, #{empty}, #{named}), short_body = REPLACE(short_body, #{empty}, #{named}) WHERE oid = #{id}",
+         false)
+  end
+
   # The rows of an SQL query, each as text by column name.
   def query(sql)
     document('system.sqlquery', sql).xpath('RESULT/ROW').map { |row| row.element_children.to_h { |column| [column.name, column.text] } }

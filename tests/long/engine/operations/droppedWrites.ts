@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
-import type { BusyCloud } from "./busyCloud";
+import { type BusyCloud, readField } from "./busyCloud";
 import { Workload } from "./workload";
 
 /** Makes MariaDB reject one state of each of three starting VMs, and asserts that all run with the same oned. */
@@ -26,6 +26,9 @@ export async function expectSettlementAfterDroppedWrites(cloud: BusyCloud): Prom
 
   for (const vm of vms) await workload.waitForVm(vm, "running on 0", 120);
   expect(await readProcess()).to.equal(process);
+  for (const vm of vms) {
+    expect(readField(await cloud.call("vm.info", vm), "DEPLOY_ID"), `VM ${vm}`).not.to.equal("");
+  }
   const rules = await cloud.hosts[0].runAsRoot("iptables -S");
   for (const vm of vms) expect(rules).to.include(`-N one-${vm}-0-i`);
   for (const vm of vms) await cloud.call("vm.action", "terminate-hard", vm);
