@@ -7,8 +7,6 @@ export interface TypeSpec {
   readonly type?: string;
   readonly $ref?: string;
   readonly plain?: boolean;
-  /** With `acceptsOutput`, the component accepts an Output although the generated SDKs declare a plain type. */
-  readonly language?: { readonly nodejs?: { readonly acceptsOutput?: boolean } };
   readonly items?: TypeSpec;
   readonly additionalProperties?: TypeSpec;
 }

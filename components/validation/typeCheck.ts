@@ -139,13 +139,14 @@ function checkDeferredValue(
   value: unknown,
   spec: TypeSpec,
 ): unknown {
-  if (spec.plain !== true) return value;
-  if (spec.language?.nodejs?.acceptsOutput !== true) {
+  if (spec.plain === true) {
     const violation =
       "must be a plain value, not an Output, because it determines what is deployed.";
     problems.addWithoutValue(path, violation, "TypeInvalid");
     return value;
   }
+  // A string's own rule checks it when it is known. These two are resolved with their list, which omits a missing value.
+  if (spec.type === "string" && !/^hypervisors\[\d+\]\.(name|cluster)$/.test(path)) return value;
   return checkWhenKnown(problems, value, (deferredProblems, known) => {
     // Reject an Output that resolves to undefined, because resources were already declared as if the input were set.
     if (known !== undefined) return checkValue(deferredProblems, path, known, spec);

@@ -90,8 +90,7 @@ class UnknownReplacer {
     if (type.type === "string" && isPlaceholder(text)) {
       return parsedUrls.test(path.at(-1) ?? "") ? toUrl(text) : text;
     }
-    const acceptsOutput = type.plain !== true || type.language?.nodejs?.acceptsOutput === true;
-    if (acceptsOutput && isUnknown(value)) return pulumi.output(value);
+    if (type.plain !== true && isUnknown(value)) return pulumi.output(value);
     this.assumed.push(path.join("."));
     return assumptions.get(path.join("."));
   }

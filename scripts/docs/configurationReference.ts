@@ -67,7 +67,7 @@ export function renderConfigurationReference(): string {
 const notation = [
   "## Notation",
   "",
-  '- `Input<…>` accepts a plain value or another resource\'s output. So do types marked "or Output", except in the released Go, C# and Java SDKs. Other values must be known when the program runs.',
+  '- `Input<…>` accepts a plain value or another resource\'s output, and so do lists marked "or Output". Other values must be known when the program runs.',
   "- `settings`, `remotes`, `login.ldap`, `backup.include` and the lists of `keyRotation` determine which resources exist, so the lists can't be Outputs. Neither can maps, `tproxy.entries` or the LDAP `hosts`. Their `Input<…>` elements can.",
   "- Kubernetes types are written as in a manifest.",
   '- "Pod restart" marks inputs that never, or only sometimes, restart the front-end pods. `preview` shows whether a given change does.',
@@ -187,11 +187,9 @@ function formatDefault(value: string | undefined, meaning: string): string {
 
 function formatType(spec: PropertySpec, sources: Sources): string {
   const { core, isReference } = formatBaseType(spec, sources);
-  if (spec.language?.nodejs?.acceptsOutput === true) {
-    return `${isReference ? core : formatCode(core)} or Output`;
-  }
-  if (isReference) return core;
-  return formatCode(spec.plain === true || spec.items !== undefined ? core : `Input<${core}>`);
+  const isOutputList = spec.plain !== true && spec.items !== undefined;
+  if (isReference) return isOutputList ? `${core} or Output` : core;
+  return formatCode(spec.plain === true ? core : `Input<${core}>`);
 }
 
 function formatBaseType(spec: TypeSpec, sources: Sources): { core: string; isReference: boolean } {

@@ -7,7 +7,6 @@ export interface PropertySpec extends TypeSpec {
   readonly description?: string;
   readonly optional?: boolean;
   /** Marks a property that accepts Outputs although the schema keeps it `plain` for released SDKs. */
-  readonly language?: { readonly nodejs?: { readonly acceptsOutput?: boolean } };
 }
 
 export type Properties = Readonly<Record<string, PropertySpec>>;

@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../components/util";
-import { keepReleasedSdkTypes, type SchemaTypes } from "./sdkCompatibility";
 
 interface Manifest {
   readonly keywords: readonly string[];
@@ -10,7 +9,7 @@ interface Manifest {
 }
 
 /** A schema as Pulumi infers it from the sources. */
-export interface AnalyzedSchema extends SchemaTypes {
+export interface AnalyzedSchema {
   readonly name: string;
   readonly version: string;
   readonly description: string;
@@ -23,8 +22,7 @@ export function addRegistryMetadata(schema: AnalyzedSchema): object {
   const { keywords, license, repository } = JSON.parse(readFileSync(manifest, "utf8")) as Manifest;
   const homepage = repository.url.replace(/^git\+|\.git$/g, "");
   const path = new URL(homepage).pathname.slice(1);
-  const { name, version, description, language, ...contents } = structuredClone(schema);
-  keepReleasedSdkTypes(contents);
+  const { name, version, description, language, ...contents } = schema;
   return {
     name,
     version,

@@ -140,6 +140,11 @@ describe("arguments that are Outputs", () => {
       "hypervisors[0].adress",
       "Job one-hypervisors",
     ],
+    [
+      { hypervisors: [{ name: output(undefined) as never }] },
+      "hypervisors[0].name: is an Output without",
+      "Job one-hypervisors",
+    ],
     // An Output without a value must not remove every host.
     [
       { hypervisors: output(undefined) as never },

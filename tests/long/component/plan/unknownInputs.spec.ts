@@ -79,11 +79,7 @@ describe("an input that is unknown offline passes validation, and is named in th
       if (tested.has(title)) continue;
       tested.add(title);
       const sources: (() => unknown)[] = [() => new pulumi.Config().requireObject("value")];
-      if (
-        type !== undefined &&
-        (type.plain !== true || type.language?.nodejs?.acceptsOutput) &&
-        !title.endsWith("]")
-      ) {
+      if (type !== undefined && type.plain !== true && !title.endsWith("]")) {
         sources.push(() => new pulumi.StackReference("infra").getOutput("value"));
       }
       it(title, async () => {
