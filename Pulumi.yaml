@@ -37,6 +37,9 @@ config:
   raft:
     description: "Raft leader election among `replicas`. Members: electionTimeoutMilliseconds, electionStaggerMilliseconds. Empty: an election timeout of 2.5 seconds, preferring the first pod."
     default: {}
+  drainTimeoutSeconds:
+    description: How long a stopping pod waits for running operations, such as deployments, migrations and backups, from 0 to 86400 seconds.
+    default: 300
   timeZone:
     description: 'IANA time zone, such as "Europe/Berlin". Empty: UTC for OpenNebula, and the time zone of kube-controller-manager for schedules.'
     default: ""

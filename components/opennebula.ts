@@ -82,7 +82,7 @@ export class OpenNebula extends pulumi.ComponentResource implements GuardedOutpu
     const component = initializeComponent(this, { settings, guards }, opts);
 
     const image = buildImage(component);
-    const context = runPreflight(component, image, args);
+    const context = runPreflight(component, image);
     const storage = createStorage(context);
     const services = createServices(context);
     const credentials = provideCredentials(context, storage);

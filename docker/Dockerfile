@@ -17,6 +17,13 @@ COPY library/roles /roles/
 RUN sed -n 's/^# Package: //p' /roles/* >/packages && \
     for role in $OPENNEBULA_ROLES; do sed -n 's/^# Optional package: //p' "/roles/$role" >>/packages || exit; done
 
+# The component accepts only an image with its own digest of this directory: see components/image/buildContext.ts.
+FROM ${BASE_IMAGE} AS version
+SHELL ["/bin/bash", "-euo", "pipefail", "-c"]
+WORKDIR /context
+COPY . .
+RUN find . -type f ! -name '.*' ! -name README.md -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -c -64 >/version
+
 FROM ${BASE_IMAGE} AS installed
 
 SHELL ["/bin/bash", "-euo", "pipefail", "-c"]
@@ -90,6 +97,7 @@ RUN bash /verify/startup
 FROM assembled
 # Makes the image depend on the verification, and records its warnings.
 COPY --from=verify-startup /verify/report /usr/share/opennebula-kubernetes/verification
+COPY --from=version /version /usr/share/opennebula-kubernetes/
 
 # Supports non-ASCII names in `kubectl exec` commands.
 ENV LANG=C.UTF-8

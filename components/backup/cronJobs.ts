@@ -16,7 +16,6 @@ import {
   tmpMount,
 } from "../kubernetes";
 import { buildSshClient, type FrontEnd } from "../pod";
-import { libraryDirectory } from "../util";
 import { buildFrontEndAffinity, createCronJob, type JobArgs, type Runtime } from "../workload";
 import { withRetainedPasswords } from "./passwords";
 import {
@@ -160,10 +159,6 @@ function replicateBackups(
 
 const watchdog = "backup-watchdog";
 
-// Run the watchdog script only if the image has it. Older images don't, and backups work without it.
-const watchdogScript = `[ ! -r ${libraryDirectory}/roles/${watchdog} ] || exec /usr/local/bin/entrypoint ${watchdog}
-echo "This image is of an earlier release, which doesn't detect backups that can't be scheduled."`;
-
 /**
  * Creates the CronJob that fails backup Jobs whose pods can't run, and records the reason in the result ConfigMap. It has
  * no persistent volume, so it runs while the node of the backup volume is down.
@@ -179,7 +174,6 @@ function createBackupWatchdog(
   const job = {
     role: watchdog,
     component: watchdog,
-    command: ["sh", "-c", watchdogScript],
     deadline: 600,
     // Pod and Job names are generated, so `resourceNames` cannot restrict these rules.
     account: createServiceAccount(scope, resource, metadata, [

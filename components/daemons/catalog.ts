@@ -216,7 +216,6 @@ const daemonTable = [
     name: "guacd",
     key: "guacd",
     requests: { cpu: "25m", memory: "32Mi" },
-    needs: ["hosts"],
     confinement: {},
     ports: [],
     probes: {},

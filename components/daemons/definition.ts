@@ -48,16 +48,9 @@ export type Scheme = "http" | "https";
 
 /**
  * The extra volumes that a daemon mounts: the key for the broker, the database credentials, the SSH host key, the
- * hypervisors' hosts file, the probes' settings, or the uploaded images.
+ * probes' settings, or the uploaded images.
  */
-export type DaemonNeed =
-  | "broker"
-  | "database"
-  | "hostKey"
-  | "hosts"
-  | "nodeUploads"
-  | "probes"
-  | "uploads";
+export type DaemonNeed = "broker" | "database" | "hostKey" | "nodeUploads" | "probes" | "uploads";
 
 /** The packaged configuration file of a daemon. */
 export interface DaemonConfiguration {

@@ -27,19 +27,6 @@ export interface DatabasePodVolumes {
   readonly certificate: pulumi.Input<string>;
 }
 
-/**
- * Builds a volume with keys of the server's certificate Secret. The Secret is optional, because users of rendered
- * manifests create Secrets themselves, and their existing deployments lack this one.
- */
-export function buildCertificateVolume(
-  name: string,
-  secretName: pulumi.Input<string>,
-  keys: readonly string[],
-): k8s.types.input.core.v1.Volume {
-  const items = keys.map((key) => ({ key, path: key }));
-  return { name, secret: { secretName, items, defaultMode: 0o440, optional: true } };
-}
-
 /** Options that OpenNebula requires, with enough connections for all replicas (40 each), an upgrade and backups. */
 const serverArgs = [
   "--transaction-isolation=READ-COMMITTED",
@@ -93,7 +80,7 @@ export function buildDatabasePodSpec(
       { name: "run", emptyDir: {} },
       { name: "tmp", emptyDir: {} },
       buildSecretVolume("start", secret),
-      buildCertificateVolume("tls", certificate, ["my.cnf", "tls.crt", "tls.key"]),
+      buildSecretVolume("tls", certificate, "my.cnf", "tls.crt", "tls.key"),
     ],
   };
 }

@@ -14,7 +14,7 @@ import {
 } from "../kubernetes";
 import { createClaim } from "../storage";
 import type { Runtime } from "../workload";
-import { buildCertificateVolume, buildDatabasePodSpec } from "./bundledPod";
+import { buildDatabasePodSpec } from "./bundledPod";
 import { createDatabaseCredentials, createServerCertificate } from "./bundledSecrets";
 import { buildDatabaseAccess, caMount, type DeployedDatabase } from "./connection";
 import {
@@ -122,7 +122,7 @@ function createServer(
   const { frontEnd: existingSecret } = secretNames;
   return buildDatabaseAccess(
     { ...databaseDefaults, host: server.metadata.name, existingSecret, ...source },
-    buildCertificateVolume(caMount.name, certificate, ["ca.crt"]),
+    buildSecretVolume(caMount.name, certificate, "ca.crt"),
   );
 }
 

@@ -16,7 +16,6 @@ import {
   type ExposeSettings,
   type Network,
   omitAutoAddress,
-  onegateServicePort,
   serializeProxyEntries,
   type TransparentProxySettings,
 } from "../network";
@@ -67,8 +66,7 @@ export function buildEnrollmentPlan(
   return pulumi.jsonStringify({
     manage: hypervisors !== undefined,
     hosts: mapInput(hypervisors ?? [], toPlanHosts),
-    // Write null instead of omitting `onFailure`, because images of earlier releases require the property.
-    onFailure: onFailure ?? null,
+    onFailure,
     timeoutSeconds,
     preflight: preflight === true,
     paths: { test: preflight !== false, ...buildPathFacts(settings, network) },
@@ -95,11 +93,10 @@ export function buildEnrollmentPlan(
     addresses: buildHostAddresses(settings, network),
     // Pass only the additional keys of a rotation. The front-end reads the active keys from its Secrets.
     furtherKeys: { ssh: ssh.valid.slice(1), host: host.valid.slice(1) },
-    // Only images of earlier releases read `monitor` and `onegate`. A changed value reruns the Job.
+    // The image reads these from its files. A change reruns the Job, and `diff` names it.
     monitor: { address: omitAutoAddress(network.monitorAddress), port: monitorPort },
     // A change reruns the Job even if the hosts know the Service only by a DNS name.
     serviceAddress: network.clientAddress,
-    onegate: { address: network.onegateRemoteAddr, port: onegateServicePort },
   });
 }
 

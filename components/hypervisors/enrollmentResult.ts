@@ -48,7 +48,6 @@ export function listPathWarnings(data: EnrollmentResult, previous: EnrollmentRes
   return getArray(parsePathResult(data), "warnings").filter((text) => typeof text === "string");
 }
 
-// Images of earlier releases don't write this key.
 function parsePathResult(data: EnrollmentResult): JsonObject {
   return asObject(JSON.parse(data?.["paths"] ?? "{}") as Json);
 }

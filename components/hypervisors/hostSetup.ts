@@ -91,7 +91,7 @@ function assembleScript(
 
 function readScript(file: string): string {
   const path = join(packageRoot(), "docker/caretaker/enrolment", file);
-  return readFileSync(path, "utf8").replaceAll("\r\n", "\n");
+  return readFileSync(path, "utf8");
 }
 
 /**

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import {
   chmodSync,
   existsSync,
@@ -30,35 +30,32 @@ const stagingDirName = ".opennebula-kubernetes";
 let packagedContext: BuildContext | undefined;
 const verifiedDirectories = new WeakMap<BuildContext, Set<string>>();
 
+/** Returns the path of this package's docker/ directory. */
+export function getPackagedBuildDirectory(): string {
+  return join(packageRoot(), "docker");
+}
+
 /** Returns this package's docker/ directory as a build context. Cached, because a program can have many front-ends. */
 export function getPackagedBuildContext(): BuildContext {
-  packagedContext ??= readBuildContext(join(packageRoot(), "docker"));
+  packagedContext ??= readBuildContext(getPackagedBuildDirectory());
   return packagedContext;
 }
 
 /**
- * Reads a build context. Ignores file modes, timestamps and CRLF line endings, which differ between checkouts. Skips
- * files that the npm package lacks, and the hidden files that editors and file managers create.
+ * Reads a build context. Ignores file modes and timestamps, which differ between checkouts. Skips files that the npm
+ * package lacks, and the hidden files that editors and file managers create.
  */
 export function readBuildContext(directory: string): BuildContext {
-  const files = readFilesRecursively(directory)
-    .filter(({ path }) => !/(^|[/])([.][^/]*|README[.]md)$/.test(path))
-    .map(({ path, content }) => ({ path, content: normalizeLineEndings(content) }));
+  const files = readFilesRecursively(directory).filter(
+    ({ path }) => !/(^|[/])([.][^/]*|README[.]md)$/.test(path),
+  );
   return { files, digest: computeDigest(files) };
 }
 
-// latin1 maps each byte to one character, so other bytes are unchanged.
-function normalizeLineEndings(content: Buffer): Buffer {
-  if (!content.includes("\r\n")) return content;
-  return Buffer.from(content.toString("latin1").replaceAll("\r\n", "\n"), "latin1");
-}
-
+// Hashes the output of `sha256sum`, as the Dockerfile's stage `version` does.
 function computeDigest(files: readonly ContextFile[]): string {
-  const hash = createHash("sha256");
-  for (const { path, content } of files) {
-    hash.update(`${path}\0${content.length}\0`).update(content);
-  }
-  return hash.digest("hex");
+  const lines = files.map(({ path, content }) => `${hash("sha256", content)}  ./${path}\n`);
+  return hash("sha256", lines.join(""));
 }
 
 /**

@@ -64,7 +64,7 @@ export interface ImageBuild {
 
 /** The front-end's container image. Set `reference` or `build`, or neither to use this release's published image. */
 export interface Image {
-  /** An existing image, preferably by digest: "registry/name@sha256:…". Does not require Docker. Excludes `build`. */
+  /** An image built from this version of the package, preferably by digest: "registry/name@sha256:…". Does not require Docker. Excludes `build`. */
   reference?: pulumi.Input<string>;
   /** Builds the image and pushes it to a registry. Excludes `reference`. */
   build?: ImageBuild;
@@ -145,11 +145,6 @@ export function planImage(
   const imageName =
     registry === undefined ? name : mapInput(registry, (registryPath) => `${registryPath}/${name}`);
   return { imageName, buildArgs };
-}
-
-/** Returns true if this release builds the image, or has published it. */
-export function isOwnImage({ build, reference }: ImageSettings, version: string): boolean {
-  return build !== undefined || reference === findPublishedImage(version);
 }
 
 /** Builds the image if requested, and returns its reference. A pushed image is referenced by digest. */

@@ -1,4 +1,5 @@
 // The front-end's container image: published, supplied by the user, or built from docker/.
+export { getPackagedBuildContext, getPackagedBuildDirectory } from "./buildContext";
 export * from "./image";
 export * from "./packageLogin";
 export { findPublishedImage } from "./publishedImages";

@@ -2,7 +2,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type { Daemon } from "../daemons";
 import { dataVolume, runMount, tmpMount } from "../kubernetes";
-import { libraryDirectory } from "../util";
 
 type VolumeMount = k8s.types.input.core.v1.VolumeMount;
 
@@ -42,25 +41,4 @@ export function buildDaemonFilesVariable(
     ({ name, confinement }) => confinement?.home?.map((path) => `${name}/${path}`) ?? [],
   );
   return { name: "OPENNEBULA_DAEMON_FILES", value: files.join(" ") };
-}
-
-/**
- * Returns the command of the init container `prepare`. An image of an earlier release doesn't fill the directories, and its
- * daemons need oneadmin's files, so the directories become links to those. The runtime has created the mount point
- * `remotes` as root, and FireEdge needs one inside it. The kubelet would create `uploads` as root, too, which an NFS
- * server may refuse. If the volume isn't writable, the entrypoint reports why.
- */
-export function buildPrepareCommand(daemons: readonly Daemon[], uploads: string): string[] {
-  const names = daemons.filter(({ confinement }) => confinement?.home).map(({ name }) => name);
-  const script = `mkdir -p ${uploads} || true
-[ ! -e ${libraryDirectory}/roles/broker ] || exec entrypoint "$0"
-set -e
-entrypoint "$0"
-rm -rf /data/${homes} /run/${publicRun} /var/tmp/uploads
-[ -w /data/home/remotes ] || [ ! -e /data/home/remotes ] || rmdir /data/home/remotes
-mkdir -p /data/${homes} /data/home/remotes/etc/im
-ln -s . /run/${publicRun}
-ln -s . /var/tmp/uploads
-for name in ${names.join(" ")}; do ln -s .. /data/${homes}/$name; done`;
-  return ["/usr/bin/tini", "--", "sh", "-c", script];
 }

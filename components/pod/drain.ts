@@ -1,7 +1,7 @@
 // Lets running operations finish before the pod stops. docker/library/operations has the scripts.
 import type * as k8s from "@pulumi/kubernetes";
 import { type DatabaseSettings, drainLock } from "../database";
-import { libraryDirectory } from "../util";
+import { getLibraryPath } from "../util";
 import type { PodPart } from "./parts";
 
 type Lifecycle = k8s.types.input.core.v1.Lifecycle;
@@ -14,25 +14,22 @@ export interface DrainSettings {
 }
 
 /** The hook of the containers beside oned, which keep serving until its drain has ended. */
-export const drainWaitLifecycle = buildPreStop(formatOptionalScript("await-drain"));
+export const drainWaitLifecycle = buildPreStop(
+  `/bin/bash ${getLibraryPath("operations/await-drain")}`,
+);
 
 /** The command in oned's container that pauses VM placement, and prints the running actions. */
-export const pauseCommand = [
-  "/bin/sh",
-  "-c",
-  '[ -e "$0" ] || { echo "its image is of an earlier release" >&2; exit 1; }; exec /bin/bash "$0"',
-  `${libraryDirectory}/operations/pause`,
-];
+export const pauseCommand = ["/bin/bash", getLibraryPath("operations/pause")];
 
 /** Builds oned's preStop hook, and the grace period that covers it. */
 export function buildDrainPart(settings: DrainSettings): PodPart {
   const { replicas, drainTimeoutSeconds, database } = settings;
-  const drain = `${formatOptionalScript("drain")} ${drainTimeoutSeconds}`;
+  const drain = `/bin/bash ${getLibraryPath("operations/drain")} ${drainTimeoutSeconds}`;
   // After the drain, a replica hands over, and waits until the others have all of its Raft log records.
   const [script, stopSeconds] =
     replicas === 1
       ? [drain, 120]
-      : [`${drain}; exec /bin/bash ${libraryDirectory}/raft/leave`, 240];
+      : [`${drain}; exec /bin/bash ${getLibraryPath("raft/leave")}`, 240];
   const isBundled = database !== undefined && "bundled" in database;
   return {
     spec: { terminationGracePeriodSeconds: drainTimeoutSeconds + stopSeconds },
@@ -51,12 +48,6 @@ export function getRolloutDrainSeconds({ replicas, drainTimeoutSeconds }: DrainS
 /** Returns the drain timeout in a preStop command, or 0 if the command doesn't drain. */
 export function parseDrainSeconds(command: string): number {
   return Number(/\/operations\/drain (\d+)/.exec(command)?.[1] ?? 0);
-}
-
-// Images of earlier releases don't have the scripts.
-function formatOptionalScript(name: string): string {
-  const path = `${libraryDirectory}/operations/${name}`;
-  return `[ ! -e ${path} ] || /bin/bash ${path}`;
 }
 
 function buildPreStop(script: string): Lifecycle {

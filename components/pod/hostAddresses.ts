@@ -3,20 +3,11 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
   buildObjectMetadata,
-  findLive,
-  type LiveFrontEnd,
   getReplaceableOptions,
   type Scope,
   withDependencies,
 } from "../kubernetes";
-import {
-  buildHostAddresses,
-  type Network,
-  type NetworkSettings,
-  serializeProxyEntries,
-} from "../network";
-import { awaitKnownString } from "../pulumiInternals";
-import { getArray, getString, hasCapability } from "../util";
+import { buildHostAddresses, type Network, type NetworkSettings } from "../network";
 import type { PodPart } from "./parts";
 
 /** Suffixes of the ConfigMaps' names, in the order in which an update replaces them. */
@@ -25,27 +16,7 @@ export const addressesSuffix = { staged: "-addresses-staged", current: "-address
 /** Key of the addresses in the ConfigMaps. */
 export const addressesKey = "addresses.json";
 
-/** Variables of `prepare` that hold the addresses for an image that reads them only when the pod starts. */
-const addressVariables = ["OPENNEBULA_MONITOR_ADDRESS", "OPENNEBULA_TPROXY"] as const;
-
-/** Value of those variables in a pod that follows the ConfigMaps instead. An earlier image rejects it. */
-export const fromConfigMap = "(ConfigMap)";
-
 const mount = { name: "addresses", mountPath: "/etc/opennebula/addresses", readOnly: true };
-
-/** Returns true for the path of a StatefulSet's field whose value depends on whether the image follows the ConfigMaps. */
-export function isAddressVariablePath(path: string): boolean {
-  return addressVariables.some((name) => path.includes(`[prepare].env[${name}]`));
-}
-
-/** What is known about the front-end's image. */
-export interface ImageFacts {
-  readonly reference: pulumi.Input<string>;
-  /** True if this release builds the image, or has published it. */
-  readonly isOwn: boolean;
-  /** The API version that the image has reported, or undefined if no preflight pod has run it. */
-  readonly apiVersion: Promise<number | undefined>;
-}
 
 /** The part of the pod that receives the addresses. */
 export interface HostAddressesPart extends PodPart {
@@ -55,12 +26,11 @@ export interface HostAddressesPart extends PodPart {
   readonly text: pulumi.Output<string>;
 }
 
-/** Stages the addresses. Unless the image is known to follow the ConfigMaps, a change restarts the pods. */
+/** Stages the addresses. Running pods apply a change without a restart. */
 export function stageHostAddresses(
   scope: Scope,
   settings: NetworkSettings,
   network: Network,
-  image: ImageFacts,
 ): HostAddressesPart {
   const addresses = buildHostAddresses(settings, network);
   const text = pulumi.interpolate`${pulumi.jsonStringify(addresses)}\n`;
@@ -71,22 +41,11 @@ export function stageHostAddresses(
   const sources = Object.values(addressesSuffix).map((suffix) => ({
     configMap: { name: scope.name + suffix, optional: true },
   }));
-
-  const reloads = pulumi.output(canReload(scope, image));
-  const buildVariable = (name: string, value: pulumi.Input<string>) => ({
-    name,
-    value: reloads.apply((follows) => pulumi.output(follows ? fromConfigMap : value)),
-  });
-  const [monitorVariable, proxyVariable] = addressVariables;
-  const env = [
-    buildVariable(monitorVariable, addresses.monitorAddress),
-    buildVariable(proxyVariable, serializeProxyEntries(settings, network)),
-  ];
   return {
     staged,
     text,
     volumes: [{ name: mount.name, projected: { defaultMode: 0o440, sources } }],
-    prepare: { env, volumeMounts: [mount] },
+    prepare: { volumeMounts: [mount] },
     sshd: { volumeMounts: [mount] },
   };
 }
@@ -110,18 +69,4 @@ function createConfigMap(scope: Scope, suffix: string, text: pulumi.Input<string
     deleteBeforeReplace: true,
   };
   return new k8s.core.v1.ConfigMap(name, args, opts);
-}
-
-/** Returns true if the image is known to apply changed addresses while it runs. */
-export async function canReload(frontEnd: LiveFrontEnd, image: ImageFacts): Promise<boolean> {
-  if (image.isOwn) return true;
-  const version = await image.apiVersion;
-  if (version !== undefined) return hasCapability(version, "addressReload");
-  // A preflight pod that is only previewed, or has failed, must not change the pods of an unchanged image.
-  const { object } = await findLive(frontEnd, "StatefulSet", frontEnd.name);
-  const reference = await awaitKnownString(image.reference);
-  return getArray(object, "spec", "template", "spec", "initContainers")
-    .filter((container) => getString(container, "image") === reference)
-    .flatMap((container) => getArray(container, "env"))
-    .some((variable) => getString(variable, "value") === fromConfigMap);
 }

@@ -21,7 +21,7 @@ import {
   buildContainerSpec,
   type Runtime,
 } from "../workload";
-import { buildConfinedMounts, buildDaemonFilesVariable, buildPrepareCommand } from "./confinement";
+import { buildConfinedMounts, buildDaemonFilesVariable } from "./confinement";
 import { drainWaitLifecycle } from "./drain";
 import { type ContainerPart, mergeContainerParts, mergeDisjoint, type PodPart } from "./parts";
 
@@ -114,13 +114,12 @@ function buildPrepareContainer(
     },
     ...parts.map(({ prepare }) => prepare),
     {
-      env: [podNameVariable, buildDaemonFilesVariable(daemons)],
+      env: [podNameVariable, buildDaemonFilesVariable(daemons), volumes.uploads.variable],
       volumeMounts: database.volumeMounts,
     },
   ]);
   return {
     ...buildContainerSpec("prepare", runtime),
-    command: buildPrepareCommand(daemons, volumes.uploads.directory),
     env,
     volumeMounts,
     resources: { requests: { cpu: "100m", memory: "128Mi" } },
@@ -189,20 +188,13 @@ function getPartForNeed(need: DaemonNeed, { database, secrets, volumes }: PodCor
     case "uploads":
       return { volumeMounts: [volumes.uploads.mount] };
     case "nodeUploads":
-      // The node's disk takes the uploads that are too large for the volume, and all uploads of earlier images.
+      // The node's disk takes the uploads that are too large for the volume.
       return {
         env: ["oned", "fireedge"].map(buildEphemeralLimitVariable),
         volumeMounts: [{ name: "var-tmp", mountPath: "/var/tmp", subPath: "uploads" }],
       };
     case "hostKey":
       return { volumeMounts: [hostKeyMount] };
-    case "hosts":
-      // In earlier images, guacd may connect to a hypervisor directly, and enrollment adds their names to this file.
-      return {
-        volumeMounts: [
-          { name: runMount.name, mountPath: "/etc/hosts", subPath: "one/hosts", readOnly: true },
-        ],
-      };
   }
 }
 

@@ -41,6 +41,7 @@ export function createStatefulSet(
   core: PodCore,
   settings: PodSettings & DrainSettings,
   parts: readonly PodPart[],
+  ownAnnotations: Readonly<Record<string, string>>,
 ): FrontEnd {
   const { name } = scope;
   const { replicas } = settings;
@@ -58,7 +59,7 @@ export function createStatefulSet(
     volumeClaimTemplates: resolveClaimTemplates(scope, omitIfEmpty(core.volumes.claimTemplates)),
   };
   // The start Job waits for the pods instead, because Pulumi would wait 10 minutes for a pod that can't start.
-  const annotations = { ...getObjectAnnotations(scope), ...waitForExistence };
+  const annotations = { ...getObjectAnnotations(scope), ...ownAnnotations, ...waitForExistence };
   const metadata = { ...buildObjectMetadata(name, scope), annotations };
   const rolloutGuard = parts.find((part) => part.rolloutGuard !== undefined)?.rolloutGuard;
   // Run the rollout hook last, because it may pause the rollout, and an earlier hook may still reject the update.

@@ -1,60 +1,34 @@
-import * as pulumi from "@pulumi/pulumi";
-import { findCoreAuthDaemon } from "../configuration";
-import { getArray, getValue, hasCapability, inputVersions } from "../util";
+// The component and the image are one version, which the digest of docker/ identifies. The package's version number
+// can't, because it stays the same between the commits of a clone.
+import { getPackagedBuildContext, getPackagedBuildDirectory } from "../image";
+import { shell } from "../util";
+import { formatViolation } from "../validation";
 
-/** The first images with confinement don't give OneFlow and OneGate the files that this setting needs. */
-const x509Setting = "`:core_auth: x509` in settings";
+/** The file in which the Dockerfile records the digest. */
+const digestFile = "/usr/share/opennebula-kubernetes/version";
 
-const minApiVersions: Readonly<Record<string, number>> = { ...inputVersions, [x509Setting]: 9 };
+/** What the preflight container prints for another image. The message has a local path, which can't be in a pod's spec. */
+export const otherVersionToken = "ImageVersionMismatch";
 
-const versionLine = /^interface (\d+)$/m;
-
-/** Returns the API version that the preflight container reported, or undefined unless it succeeded. */
-export function parseImageApiVersion(
-  terminated: { exitCode: number; message?: string } | undefined,
-) {
-  if (terminated?.exitCode !== 0) return undefined;
-  return Number(versionLine.exec(terminated.message ?? "")?.[1] ?? 1);
+/** Builds a shell condition that is true only in an image of this version. */
+export function buildVersionCondition(): string {
+  return `grep -qsx ${getPackagedBuildContext().digest} ${digestFile}`;
 }
 
-/** Versions of the image's interface that lack support for at least one of the component's inputs. */
-export const legacyImageApiVersions: readonly number[] = Array.from(
-  { length: Math.max(...Object.values(minApiVersions)) - 1 },
-  (_, index) => index + 1,
-);
-
-/** Lists the inputs in `args` that an image with this API version would ignore. */
-export function listUnsupportedInputs(version: number, args: object): string[] {
-  return Object.entries(minApiVersions)
-    .filter(
-      ([path, minVersion]) =>
-        minVersion > version &&
-        (path === x509Setting
-          ? hasCapability(version, "confinement") && selectsX509(args)
-          : isSet(args, path.split("."))),
-    )
-    .map(([path]) => path);
+/** Returns the annotation that changes the StatefulSet with each version, so that its guard runs even if `image` is the same. */
+export function getVersionAnnotation(): Record<string, string> {
+  return { "opennebula-kubernetes/image-version": getPackagedBuildContext().digest };
 }
 
-function selectsX509(args: object): boolean {
-  return getArray(args, "settings").some((setting) => {
-    const [file, path, value] = ["file", "path", "value"].map((key) => getValue(setting, key));
-    return (
-      (value === "x509" || value === '"x509"') &&
-      findCoreAuthDaemon(String(file), String(path)) !== undefined
-    );
-  });
-}
-
-// Returns true if the input at a path is set. For an array, it is enough that one item sets it.
-function isSet(value: unknown, [key, ...rest]: readonly string[]): boolean {
-  if (value === undefined || value === null || value === false || value === "") return false;
-  if (Array.isArray(value)) {
-    return value.some((item) => isSet(item, key === undefined ? [] : [key, ...rest]));
-  }
-  if (key === undefined || pulumi.Output.isInstance(value) || typeof value !== "object") {
-    return true;
-  }
-  const child: unknown = Object.entries(value).find(([name]) => name === key)?.[1];
-  return isSet(child, rest);
+/** Returns the message for an image of another version, with the command that rebuilds it. */
+export function describeOtherVersion(
+  image: string,
+  version: string,
+  roles: readonly string[],
+): string {
+  const rolesOption =
+    roles.length === 0 ? [] : ["--build-arg", `OPENNEBULA_ROLES=${roles.join(" ")}`];
+  const command = shell`docker build --build-arg OPENNEBULA_VERSION=${version} ${[...rolesOption, "-t", "NAME", getPackagedBuildDirectory()]}`;
+  const violation = `wasn't built from this version of opennebula-kubernetes, and may lack its security fixes. Use \`image.build\`, or run \`${command}\`, push the image, and set its digest here.`;
+  return formatViolation("image.reference", image, violation);
 }

@@ -1,4 +1,5 @@
 // Verifies that new pods can start before any running pod is stopped.
+export { getVersionAnnotation } from "./imageVersion";
 export { isPermanentStartError } from "./outcome";
-export { createPreflight, type Preflight } from "./pod";
+export { createPreflight } from "./pod";
 export { preflightComponent } from "./podSpec";

@@ -1,24 +1,16 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { buildAutonamedMetadata, getCommonLabels, type Scope } from "../kubernetes";
-import { imageApiVersionFile } from "../util";
 import { mergeHooks, onFailure } from "../validation";
 import { noSidecarLabels, type Runtime } from "../workload";
-import { legacyImageApiVersions, listUnsupportedInputs } from "./imageVersion";
-import { describeOutdatedImage, noPodStopped } from "./outcome";
+import { describeOtherVersion, otherVersionToken } from "./imageVersion";
+import { noPodStopped } from "./outcome";
 import {
   type PreflightPodSettings,
   buildPreflightPodSpec,
-  preflightExitCode,
   preflightComponent,
   type ObjectCheck,
 } from "./podSpec";
-
-// Script that checks the image's interface version inside the pod, because Pulumi can't read a successful Job's output.
-const versionScript = `
-number=1
-[ ! -r ${imageApiVersionFile} ] || number=$(cat ${imageApiVersionFile})
-if sentence=$(printenv "TOO_OLD_$number"); then echo "$sentence"; exit ${preflightExitCode}; fi`;
 
 /**
  * Runs the preflight check as a Job, for clusters that reject bare pods. Elsewhere a pod is preferable: Pulumi sees
@@ -28,15 +20,10 @@ export function createPreflightJob(
   scope: Scope,
   runtime: Runtime,
   settings: PreflightPodSettings,
-  { command, ...check }: ObjectCheck,
-  { args, annotations: podAnnotations }: { readonly args: object } & Pick<Scope, "annotations">,
+  check: ObjectCheck,
+  podAnnotations: Scope["annotations"],
 ): k8s.batch.v1.Job {
-  const [shell = "", option = "", script = "", ...rest] = command;
-  const spec = buildPreflightPodSpec(scope, runtime, settings, {
-    ...check,
-    command: [shell, option, versionScript + script, ...rest],
-    env: [...buildVersionVariables(runtime.image, args), ...check.env],
-  });
+  const spec = buildPreflightPodSpec(scope, runtime, settings, check);
   const seconds = settings.startTimeoutSeconds;
   const annotations = {
     ...scope.annotations,
@@ -51,19 +38,10 @@ export function createPreflightJob(
   return new k8s.batch.v1.Job(`${scope.name}-trial`, { metadata, spec: jobSpec }, opts);
 }
 
-function buildVersionVariables(image: pulumi.Output<string>, args: object) {
-  return legacyImageApiVersions.flatMap((version) => {
-    const unsupported = listUnsupportedInputs(version, args);
-    if (unsupported.length === 0) return [];
-    const value = image.apply((reference) => describeOutdatedImage(reference, unsupported) ?? "");
-    return [{ name: `TOO_OLD_${version}`, value }];
-  });
-}
-
 /** Returns hooks that log why the check failed. The provider's error buries the reason behind the Job's state. */
 function createFailureHooks(
-  { name, opts: { hooks } }: Scope,
-  { image }: Runtime,
+  { name, version, opts: { hooks } }: Scope,
+  { image, roles }: Runtime,
   { sidecars = [] }: Pick<ObjectCheck, "sidecars">,
 ) {
   const otherImages =
@@ -73,7 +51,9 @@ function createFailureHooks(
     reference = resolved;
   });
   const explain = onFailure(`${name}-tells-why-its-test-failed`, ({ errors }) => {
-    const reason = findJobFailureReason(errors, reference, otherImages);
+    const reason = errors.some((error) => error.includes(`] ${otherVersionToken}`))
+      ? `${describeOtherVersion(reference, version, roles)} ${noPodStopped}`
+      : findJobFailureReason(errors, reference, otherImages);
     if (reason !== undefined) void pulumi.log.error(reason);
   });
   return mergeHooks(hooks, explain);
@@ -93,10 +73,9 @@ export function findJobFailureReason(
     matches.find(([, reason]) => reason !== "ContainerStatusUnknown") ?? [];
   if (state === undefined) return undefined;
   // Pass our own error messages on unchanged. They are recognized by the input path with which they start.
-  const isComplete =
-    /^(tls\.certificateSecret|image\.reference|packageLogin|remotes|configFiles|preflight): /.test(
-      text,
-    );
+  const isComplete = /^(tls\.certificateSecret|packageLogin|remotes|configFiles|preflight): /.test(
+    text,
+  );
   if (isComplete) return `${text.trim()} ${noPodStopped}`;
   const property = text.includes(image) ? "image" : otherImages;
   return `${property}: the image can't run in this cluster: ${text.trim().replace(/\.$/, "")}. ${noPodStopped}`;

@@ -1,7 +1,7 @@
 import { waitFor } from "../kubernetes";
 import { compareVersions, getArray, getValue } from "../util";
 import { formatViolation } from "../validation";
-import { listUnsupportedInputs, parseImageApiVersion } from "./imageVersion";
+import { otherVersionToken } from "./imageVersion";
 import { preflightExitCode } from "./podSpec";
 
 export interface TerminatedState {
@@ -72,11 +72,13 @@ export function findContainerFailure(
   images: readonly unknown[],
   { spec, status }: PreflightPodState,
   inputPaths: Readonly<Record<string, string>>,
+  describeOtherVersion: (image: string) => string,
 ): string | undefined {
-  for (const { name, image } of spec?.containers ?? []) {
+  for (const { name, image = "" } of spec?.containers ?? []) {
     const { waiting, terminated } = getContainerState({ status }, name);
     if (terminated?.exitCode === preflightExitCode) {
-      return `${(terminated.message ?? "").trim()} ${noPodStopped}`;
+      const message = (terminated.message ?? "").trim();
+      return `${message === otherVersionToken ? describeOtherVersion(image) : message} ${noPodStopped}`;
     }
     if (!images.includes(image)) continue;
     const reason =
@@ -114,42 +116,12 @@ function getContainerState({ status }: PreflightPodState, container: string) {
   return status?.containerStatuses?.find(({ name }) => name === container)?.state ?? {};
 }
 
-/** Returns the preflight pod's front-end image, and the API version that this image has reported. */
-export function readFrontEndImage(pod: PreflightPodState) {
-  const image = pod.spec?.containers.find(({ name }) => name === "front-end")?.image;
-  return { image, version: parseImageApiVersion(getContainerState(pod, "front-end").terminated) };
-}
-
 /** Lists the warnings of the image's build verification, such as a missed patch, and those of the configuration check. */
 export function listReportedWarnings(pod: PreflightPodState): string[] {
   const { message = "" } = getContainerState(pod, "front-end").terminated ?? {};
   return [...message.matchAll(/^(verify: )?WARNING: (.+)/gm)].map(([, build, text = ""]) =>
     build === undefined ? text : `image: ${text}`,
   );
-}
-
-/** Returns an error message if the front-end image is one of `images` and is too old for the inputs. */
-export function findOutdatedImage(
-  images: readonly unknown[],
-  pod: PreflightPodState,
-  args: object,
-): string | undefined {
-  const { image, version } = readFrontEndImage(pod);
-  if (image === undefined || version === undefined || !images.includes(image)) return undefined;
-  return describeOutdatedImage(image, listUnsupportedInputs(version, args));
-}
-
-/**
- * Returns the message for an image that would ignore these inputs, or undefined if there are none. The message is part
- * of the preflight Job's spec, so rewording it replaces the Job.
- */
-export function describeOutdatedImage(
-  image: string,
-  inputs: readonly string[],
-): string | undefined {
-  if (inputs.length === 0) return undefined;
-  const violation = `is of an earlier release, and would ignore ${inputs.join(" and ")}; build an image from the folder docker of this release, or leave ${inputs.length === 1 ? "this argument" : "these arguments"} out. Nothing that runs was stopped.`;
-  return formatViolation("image.reference", image, violation);
 }
 
 /** Last sentence of every preflight error, which tells the user that the running front-end is unaffected. */

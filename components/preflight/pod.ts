@@ -7,25 +7,23 @@ import {
   isBarePodRejection,
   noBarePodsVariable,
   type Scope,
-  type Step,
   withDependencies,
   withHooks,
 } from "../kubernetes";
 import { getPodAnnotations, type PodPart } from "../pod";
-import { awaitKnownString } from "../pulumiInternals";
 import { GuardError } from "../util";
 import { beforeChange, mergeHooks, onFailure } from "../validation";
 import { noEvictionAnnotations, noSidecarLabels, type Runtime } from "../workload";
 import { buildConfigurationCheck } from "./configuration";
+import { describeOtherVersion } from "./imageVersion";
 import { createPreflightJob } from "./job";
 import {
   findContainerFailure,
   findMigratorsFailure,
-  findOutdatedImage,
   findSidecarFailure,
+  listReportedWarnings,
   listWorkloadImages,
   type PreflightPodState,
-  readFrontEndImage,
   waitForOutcome,
 } from "./outcome";
 import {
@@ -35,33 +33,25 @@ import {
   type ObjectCheck,
   preflightComponent,
 } from "./podSpec";
-import { listImageWarnings } from "./warnings";
 
 /** What the preflight tests besides the resolved settings. */
 interface Subject {
-  /** The component's inputs, which the image must support. */
-  readonly args: object;
   /** The parts of the front-end's pod that configure it. */
   readonly parts: readonly PodPart[];
   /** Hooks that run before the preflight pod starts. */
   readonly hooks: pulumi.ResourceHookBinding;
 }
 
-/** The result of the preflight check. */
-export interface Preflight {
-  /** Scope whose resources change only if the check succeeded and the image supports all inputs. */
-  readonly afterPreflight: Scope;
-  /** API version of the front-end's image. Undefined if the pod hasn't run, and if a Job runs the check. */
-  readonly imageApiVersion: Promise<number | undefined>;
-}
-
-/** Runs a preflight pod that verifies the images, the configuration and user-supplied objects before any running pod is stopped. */
+/**
+ * Runs a preflight pod that verifies the images, the configuration and user-supplied objects before any running pod is
+ * stopped. Returns a scope whose resources change only if it succeeded.
+ */
 export function createPreflight(
   scope: Scope,
   runtime: Runtime,
   settings: PreflightPodSettings,
-  { args, parts, hooks }: Subject,
-): Preflight {
+  { parts, hooks }: Subject,
+): Scope {
   const configuration = buildConfigurationCheck(settings, parts);
   const objectCheck = buildObjectCheck(settings, runtime, configuration);
   const annotations = { ...noEvictionAnnotations, ...getPodAnnotations(scope, parts) };
@@ -75,16 +65,13 @@ export function createPreflight(
   let result: PreflightPodState = {};
   const steps = createBarePodOrJob(scope, (acceptsBarePods) => {
     if (!acceptsBarePods) {
-      const job = createPreflightJob(ownScope, runtime, settings, objectCheck, {
-        args,
-        annotations,
-      });
+      const job = createPreflightJob(ownScope, runtime, settings, objectCheck, annotations);
       return [job, ...readExistingObjects(scope, job, settings)];
     }
     const pod = createPod({ ...ownScope, annotations }, runtime, settings, objectCheck);
     pulumi.all([pod.spec, pod.status]).apply(([spec, status]) => {
       result = { spec, status };
-      for (const warning of listImageWarnings(result, settings, objectCheck.startsDaemons)) {
+      for (const warning of listReportedWarnings(result)) {
         void pulumi.log.warn(warning, scope.opts.parent);
       }
     });
@@ -93,30 +80,14 @@ export function createPreflight(
   const check = beforeChange(`${scope.name}-needs-its-test-pod`, ({ oldInputs, newInputs }) => {
     const images = listWorkloadImages(newInputs);
     const violation =
-      findContainerFailure(images, result, inputPaths) ??
+      findContainerFailure(images, result, inputPaths, (image) =>
+        describeOtherVersion(image, scope.version, runtime.roles),
+      ) ??
       findSidecarFailure(result) ??
-      findOutdatedImage(images, result, args) ??
       findMigratorsFailure(result, oldInputs, newInputs);
     if (violation !== undefined) throw new GuardError("PreflightFailed", violation);
   });
-  return {
-    afterPreflight: withHooks(withDependencies(scope, ...steps), check),
-    imageApiVersion: readImageApiVersion(steps),
-  };
-}
-
-async function readImageApiVersion(steps: readonly Step[]): Promise<number | undefined> {
-  const status = pulumi
-    .output(steps)
-    .apply(
-      (resources) => resources.flat().find((step) => k8s.core.v1.Pod.isInstance(step))?.status,
-    );
-  const version = await awaitKnownString(
-    pulumi
-      .output(status)
-      .apply((known) => readFrontEndImage({ status: known }).version?.toString()),
-  );
-  return version === undefined ? undefined : Number(version);
+  return withHooks(withDependencies(scope, ...steps), check);
 }
 
 /**

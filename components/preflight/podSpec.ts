@@ -9,10 +9,9 @@ import {
   type Scope,
   toEnv,
 } from "../kubernetes";
-import type { ExposeSettings } from "../network";
 import type { S3Bucket } from "../repository";
 import { claimSuffix, type StorageSettings, type VolumeSettings } from "../storage";
-import { getLibraryPath, imageApiVersionFile, libraryDirectory } from "../util";
+import { getLibraryPath } from "../util";
 import { parseQuantity } from "../validation";
 import {
   applyContainerLimits,
@@ -23,6 +22,7 @@ import {
   selectOtherImage,
 } from "../workload";
 import type { ConfigurationCheck } from "./configuration";
+import { buildVersionCondition, otherVersionToken } from "./imageVersion";
 import type { ExtraMount } from "./mounts";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -40,13 +40,10 @@ export interface PreflightPodSettings extends RequiredObjectSettings {
   /** Start timeout of the front-end. It also limits the preflight pod, which pulls the same image. */
   readonly startTimeoutSeconds: number;
   readonly replicas: number;
-  readonly expose: ExposeSettings;
-  readonly monitorPort: number;
   readonly storage: StorageSettings;
   readonly image: { readonly build?: object };
   readonly internetProxy?: ProxySettings;
   readonly backup?: RepositoryOwner;
-  readonly vmBackup?: object;
   readonly restore?: RepositoryOwner;
   readonly database?: object | { readonly bundled: { readonly reference: pulumi.Input<string> } };
 }
@@ -197,20 +194,18 @@ function listRequiredKeys({ tls, ...files }: RequiredObjectSettings): RequiredKe
 /** Exit code of a preflight container whose last log line is a complete error message. */
 export const preflightExitCode = 66;
 
-/** Script in a published image that prints why it can't download the database migrators. Other images include them. */
+/** Script that prints why an image without the database migrators, such as a published one, can't download them. */
 const migratorsScript = getLibraryPath("database/reach-migrators");
 
-/** Script that fails if the repository rejects `packageLogin`. Older images lack it, and fail the API version check. */
-const loginScript = getLibraryPath("identity/check-package-login");
-
+/** Script that fails if the repository rejects `packageLogin`. */
 const loginCheck = `
-[ ! -r ${loginScript} ] || bash ${loginScript} || exit ${preflightExitCode}`;
+bash ${getLibraryPath("identity/check-package-login")} || exit ${preflightExitCode}`;
 
 const mountPath = "/needs";
 
-/** Script that starts the daemons with the new configuration. Older images lack it, which `up` warns about. */
+/** Script that starts the daemons with the new configuration. */
 const configurationScript = `
-[ ! -r ${libraryDirectory}/roles/preflight ] || entrypoint preflight || exit ${preflightExitCode}`;
+entrypoint preflight || exit ${preflightExitCode}`;
 
 // Script that waits up to 120 s for each required Secret or ConfigMap key, because this update may create it later and
 // the kubelet syncs volumes about once a minute.
@@ -233,8 +228,7 @@ const warningFiles = "/usr/share/opennebula-kubernetes/verification /tmp/preflig
 const reportScript = `
 if [ -w /dev/termination-log ]; then
   grep -hs WARNING: ${warningFiles} >/dev/termination-log
-  [ ! -r ${imageApiVersionFile} ] || echo "interface $(cat ${imageApiVersionFile})" >>/dev/termination-log
-  [ ! -r ${migratorsScript} ] || bash ${migratorsScript} >>/dev/termination-log || true
+  bash ${migratorsScript} >>/dev/termination-log || true
 fi`;
 
 /** Command and volumes of the preflight container, and the sidecars that run beside it. */
@@ -245,7 +239,7 @@ export interface ObjectCheck extends ContainerAccess {
   readonly startsDaemons: boolean;
 }
 
-/** Builds the preflight container's checks: of `packageLogin`, of the required keys, and of the configuration. */
+/** Builds the preflight container's checks: of the image's version, `packageLogin`, the required keys and the configuration. */
 export function buildObjectCheck(
   settings: RequiredObjectSettings,
   { packageLoginSecret: login }: Pick<Runtime, "packageLoginSecret">,
@@ -254,6 +248,7 @@ export function buildObjectCheck(
   const required = listRequiredKeys(settings);
   const { env = [], volumes = [], volumeMounts = [], sidecars } = configuration ?? {};
   const scripts = [
+    `${buildVersionCondition()} || { echo ${otherVersionToken}; exit ${preflightExitCode}; }`,
     login && loginCheck,
     keyScript,
     configuration && configurationScript,

@@ -11,7 +11,7 @@ import {
 import { exclusiveLabels, zoneLabel } from "./placement";
 import { findStrandedVolume } from "./strandedVolume";
 
-// Pod annotations with which replicas report unreachable peers. Older images don't write them.
+// Pod annotations with which replicas report unreachable peers.
 const unreachableAnnotation = "opennebula-kubernetes/unreachable-replicas";
 const heldAnnotation = "opennebula-kubernetes/rollout-waits-for";
 

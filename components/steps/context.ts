@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import { createScope, type Scope } from "../kubernetes";
-import type { Preflight } from "../preflight";
 import { showProgress } from "../progress";
 import { requireProviders } from "../providers";
 import type { Settings } from "../resolve";
@@ -17,7 +16,9 @@ export interface ComponentContext {
 }
 
 /** What the steps after the preflight need. */
-export interface StepContext extends ComponentContext, Preflight {
+export interface StepContext extends ComponentContext {
+  /** Scope whose resources change only if the preflight succeeded. */
+  readonly afterPreflight: Scope;
   readonly runtime: Runtime;
 }
 

@@ -3,6 +3,7 @@ import { createDatabaseCheck, reportMigration } from "../database";
 import { createDatastoreCheck, guardDatastoreRemoval } from "../extras";
 import { labelNamespace, withDependencies, withHooks } from "../kubernetes";
 import { commitHostAddresses, createStartJob, createStatefulSet } from "../pod";
+import { getVersionAnnotation } from "../preflight";
 import { createAddressGuard } from "../updateGuards";
 import type { StepContext } from "./context";
 import type { CredentialResources } from "./credentials";
@@ -45,7 +46,13 @@ export function deployFrontEnd(context: StepContext, resources: PodResources) {
   );
   const guarded = withHooks(afterChecks, guardDatastoreRemoval(afterChecks));
   const podScope = guards.guardStatefulSet(guarded, network.headlessService);
-  const pods = createStatefulSet(podScope, core, settings, features.podParts);
+  const pods = createStatefulSet(
+    podScope,
+    core,
+    settings,
+    features.podParts,
+    getVersionAnnotation(),
+  );
   const { statefulSet } = pods;
   const addresses = commitHostAddresses(scope, features.hostAddresses, statefulSet);
   const start = createStartJob(afterChecks, runtime, pods, settings);

@@ -1,4 +1,3 @@
-import type { OpenNebulaArgs } from "../args";
 import { buildPreflightExtras, guardVolumeSources } from "../extras";
 import { listFencingRoles } from "../hypervisors";
 import { buildTimeZonePart } from "../pod";
@@ -13,11 +12,7 @@ export function buildImage({ scope, settings }: ComponentContext): Runtime {
 }
 
 /** Tests the image and the configuration in a separate pod, before any running pod stops. */
-export function runPreflight(
-  component: ComponentContext,
-  runtime: Runtime,
-  args: OpenNebulaArgs,
-): StepContext {
+export function runPreflight(component: ComponentContext, runtime: Runtime): StepContext {
   const { scope, settings } = component;
   const parts = [
     ...Object.values(createConfigurationFiles(scope, settings, preflightComponent)),
@@ -25,6 +20,6 @@ export function runPreflight(
     buildPreflightExtras(settings.pod, runtime),
   ];
   const hooks = guardVolumeSources(scope, settings);
-  const preflight = createPreflight(scope, runtime, settings, { args, parts, hooks });
-  return { ...component, ...preflight, runtime };
+  const afterPreflight = createPreflight(scope, runtime, settings, { parts, hooks });
+  return { ...component, afterPreflight, runtime };
 }

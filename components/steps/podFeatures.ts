@@ -4,7 +4,7 @@ import { createBackupResult } from "../backup";
 import { createReplicationResult } from "../backupReplication";
 import { buildExtrasPart } from "../extras";
 import { createFederation } from "../federation";
-import { createMigratorsLogin, isOwnImage } from "../image";
+import { createMigratorsLogin } from "../image";
 import { createInternetProxy } from "../internetProxy";
 import { createLdapCaVolume } from "../login";
 import { createMetrics } from "../metrics";
@@ -39,17 +39,13 @@ export interface PodFeatures {
 
 /** Creates the configuration files and the pod's optional features. A disabled feature adds nothing to the pod. */
 export function createPodFeatures(
-  { scope, afterPreflight, imageApiVersion, runtime, settings }: StepContext,
+  { scope, afterPreflight, runtime, settings }: StepContext,
   volumes: PodVolumes,
   network: Network,
   { replicas, restore }: Record<"replicas" | "restore", PodPart>,
 ): PodFeatures {
   const { patch, remotes, configFiles } = createConfigurationFiles(afterPreflight, settings);
-  const hostAddresses = stageHostAddresses(afterPreflight, settings, network, {
-    reference: runtime.image,
-    isOwn: isOwnImage(settings.image, settings.version),
-    apiVersion: imageApiVersion,
-  });
+  const hostAddresses = stageHostAddresses(afterPreflight, settings, network);
   const tls = createTls(scope, runtime, settings, network);
   const backupResult = createBackupResult(scope, settings.backup);
   const copyResult = createReplicationResult(scope, settings);

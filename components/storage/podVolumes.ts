@@ -28,8 +28,11 @@ export interface PodVolumes {
   readonly scratchMounts: readonly VolumeMount[];
   /** Mounts for OpenNebula's daemons, at the paths that its packages use. */
   readonly daemonMounts: VolumeMount[];
-  /** The mount for Sunstone's uploads, and their directory below `rootMounts`. */
-  readonly uploads: { readonly mount: VolumeMount; readonly directory: string };
+  /** The mount for Sunstone's uploads, and the variable with their directory below `rootMounts`. */
+  readonly uploads: {
+    readonly mount: VolumeMount;
+    readonly variable: k8s.types.input.core.v1.EnvVar;
+  };
 }
 
 const scratchVolumes: readonly Volume[] = [
@@ -74,7 +77,7 @@ export function createVolumes(
   return {
     uploads: {
       mount: { name: imagesVolume, mountPath: "/var/tmp/sunstone", subPath: uploadsDirectory },
-      directory: `/${imagesVolume}/${uploadsDirectory}`,
+      variable: { name: "OPENNEBULA_UPLOADS", value: `/${imagesVolume}/${uploadsDirectory}` },
     },
     volumes: [
       // If the StatefulSet has a `volumeClaimTemplates` entry of the same name, each pod gets its own PVC instead.

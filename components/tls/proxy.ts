@@ -31,10 +31,7 @@ export function createTls(
     ...certificate,
     volumes: [buildSecretVolume("certificate", secretName)],
     containers: [buildDaemonContainer(getDaemon("tls"), runtime, settings, [part])],
-    // Set this variable only if it has a value, because adding it would restart the pods of existing deployments.
-    ...(loopbackOnly.length === 0
-      ? {}
-      : { prepare: { env: [{ name: "OPENNEBULA_HIDDEN_ROLES", value: loopbackOnly.join(" ") }] } }),
+    prepare: { env: [{ name: "OPENNEBULA_HIDDEN_ROLES", value: loopbackOnly.join(" ") }] },
   };
 }
 

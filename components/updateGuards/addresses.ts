@@ -18,14 +18,7 @@ import {
 } from "../network";
 import { addressesKey, addressesSuffix } from "../pod";
 import { awaitKnownString } from "../pulumiInternals";
-import {
-  getArray,
-  getErrorMessage,
-  getString,
-  GuardError,
-  libraryDirectory,
-  tryParseJson,
-} from "../util";
+import { getArray, getErrorMessage, getString, GuardError } from "../util";
 import { beforeChange } from "../validation";
 import { getInitVariable } from "./inputChanges/restore";
 
@@ -42,10 +35,6 @@ export interface AddressProposal {
   /** JSON for docker/caretaker/paths/proposal.rb. */
   readonly addresses: pulumi.Input<string>;
 }
-
-// Images of earlier releases would take the option for an error in a consistency check.
-const script = `[ -d ${libraryDirectory}/paths ] || { echo "its image is of an earlier release" >&2; exit 1; }
-exec /usr/local/bin/entrypoint check --addresses "$0"`;
 
 /**
  * Returns a function that keeps the resources of a scope unchanged if new addresses would break a working cloud. They
@@ -109,7 +98,7 @@ export async function findPathRegressions(
   if (json === undefined) return [];
   try {
     const pod = await findLeaderPod(cluster, frontEnd.name, namespace);
-    const command = ["sh", "-c", script, json];
+    const command = ["/usr/local/bin/entrypoint", "check", "--addresses", json];
     const output = await cluster.exec({ pod, container: "sshd", command, timeoutSeconds: 600 });
     return getArray(JSON.parse(output), "regressions").map(String);
   } catch (error) {
@@ -124,15 +113,6 @@ async function hasChanges(frontEnd: LiveFrontEnd, statefulSet: unknown, proposal
   const hostname = getInitVariable(statefulSet, "prepare", "HOSTNAME") ?? "";
   if (hostname !== (await awaitKnownString(proposal.hostname))) return true;
   const { object } = await findLive(frontEnd, "ConfigMap", frontEnd.name + addressesSuffix.current);
-  const deployed =
-    getString(object, "data", addressesKey)?.trim() ?? formatAddressVariables(statefulSet);
+  const deployed = getString(object, "data", addressesKey)?.trim();
   return deployed !== (await awaitKnownString(proposal.hostAddresses));
-}
-
-/** Returns the addresses of an earlier release, which has no ConfigMap, in the ConfigMap's format. */
-function formatAddressVariables(statefulSet: unknown): string {
-  const monitorAddress = getInitVariable(statefulSet, "prepare", "MONITOR_ADDRESS") ?? "";
-  const entries = getInitVariable(statefulSet, "prepare", "TPROXY");
-  const tproxy = typeof entries === "string" ? tryParseJson(entries) : undefined;
-  return JSON.stringify({ monitorAddress, tproxy: tproxy ?? [] });
 }

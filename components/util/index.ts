@@ -9,4 +9,4 @@ export * from "./versions";
 export { normalizeName, findNearestName } from "./suggestions";
 export { findUnknownConfigKeys } from "./configKeys";
 export { type OfflineContext, offlineContextKey, placeholderPrefix } from "./offline";
-export * from "./imageInterface";
+export * from "./library";

@@ -28,6 +28,8 @@ const oneadminId = 9869;
 export interface Runtime extends Pick<ImageSettings, "pullPolicy" | "pullSecrets"> {
   /** Image reference, by digest if the image has one. */
   readonly image: pulumi.Output<string>;
+  /** The optional roles that the image needs, such as "oneform". */
+  readonly roles: readonly string[];
   readonly scheduling: Scheduling;
   /** CPU architecture of the image. Undefined if it is unknown or the user selects nodes by architecture. */
   readonly architecture: string | undefined;
@@ -64,6 +66,7 @@ export function createRuntime(
   const architecture = getImageArchitecture(image, scheduling, scope.version);
   return {
     image: reference,
+    roles,
     pullPolicy,
     pullSecrets,
     scheduling,

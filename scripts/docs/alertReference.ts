@@ -16,7 +16,7 @@ const guides: readonly (readonly [RegExp, string, string])[] = [
     "../operations/updates.md#resolve-an-operation-that-stays-stuck",
   ],
   [/Placement/, "VM placement", "../hosts/placement.md#find-out-why-a-vm-is-pending"],
-  [/SiteFailedOver/, "Site failover", "../backup/site-failover.md#when-the-first-site-returns"],
+  [/SiteFailedOver/, "Site failover", "../backup/second-site.md#when-the-first-site-returns"],
   [/HostOutOfService/, "Host maintenance", "../hosts/maintenance.md"],
   [
     /HostUnprotected/,

@@ -9,12 +9,11 @@ import { type PropertySpec, readSchema, type Schema, getShortName } from "./sche
 const file = "Pulumi.yaml";
 
 // Pulumi requires a value for every declared key. These inputs have no value that means "unset": an empty `hypervisors`
-// list differs from none, the default timeout depends on `replicas`, an earlier image accepts no drain timeout, no
-// number of days means forever, and an empty object enables some features.
+// list differs from none, the default timeout depends on `replicas`, no number of days means forever, and an
+// empty object enables some features.
 const undeclared = [
   "hypervisors",
   "startTimeoutSeconds",
-  "drainTimeoutSeconds",
   "terminatedVmRetentionDays",
   ...keysEnabledWhenEmpty,
 ];

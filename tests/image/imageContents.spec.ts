@@ -1,4 +1,6 @@
 import { expect } from "chai";
+import { getPackagedBuildContext } from "../../components/image";
+import { buildVersionCondition } from "../../components/preflight/imageVersion";
 import { docker, tryDocker } from "../support/image/docker";
 import { useTestImage } from "./support/suiteHooks";
 
@@ -48,6 +50,15 @@ describe("container image", () => {
     const text = await docker(["run", "--rm", "--entrypoint", "cat", image.reference, report]);
     expect(text).to.contain("Python modules").and.contain("oned and FireEdge work");
     expect(text).not.to.contain("WARNING");
+  });
+
+  it("passes the component's version check, unless it was built from other files", async () => {
+    const check = async (condition: string) =>
+      (await tryDocker(["run", "--rm", "--entrypoint", "sh", image.reference, "-c", condition]))
+        .code;
+    const { digest } = getPackagedBuildContext();
+    expect(await check(buildVersionCondition())).to.equal(0);
+    expect(await check(buildVersionCondition().replace(digest, "0".repeat(64)))).to.equal(1);
   });
 
   it("rejects an unknown entrypoint command and lists the available ones", async () => {

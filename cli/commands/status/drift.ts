@@ -1,4 +1,3 @@
-import { fromConfigMap } from "../../../components/pod";
 import { parseQuantity } from "../../../components/validation";
 import { findPulumiManager, listApplyManagers } from "../../lib/adopt/ownership";
 import { hasPlaceholder } from "../../lib/evaluate/resources/outputs";
@@ -148,8 +147,6 @@ function isRealDrift({ built, hasUnknowns }: DriftContext, change: FieldChange):
   const { path, before, after } = change;
   // Ignore placeholders, and the rollout hash, which depends on the StatefulSet's UID and so is unknown offline.
   if (hasPlaceholder(after) || path.includes("[OPENNEBULA_ROLLOUT]")) return false;
-  // Offline, it is unknown that the image takes its addresses from a ConfigMap, which is compared instead.
-  if (before === fromConfigMap) return false;
   if (hasUnknowns && isChecksum(change)) return false;
   const isBuilt = typeof after === "string" && built.includes(after) && typeof before === "string";
   return !isBuilt || parseImageReference(before).path !== parseImageReference(after).path;

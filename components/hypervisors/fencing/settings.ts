@@ -103,8 +103,7 @@ export function buildRecoveryPlan(
       ...(powerControl && { powerControl: { ...credentials, ...powerControl } }),
     })),
   );
-  // Omit `lease` if false, so that pods from earlier releases are not restarted.
-  const plan = { afterSeconds: silenceSeconds, ...(lease && { lease }), hosts };
+  const plan = { afterSeconds: silenceSeconds, lease, hosts };
   return pulumi.secret(pulumi.jsonStringify(plan));
 }
 

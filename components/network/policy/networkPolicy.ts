@@ -120,8 +120,8 @@ function toTcpPort(port: number | string): PolicyPort {
 // A NetworkPolicy matches the pod port behind a Service. OpenShift's DNS pods listen on 5353.
 const dnsPorts = [53, 5353];
 
-// Drivers and consoles connect over SSH. VM failover probes port 5900, and earlier images connect to the VNC ports.
-const hypervisorPorts = [toTcpPort(22), { ...toTcpPort(5900), endPort: 65_535 }];
+// Drivers and consoles connect over SSH, and VM failover probes port 5900.
+const hypervisorPorts = [22, 5900].map(toTcpPort);
 
 // Replicas look up the leader in the API server. A NetworkPolicy matches the port behind the "kubernetes" Service,
 // which is 8443 on minikube and vcluster, and 16443 on MicroK8s.

@@ -133,8 +133,7 @@ function buildBarePodSpec(
   };
 }
 
-// Script that labels the placeholder pod as a Service endpoint until the load balancer has an address. It is inline, so
-// that it works with older images.
+// Script that labels the placeholder pod as a Service endpoint until the load balancer has an address.
 const labelScript = `
 trap 'exit 0' TERM
 account=/var/run/secrets/kubernetes.io/serviceaccount

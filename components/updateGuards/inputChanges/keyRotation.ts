@@ -155,12 +155,11 @@ function findDistributionGap(outputs: unknown): string | undefined {
 
 /** Returns true if an enrolled host lacks a key. New hosts that never authorized the front-end lose nothing. */
 function isMissingKeys(host: unknown): boolean {
-  const [id, error, state, hasKeys] = (["id", "error", "state", "hasSshKeys"] as const).map((key) =>
+  const [id, error, hasKeys] = (["id", "error", "hasSshKeys"] as const).map((key) =>
     getHostField(host, key),
   );
   if (id === undefined || (typeof error === "string" && / in yet\b/.test(error))) return false;
-  // Older images don't report `hasSshKeys`, so assume that an offline or failing host lacks the keys.
-  return typeof hasKeys === "boolean" ? !hasKeys : error !== undefined || state === "off";
+  return hasKeys !== true;
 }
 
 function getHostField(host: unknown, key: keyof HypervisorState): unknown {

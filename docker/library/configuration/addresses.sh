@@ -5,26 +5,19 @@ load configuration/onecfg configuration/settings identity/credentials
 
 readonly NETWORK_CONF=/var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf
 readonly DECLARED_ADDRESSES=/etc/opennebula/addresses/addresses.json
-# Exists only in a pod that follows the ConfigMap. It has the two files before any patch, their other settings, and the applied values.
+# Has the two files before any patch, their other settings, and the applied values.
 readonly ADDRESSES_RUN=/run/one/addresses
 readonly APPLIED_ADDRESSES=$ADDRESSES_RUN/applied.json
 # The two files, by their keys in enrolment/delivery_record.rb.
 declare -gA ADDRESS_FILES=([monitor]=$MONITORD_CONF [network]=$NETWORK_CONF)
 
-# uses_address_config_map: otherwise the variables have the values, and a change restarts the pod
-uses_address_config_map() {
-  [[ ${OPENNEBULA_TPROXY:-} == '(ConfigMap)' ]]
-}
-
-# read_initial_addresses: prints the values for a pod that starts, in the ConfigMap's format
+# read_initial_addresses: the preflight and the build's verification have no such mount, and keep the defaults
 read_initial_addresses() {
-  if uses_address_config_map; then
+  if [[ -d ${DECLARED_ADDRESSES%/*} ]]; then
     cat "$DECLARED_ADDRESSES" || stop_for_now "the front-end's ConfigMap NAME-addresses is missing. Run \`up --refresh\` to recreate it."
-    return
+  else
+    echo '{"monitorAddress":"","tproxy":[]}'
   fi
-  jq -cn --arg monitorAddress "${OPENNEBULA_MONITOR_ADDRESS:-}" --argjson tproxy "${OPENNEBULA_TPROXY:-[]}" \
-    'if $tproxy | type == "array" and all(type == "object") then {$monitorAddress, $tproxy} else error end' 2>/dev/null ||
-    stop "OPENNEBULA_TPROXY isn't a JSON list of objects. Example: [{\"service_port\":5030,\"remote_addr\":\"198.51.100.7\",\"remote_port\":5030}]."
 }
 
 # print_host_address_lines ADDRESSES: prints onecfg lines. An empty value keeps the file's default. In the proxy's entries, OpenNebula

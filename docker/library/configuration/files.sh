@@ -19,7 +19,7 @@ write_configuration() {
   [[ ! -e $STAGED_ROOT/etc/one/defaultrc ]] || sed -i 's/^PRIORITY=19$/PRIORITY=0/' "$STAGED_ROOT/etc/one/defaultrc"
   copy_user_files configFiles "$USER_CONFIG_FILES" "$STAGED_ROOT/etc/one"
   copy_user_files remotes "$USER_REMOTES" "$STAGED_ROOT/var/lib/one/remotes" -path "$USER_REMOTES/etc/*"
-  ! uses_address_config_map || save_unpatched_address_files "$STAGED_ROOT"
+  save_unpatched_address_files "$STAGED_ROOT"
   addresses=$(read_initial_addresses)
   print_host_address_lines "$addresses" | write_secret "$LINES_FILE"
   address_count=$(wc -l <"$LINES_FILE")
@@ -42,7 +42,7 @@ write_configuration() {
   run_onecfg_patch "$LINES_FILE" "$STAGED_ROOT" || report_rejected_setting "$built_in_count"
   [[ ! -s $USER_LINES ]] || verify_files "$built_in_count"
   ! is_simulated || simulate_hypervisors "$STAGED_ROOT" "$LINES_FILE"
-  ! uses_address_config_map || tail -n "+$((address_count + 1))" "$LINES_FILE" | save_address_state "$addresses"
+  tail -n "+$((address_count + 1))" "$LINES_FILE" | save_address_state "$addresses"
   write_monitor_keys "$STAGED_ROOT/etc/one/monitor"
   replace_contents "$STAGED_ROOT/etc/one" /etc/one
   replace_contents "$PRISTINE/remotes" /var/lib/one/remotes

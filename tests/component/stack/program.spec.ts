@@ -5,7 +5,6 @@ import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { listUnsupportedInputs } from "../../../components/preflight/imageVersion";
 import { resolveSettings } from "../../../components/resolve";
 import { packageRoot } from "../../../components/util";
 import { getArgsSpec } from "../../../components/validation";
@@ -89,17 +88,12 @@ describe("the built-in stack's configuration", () => {
     );
   });
 
-  it("has no default that needs a newer image", async () => {
-    expect(listUnsupportedInputs(1, (await stackConfig({})).args)).to.deep.equal([]);
-  });
-
   it("has a key for every argument, plus only `name` and `protect`", () => {
     const { properties = {} } = getArgsSpec();
     // These have no value that means "unset": see scripts/docs/projectFile.ts.
     const undeclared = [
       "hypervisors",
       "startTimeoutSeconds",
-      "drainTimeoutSeconds",
       "terminatedVmRetentionDays",
       ...keysEnabledWhenEmpty,
     ];

@@ -91,6 +91,12 @@ export class Pod {
     await this.asRoot(`cat >${file} && chown root:9869 ${file} && chmod 0440 ${file}`, content);
   }
 
+  /** Writes the ConfigMap with `monitorAddress` and `tproxy`. */
+  declareAddresses(addresses: object = {}): Promise<void> {
+    const json = JSON.stringify({ monitorAddress: "", tproxy: [], ...addresses });
+    return this.write("addresses/addresses.json", `${json}\n`);
+  }
+
   read(path: string): Promise<string> {
     return this.asRoot(`cat /pod/${path}`);
   }

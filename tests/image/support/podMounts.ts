@@ -7,6 +7,7 @@ cd /pod
 mkdir addresses data remotes etc run tmp vartmp credentials hostkey settings secret-settings database database-ca hypervisors monitor-key account own-remotes repository repository-secrets tls
 mkdir -p job/run job/tmp job/log
 chown -R root:9869 * && chmod 2777 remotes etc run tmp vartmp job/* && chmod 2775 data repository
+echo '{"monitorAddress":"","tproxy":[]}' >addresses/addresses.json
 printf %s "$PASSWORD" >credentials/oneadmin-password
 ssh-keygen -q -t ed25519 -N '' -C test -f credentials/key
 ssh-keygen -q -t ed25519 -N '' -C test -f hostkey/ssh_host_key
@@ -20,8 +21,7 @@ export function getCommandMounts(command: string): PodMounts {
   if (job !== undefined) return job;
   const data = createsHome(command) ? { data: "/data" } : dataMounts;
   if (command === "tls") return { tmp: "/tmp", tls: "/etc/opennebula/tls:ro" };
-  const extra: PodMounts = command === "guacd" ? { "run/one/hosts": "/etc/hosts:ro" } : {};
-  return { ...data, ...commonMounts, ...extra };
+  return { ...data, ...commonMounts };
 }
 
 /** Returns whether a command mounts the volume roots, because it creates the home directory in them. */

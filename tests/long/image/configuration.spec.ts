@@ -19,7 +19,7 @@ describe("entrypoint command prepare (edge cases)", () => {
   it("ignores empty environment variables", async () => {
     await pod.complete("prepare");
     const without = await readChecksums();
-    const names = ["HOSTNAME", "MONITOR_ADDRESS", "MONITOR_PORT", "ONEGATE_ENDPOINT", "TPROXY"];
+    const names = ["HOSTNAME", "MONITOR_PORT", "ONEGATE_ENDPOINT"];
     const empty = [...names, "DB_BACKEND"].map((name) => [`OPENNEBULA_${name}`, ""]);
     await pod.complete("prepare", Object.fromEntries(empty) as Record<string, string>);
     expect(await readChecksums()).to.equal(without);

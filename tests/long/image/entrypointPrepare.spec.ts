@@ -10,9 +10,7 @@ const tproxy = [
 const environment = {
   OPENNEBULA_HOSTNAME: "one.example.net",
   OPENNEBULA_ONEGATE_ENDPOINT: "http://169.254.16.9:5030",
-  OPENNEBULA_MONITOR_ADDRESS: "monitor.example.net",
   OPENNEBULA_MONITOR_PORT: "30124",
-  OPENNEBULA_TPROXY: JSON.stringify(tproxy),
   OPENNEBULA_DB_BACKEND: "mysql",
   OPENNEBULA_DB_HOST: "db.example.net",
   OPENNEBULA_DB_PORT: "3307",
@@ -23,6 +21,7 @@ describe("entrypoint command prepare", () => {
   const pod = usePod();
 
   before(async () => {
+    await pod.declareAddresses({ monitorAddress: "monitor.example.net", tproxy });
     await pod.write("database/username", "nebula");
     await pod.write("database/password", "pass-word\n");
     await pod.write(

@@ -1,7 +1,6 @@
 import { expect } from "chai";
 import { runEnrollment } from "../../image/support/enrollment";
 import { ApiServer } from "../../image/support/fakeApiServer";
-import type { Environment } from "../../image/support/pod";
 import { TestFrontEnd } from "../../image/support/testFrontEnd";
 import { eventually } from "../../support/util/eventually";
 
@@ -93,15 +92,16 @@ describe("hypervisor enrollment", () => {
 
   const readFenceHook = async (): Promise<string> =>
     (await cloud.hypervisor.run("cat /var/tmp/one/hooks/ft/fence_host.sh")).stdout;
-  const buildTproxyEnvironment = (address: string): Environment => {
-    const entry = { service_port: 5030, remote_addr: address, remote_port: 5030 };
-    return { OPENNEBULA_TPROXY: JSON.stringify([entry]) };
-  };
+  const declareProxyTarget = (address: string) =>
+    pod.declareAddresses({
+      tproxy: [{ service_port: 5030, remote_addr: address, remote_port: 5030 }],
+    });
 
   it("synchronizes the tproxy configuration and custom hooks only when they have changed", async () => {
     await pod.asRoot("mkdir -p /pod/own-remotes/hooks/ft");
     await pod.write("own-remotes/hooks/ft/fence_host.sh", "#!/bin/bash\nexit 0 # mine\n");
-    await cloud.restart(buildTproxyEnvironment("127.0.0.9"));
+    await declareProxyTarget("127.0.0.9");
+    await cloud.restart();
     const first = await runEnrollment(pod, {});
     expect(first.stdout).to.match(/^kvm1: synchronized$/m);
     const { stdout } = await cloud.hypervisor.run(
@@ -114,7 +114,8 @@ describe("hypervisor enrollment", () => {
 
   it("reverts removed custom hooks, and restarts monitoring when the monitor address changes", async () => {
     await pod.asRoot("rm -r /pod/own-remotes/*");
-    await cloud.restart({ OPENNEBULA_MONITOR_ADDRESS: cloud.address });
+    await pod.declareAddresses({ monitorAddress: cloud.address });
+    await cloud.restart();
     const { code, stdout } = await runEnrollment(pod, { hosts: [cloud.hypervisorInput] });
     expect(code, stdout).to.equal(0);
     expect(stdout).to.match(/^kvm1: synchronized, monitoring restarted$/m);
@@ -166,7 +167,8 @@ describe("hypervisor enrollment", () => {
   });
 
   it("publishes its result in a ConfigMap and as Kubernetes events", async () => {
-    await cloud.restart(buildTproxyEnvironment("127.0.0.10"));
+    await declareProxyTarget("127.0.0.10");
+    await cloud.restart();
     const server = await ApiServer.start(pod);
     const environment = {
       OPENNEBULA_RESULT_CONFIGMAP: "result",

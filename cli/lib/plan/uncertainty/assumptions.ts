@@ -1,5 +1,4 @@
 // Marks the steps and items that follow from an assumption about an unknown value.
-import { isAddressVariablePath } from "../../../../components/pod";
 import { componentType } from "../../../../components/util";
 import { unknownPlaceholderPattern } from "../../evaluate/resources/origins";
 import { formatShortList } from "../../util/format";
@@ -40,7 +39,6 @@ export function findAssumedSteps(comparison: Comparison): Set<PlanStep> {
     assumed.set(step.key, step);
     if (frontEnd !== undefined) frontEnds.add(frontEnd);
   }
-  for (const step of listImageDependentSteps(steps)) assumed.set(step.key, step);
   // A front-end's objects hold digests of its inputs, which don't show the input that has changed them.
   return new Set(
     steps.filter(
@@ -48,24 +46,6 @@ export function findAssumedSteps(comparison: Comparison): Set<PlanStep> {
     ),
   );
 }
-
-/** Lists the steps of restarts that only an image of an earlier release needs. Offline, an image's release is unknown. */
-function listImageDependentSteps(steps: readonly PlanStep[]): PlanStep[] {
-  const names = steps
-    .filter(({ kind, changes }) => kind === "StatefulSet" && changes.length > 0)
-    .filter(({ changes }) => changes.every(({ path }) => isAddressVariablePath(path)))
-    .map(({ name }) => name);
-  return steps.filter(({ kind, name }) =>
-    names.some(
-      (frontEnd) =>
-        (kind === "StatefulSet" && name === frontEnd) ||
-        (kind === "Job" && name === `${frontEnd}-start`),
-    ),
-  );
-}
-
-const imageCaveat =
-  "The restart depends on `image.reference`. An image of this release applies `monitorAddress` and `tproxy` without one.";
 
 function findComponentStep(steps: readonly PlanStep[], frontEnd: string | undefined) {
   return steps.find(({ type, name }) => type === componentType && name === frontEnd);
@@ -82,10 +62,8 @@ export function qualifyItems(
   const changes = component === undefined ? [] : listAssumedChanges(comparison.after, component);
   const paths = changes.map(({ path }) => toInputPath(path));
   const canBranch = listPlainUnknowns(comparison).length > 0;
-  const dependsOnImage = listImageDependentSteps(items.flatMap(({ steps }) => steps)).length > 0;
   const isKnownInput = (name: string): boolean =>
     !canBranch &&
-    !dependsOnImage &&
     paths.length > 0 &&
     !paths.some((path) => isWithinField(path, name) || isWithinField(name, path));
   const qualified = items.map((item) => {
@@ -96,8 +74,7 @@ export function qualifyItems(
     const isAssumed = !hasKnownReasons && steps.some((step) => assumed.has(step));
     return isAssumed ? markUncertain(item) : item;
   });
-  const caveats = dependsOnImage ? [createCaveat(imageCaveat)] : [];
-  return [...describeOriginChanges(changes), ...caveats, ...qualified];
+  return [...describeOriginChanges(changes), ...qualified];
 }
 
 /** Marks an item as resting on an assumption. */

@@ -37,7 +37,6 @@ describe("the enrollment plan", () => {
           sshHostKey: null,
         },
       ],
-      onFailure: null,
       timeoutSeconds: 300,
       preflight: false,
       paths: { test: true },
@@ -47,7 +46,6 @@ describe("the enrollment plan", () => {
       furtherKeys: { ssh: [], host: [] },
       monitor: { address: "10.43.0.9", port: 4124 },
       serviceAddress: "one.one.svc.cluster.local",
-      onegate: { address: "10.43.0.9", port: 5030 },
     });
   });
 
@@ -102,7 +100,6 @@ describe("the enrollment plan", () => {
     const args = { ...minimal, expose, hypervisors: [{ name: "kvm1" }], hostname: "one.example" };
     const addresses = {
       monitor: { address: "192.0.2.1", port: 4124 },
-      onegate: { address: "192.0.2.1", port: 5030 },
     };
     expect(await getPlan(args)).to.deep.include({ hostname: "one.example", ...addresses });
     expect(await getPlan({ ...args, hostname: "auto" })).to.deep.include({ hostname: "" });

@@ -1,5 +1,4 @@
 import { expect } from "chai";
-import { listUnsupportedInputs } from "../../../../components/preflight/imageVersion";
 import { deploy } from "../../../support/mocks";
 import { itDeploys } from "../../../support/pulumi/deploymentCases";
 import { resolveOutput } from "../../../support/pulumi/sdkInternals";
@@ -70,10 +69,6 @@ describe("the packageLogin input", () => {
     expect(Buffer.from(encoded, "base64").toString())
       .to.contain("needs_login='yes'")
       .and.not.to.contain("canary");
-  });
-
-  it("is rejected for an image of an earlier release", () => {
-    expect(listUnsupportedInputs(3, { packageLogin })).to.deep.equal(["packageLogin"]);
   });
 });
 

@@ -8,12 +8,12 @@ import { minimal } from "../../../support/scenarios";
 
 type Args = Partial<OpenNebulaArgs>;
 
-/** Expected environment of `prepare`: hostname, monitoring address, OneGate endpoint and transparent proxy entries. */
+/** What the pod gets: hostname, monitoring address, OneGate endpoint and transparent proxy entries. */
 interface Addresses {
   readonly host?: string;
   readonly monitor?: string;
   readonly gate?: string;
-  readonly proxy?: string;
+  readonly proxy?: readonly object[];
 }
 
 const loadBalancer = { expose: { type: "LoadBalancer" } } as const;
@@ -29,22 +29,23 @@ const undefinedOutput = pulumi.output<string | null | undefined>(
 ) as pulumi.Output<string>;
 
 const proxyEndpoint = "http://169.254.16.9:5030";
-const buildProxyEntries = (remote_addr: string): string =>
-  JSON.stringify([{ service_port: 5030, remote_addr, remote_port: 5030 }]);
+const buildProxyEntries = (remote_addr: string) => [
+  { service_port: 5030, remote_addr, remote_port: 5030 },
+];
 const entries = [{ servicePort: 5030, remoteAddr: "192.0.2.7", remotePort: 5030 }];
 
 const cases: Record<
   string,
   readonly [args: Args, expected: Addresses, balancer?: LoadBalancerIngress]
 > = {
-  "no external address": [{}, { host: pod, monitor: "", gate: "", proxy: "" }],
+  "no external address": [{}, { host: pod, monitor: "", gate: "", proxy: [] }],
   "TLS and a proxy that isn't for OneGate": [
     { ...loadBalancer, tproxy: tproxyWithoutOneGate, tls: { selfSigned: {} } },
     { gate: "https://192.0.2.1:15030" },
   ],
   "hypervisors that are cluster nodes": [
     { hypervisors },
-    { host: "10.43.0.9", monitor: "10.43.0.9", gate: "", proxy: "" },
+    { host: "10.43.0.9", monitor: "10.43.0.9", gate: "", proxy: [] },
   ],
   "hypervisors and an explicit hostname": [
     { hypervisors, hostname },
@@ -120,7 +121,7 @@ const cases: Record<
   ],
   "OneGate disabled": [
     { ...loadBalancer, tproxy: tproxyWithoutOneGate, services: { onegate: { enabled: false } } },
-    { gate: "", proxy: "" },
+    { gate: "", proxy: [] },
   ],
   "an external OneGate behind the proxy": [
     { tproxy: { ...tproxyWithoutOneGate, entries } },
@@ -154,8 +155,8 @@ for (const [index, deferred] of [
 describe("the front-end's addresses are resolved with", () => {
   for (const [title, [args, expected, ingress = { ip: "192.0.2.1" }]] of Object.entries(cases)) {
     const { host, monitor, gate, proxy } = expected;
-    const variables = { HOSTNAME: host, MONITOR_ADDRESS: monitor, ONEGATE_ENDPOINT: gate };
-    const fields = Object.entries({ ...variables, TPROXY: proxy })
+    const variables = { HOSTNAME: host, ONEGATE_ENDPOINT: gate };
+    const fields = Object.entries(variables)
       .filter(([, value]) => value !== undefined)
       .map(([name, value]) => [`containers.prepare.env.OPENNEBULA_${name}`, value] as const);
     // The outputs equal the pod's variables, with "auto" for an empty value.
@@ -163,7 +164,13 @@ describe("the front-end's addresses are resolved with", () => {
       ...(host === undefined ? {} : { hostname: host || "auto" }),
       ...(monitor === undefined ? {} : { monitorAddress: monitor || "auto" }),
     };
-    const objects = { "StatefulSet one": Object.fromEntries(fields) };
+    const parts = Object.entries({ monitorAddress: monitor, tproxy: proxy })
+      .filter(([, value]) => value !== undefined)
+      .map(([key, value]) => `"${key}":${JSON.stringify(value)}`.replaceAll(/[.[\]{}]/g, "\\$&"));
+    const objects = {
+      "StatefulSet one": Object.fromEntries(fields),
+      "ConfigMap one-addresses": { data: new RegExp(parts.join(".*").replaceAll('"', '\\\\"')) },
+    };
     itDeploys({ [title]: { args, where: { balancer: [ingress] }, objects, outputs } });
   }
 });

@@ -24,8 +24,6 @@ describe("a cluster that forbids bare pods", () => {
       "Job one-trial": {
         "spec.backoffLimit": 0,
         "containers.front-end.args": /^\["tls.certificateSecret: the namespace has no Secret/,
-        "containers.front-end.env.TOO_OLD_2": /would ignore recovery.lease/,
-        "containers.front-end.env.TOO_OLD_3": undefined,
         "spec.template.metadata.labels": /"sidecar.istio.io\/inject":"false"/,
       },
       "Job one-first-endpoint": {

@@ -1,15 +1,15 @@
 import { expect } from "chai";
 import { isBarePodRejection } from "../../../../components/kubernetes";
-import { listUnsupportedInputs } from "../../../../components/preflight/imageVersion";
 import {
-  findOutdatedImage,
+  describeOtherVersion,
+  otherVersionToken,
+} from "../../../../components/preflight/imageVersion";
+import {
   findSidecarFailure,
   listWorkloadImages,
   findContainerFailure,
-  type TerminatedState,
+  listReportedWarnings,
 } from "../../../../components/preflight/outcome";
-import { listImageWarnings } from "../../../../components/preflight/warnings";
-import { resolveSettings } from "../../../../components/resolve";
 import { itDeploys } from "../../../support/pulumi/deploymentCases";
 import { minimal } from "../../../support/scenarios";
 
@@ -85,11 +85,14 @@ describe("the preflight pod", () => {
   const image = "registry.example.net/one:7.4.1";
   const spec = { containers: [{ name: "front-end", image }] };
   const inputPaths = { "front-end": "image.reference" };
+  const describeImage = (reference: string) =>
+    describeOtherVersion(reference, "7.4.1", ["oneform", "oneks"]);
   const findFailure = (state: object, images = [image]): string | undefined =>
     findContainerFailure(
       images,
       { spec, status: { containerStatuses: [{ name: "front-end", state }] } },
       inputPaths,
+      describeImage,
     );
 
   it("blocks workloads that use a failing image, with the cause that the cluster reports", () => {
@@ -107,9 +110,9 @@ describe("the preflight pod", () => {
       "OOMKilled",
     );
     const timedOut = { phase: "Failed", message: "Pod was active longer than the deadline" };
-    expect(findContainerFailure([image], { spec, status: timedOut }, inputPaths)).to.contain(
-      "deadline",
-    );
+    expect(
+      findContainerFailure([image], { spec, status: timedOut }, inputPaths, describeImage),
+    ).to.contain("deadline");
     const missing = 'tls.certificateSecret: the namespace has no Secret "cert".\n';
     expect(findFailure({ terminated: { exitCode: 66, message: missing } })).to.match(
       /^tls.cert.*"cert"/,
@@ -129,92 +132,28 @@ describe("the preflight pod", () => {
 
   it("doesn't block on success, an unknown status, or an image that a transform replaced", () => {
     expect(findFailure({ terminated: { exitCode: 0, reason: "Completed" } })).to.equal(undefined);
-    expect(findContainerFailure([image], {}, inputPaths)).to.equal(undefined);
+    expect(findContainerFailure([image], {}, inputPaths, describeImage)).to.equal(undefined);
     const waiting = { reason: "ErrImagePull", message: "not found" };
     expect(findFailure({ waiting }, ["mirror.example.net/one:7.4.1"])).to.equal(undefined);
   });
 
-  it("rejects an input that the image is too old for, once its interface version is known", () => {
-    const checkImage = (args: object, terminated?: TerminatedState): string | undefined => {
-      const containerStatuses = [{ name: "front-end", state: { terminated } }];
-      return findOutdatedImage([image], { spec, status: { containerStatuses } }, args);
-    };
-    const lease = { recovery: { lease: true } };
-    const interface2 = { exitCode: 0, message: "interface 2\n" };
-    expect(checkImage(lease, interface2)).to.equal(
-      `image.reference: "${image}" is of an earlier release, and would ignore recovery.lease; build an image from the folder docker of this release, or leave this argument out. Nothing that runs was stopped.`,
-    );
-    expect(checkImage({ recovery: { lease: false } }, interface2)).to.equal(undefined);
-    expect(checkImage(lease, { exitCode: 0 })).to.contain("recovery and recovery.lease;");
-    expect(checkImage(lease)).to.equal(undefined);
+  it("gives the command that rebuilds an image of another version", () => {
+    const terminated = { exitCode: 66, message: `${otherVersionToken}\n` };
+    expect(findFailure({ terminated }))
+      .to.contain(`image.reference: "${image}" wasn't built from this version`)
+      .and.contain(
+        `docker build --build-arg OPENNEBULA_VERSION=7.4.1 --build-arg OPENNEBULA_ROLES="oneform oneks" -t NAME "${process.cwd()}/docker"`,
+      );
   });
 
-  /** Returns the warnings for an image with this interface version, or for one that hasn't reported it yet. */
-  function warn(version: number | undefined, args: object = {}, overrides: object = {}): string {
-    const terminated = version ? { exitCode: 0, message: `interface ${version}\n` } : undefined;
-    const status = { containerStatuses: [{ name: "front-end", state: { terminated } }] };
-    const settings = { ...resolveSettings("one", { ...minimal, ...args }), ...overrides };
-    return listImageWarnings({ spec, status }, settings).join("\n");
-  }
-
   it("passes on a missed patch and a side effect of a setting", () => {
-    const message = "verify: WARNING: kvm-save.sed\nWARNING: settings[0]: b/k\ninterface 7\n";
+    const message = "verify: WARNING: kvm-save.sed\nWARNING: settings[0]: b/k\n";
     const state = { terminated: { exitCode: 0, message } };
     const status = { containerStatuses: [{ name: "front-end", state }] };
-    expect(listImageWarnings({ spec, status }, resolveSettings("one", minimal))).to.deep.equal([
+    expect(listReportedWarnings({ spec, status })).to.deep.equal([
       "image: kvm-save.sed",
       "settings[0]: b/k",
     ]);
-  });
-
-  it("warns if the image would let users act as oneadmin", () => {
-    expect(warn(5)).to.contain(`image.reference: "${image}"`).and.to.contain("act as oneadmin");
-    expect(warn(6)).to.equal("");
-    expect(warn(undefined)).to.equal("");
-  });
-
-  it("warns if the image would skip VM backups on hosts with AppArmor", () => {
-    expect(warn(3, { vmBackup: {} })).to.contain("AppArmor");
-    expect(warn(4, { vmBackup: {} }) + warn(3)).not.to.contain("AppArmor");
-  });
-
-  it("warns if the image would leave replication or the bundled database unencrypted", () => {
-    const database = { bundled: {} };
-    expect(warn(4, {}, { replicas: 3 }))
-      .to.contain("replication")
-      .and.not.to.contain("database");
-    expect(warn(4, {}, { database }))
-      .to.contain("bundled database")
-      .and.not.to.contain("replication");
-    expect(warn(4, {}, { database: { host: "db.example.net" } })).not.to.contain("encrypt");
-    expect(warn(5, {}, { replicas: 3, database })).not.to.contain("encrypt");
-  });
-
-  it("warns if the image would accept forged monitoring data on a published port", () => {
-    const [published, internal] = ["LoadBalancer", "ClusterIP"].map((type) => ({
-      expose: { type },
-    }));
-    expect(warn(4, published)).to.contain("Anyone who reaches port 4124");
-    expect(warn(4, internal) + warn(5, published)).not.to.contain("4124");
-  });
-
-  it("rejects `database.caCertificate` for an image that would connect without verification", () => {
-    const args = { database: { caCertificate: "PEM" } };
-    expect(listUnsupportedInputs(4, args)).to.deep.equal(["database.caCertificate"]);
-    expect(listUnsupportedInputs(5, args)).to.deep.equal([]);
-  });
-
-  it("detects unsupported inputs, including those in lists, and ignores empty ones", () => {
-    const hosts = { hypervisors: [{ name: "a" }, { sshPort: 2022 }] };
-    expect(listUnsupportedInputs(1, hosts)).to.deep.equal(["hypervisors.sshPort"]);
-    expect(listUnsupportedInputs(1, { vmBackup: { timeoutSeconds: 0 } })).to.have.length(1);
-    const none = {
-      hypervisors: [],
-      recovery: false,
-      restore: { asOf: "" },
-      backup: { copy: null },
-    };
-    expect(listUnsupportedInputs(1, none)).to.deep.equal([]);
   });
 
   it("finds every image of a workload", () => {

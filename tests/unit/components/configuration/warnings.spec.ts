@@ -4,7 +4,6 @@ import {
   resolveSettingList,
   type Setting,
 } from "../../../../components/configuration";
-import { listUnsupportedInputs } from "../../../../components/preflight/imageVersion";
 import { Problems } from "../../../../components/validation/problems";
 
 const oned = "/etc/one/oned.conf";
@@ -36,13 +35,4 @@ describe("a setting with an unexpected effect", () => {
       expect(warn({ ...setting, ...correction })).to.equal("");
     });
   }
-
-  it("`:core_auth: x509` is rejected for an image that would stop OneGate", () => {
-    const list = (version: number, value: string) =>
-      listUnsupportedInputs(version, {
-        settings: [{ file: "/etc/one/onegate-server.conf", path: ":core_auth", value }],
-      });
-    expect(list(8, "x509")).to.have.length(1);
-    expect([...list(5, "x509"), ...list(9, "x509"), ...list(8, "cipher")]).to.deep.equal([]);
-  });
 });

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync, symlinkSync, utimesSync } from "node:fs";
+import { existsSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { HostSetupSandbox } from "../../../support/hosts/hostSetupSandbox";
@@ -22,7 +22,6 @@ describe("AppArmor in the KVM host setup script", () => {
   function createHost(stubs: Readonly<Record<string, string>> = {}): void {
     host.create("debian 12", {
       "dpkg-divert": `case $1 in --listpackage) cat "$FOLDER/diverted" ;; *) echo LOCAL >"$FOLDER/diverted" ;; esac`,
-      pgrep: "exit 1",
       virsh: `case $* in --version) echo 9.0.0 ;;
         *capabilities) grep -q '^security_driver = "none"' "$FOLDER/${qemuConf}" || echo '<model>apparmor</model>' ;; esac`,
       ...stubs,
@@ -35,16 +34,6 @@ describe("AppArmor in the KVM host setup script", () => {
     host.directory.write("diverted");
   }
 
-  /** Writes what the earlier script left. qemu.conf was last changed this many seconds after the AppArmor rule. */
-  function writeEarlierSetup(conf: string, seconds: number): void {
-    host.directory.write("home/.ssh/authorized_keys", "ssh-ed25519 AAAAsecond\n");
-    utimesSync(host.directory.write(commonRules, `/srv/own r,\n${allDisks}`), 1e9, 1e9);
-    utimesSync(host.directory.write(qemuConf, conf), 1e9, 1e9 + seconds);
-  }
-
-  const countRestarts = (): number =>
-    host.listCalls().filter((call) => call === "systemctl restart libvirtd").length;
-
   it("wraps virt-aa-helper once, and gives VMs no access to other disks", async () => {
     createHost();
     await host.expectSuccess();
@@ -53,70 +42,32 @@ describe("AppArmor in the KVM host setup script", () => {
     expect(host.readFile(helper)).to.match(/^#!\/bin\/dash\n/);
     expect(host.readFile(qemuConf)).to.equal(defaults);
     expect(existsSync(host.directory.resolve(commonRules))).to.equal(false);
-    expect(countRestarts()).to.equal(0);
   });
 
-  it("undoes its earlier settings, and lists the VMs that still run without isolation", async () => {
+  it("lists the VMs that run without isolation", async () => {
     const qemu = "/usr/bin/qemu-kvm-one -name guest";
     createHost({
       ps: `echo 'unconfined ${qemu}=one-12,debug-threads=on -append -name guest=one-99,'
         echo 'libvirt-1 (enforce) ${qemu}=one-7,debug-threads=on'
         echo 'libvirt-2 (enforce) ${qemu}=one-8,debug-threads=on'`,
     });
-    writeEarlierSetup(defaults + noDriver, 1);
-    host.directory.write("etc/apparmor.d/libvirt/libvirt-1.files");
+    host.directory.write("etc/apparmor.d/libvirt/libvirt-1.files", allDisks);
     expect(await host.expectSuccess()).to.match(/warning: AppArmor doesn't isolate .*: 7 12\n/);
-    expect(host.readFile(qemuConf)).to.equal(defaults);
-    expect(host.readFile(commonRules)).to.equal("/srv/own r,\n");
-    expect(host.readFile("etc/apparmor.d/libvirt/libvirt-1.files")).to.equal(allDisks);
-
-    // From now on, the same line is the administrator's.
-    host.directory.write(qemuConf, defaults + noDriver);
-    await host.expectSuccess();
-    expect(host.readFile(qemuConf)).to.equal(defaults + noDriver);
-    expect(countRestarts()).to.equal(1);
   });
 
-  it("recognizes its setting in an edited qemu.conf if it had installed libvirt", async () => {
+  it("keeps and reports a disabled security_driver", async () => {
     createHost();
-    host.directory.write("etc/libvirt/libvirtd.conf", 'host_uuid_source = "machine-id"\n');
-    writeEarlierSetup(`${defaults}${noDriver}max_files = 4096\n`, 86_400);
-    await host.expectSuccess();
-    expect(host.readFile(qemuConf)).to.equal(`${defaults}max_files = 4096\n`);
+    host.directory.write(qemuConf, defaults + noDriver);
+    expect(await host.expectSuccess()).to.match(/warning: .* remove security_driver from/);
+    expect(host.readFile(qemuConf)).to.equal(defaults + noDriver);
   });
 
-  for (const [title, conf, seconds] of [
-    ["is older than the earlier setup", defaults + noDriver, -1],
-    ["may have been written later", defaults + noDriver, 86_400],
-    ["is among libvirt's defaults", noDriver + defaults, 1],
-    ["has a comment", `${defaults}security_driver = "none" # for our SAN\n`, 1],
-  ] as const) {
-    it(`keeps and reports a security_driver that ${title}`, async () => {
-      createHost();
-      writeEarlierSetup(conf, seconds);
-      expect(await host.expectSuccess()).to.match(/warning: .* remove security_driver from/);
-      expect(host.readFile(qemuConf)).to.equal(conf);
-      expect(countRestarts()).to.equal(0);
-    });
-  }
-
-  it("keeps and reports a rule for all disks on a host that it hasn't set up before", async () => {
+  it("keeps and reports a rule for all disks", async () => {
     createHost();
     host.directory.write(commonRules, allDisks);
     await host.expectSuccess();
     expect(await host.expectSuccess()).to.contain("warning: every VM can open the disks");
     expect(host.readFile(commonRules)).to.equal(allDisks);
-  });
-
-  it("leaves libvirt's restart to the next run while a VM migrates", async () => {
-    createHost({ pgrep: '[ -e "$FOLDER/migrating" ]' });
-    writeEarlierSetup(defaults + noDriver, 1);
-    const migrating = host.directory.write("migrating");
-    expect(await host.expectSuccess()).to.contain("warning: libvirt was not restarted");
-    expect(countRestarts()).to.equal(0);
-    rmSync(migrating);
-    expect(await host.expectSuccess()).not.to.contain("warning");
-    expect(countRestarts()).to.equal(1);
   });
 });
 

@@ -36,9 +36,8 @@ describe("the Docker build context", () => {
     expect(paths).to.deep.equal(["Dockerfile", "roles/oned"]);
   });
 
-  it("ignores CRLF line endings, README files and hidden files", () => {
+  it("ignores README files and hidden files", () => {
     const before = readBuildContext(source);
-    scratch.write("docker/Dockerfile", "FROM scratch\r\n");
     scratch.write("docker/roles/README.md", "# Roles\n");
     scratch.write("docker/.DS_Store", "");
     scratch.write("docker/roles/.oned.swp", "");

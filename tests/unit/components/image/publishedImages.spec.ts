@@ -32,7 +32,7 @@ describe("the preflight check of an upgrade with the published image", () => {
       containerStatuses: [{ name: "front-end", state: { terminated: { exitCode: 0, message } } }],
     },
   });
-  const downloadFailure = "interface 2\nmigrators Could not connect to downloads.opennebula.io\n";
+  const downloadFailure = "migrators Could not connect to downloads.opennebula.io\n";
 
   it("rejects the upgrade if the database migrators cannot be downloaded", () => {
     const violation = findMigratorsFailure(
@@ -50,7 +50,7 @@ describe("the preflight check of an upgrade with the published image", () => {
     expect(
       findMigratorsFailure(terminatedPod(downloadFailure), undefined, inputs("7.4.0")),
     ).to.equal(undefined);
-    const reachable = terminatedPod("interface 2\n");
+    const reachable = terminatedPod("");
     expect(findMigratorsFailure(reachable, inputs("7.2.0"), inputs("7.4.0"))).to.equal(undefined);
   });
 });

@@ -150,9 +150,6 @@ describe("the front-end pod", () => {
     for (const name of ["oned", "sshd", "hem"]) {
       expect(listMounts(name), name).to.include.members(home);
     }
-    // Earlier images add hypervisor names while guacd is running.
-    const hosts = { name: "run", subPath: "one/hosts", mountPath: "/etc/hosts", readOnly: true };
-    expect(getPodContainer(pod, "guacd").volumeMounts).to.deep.include(hosts);
   });
 
   it("gives the daemons that users reach no whole volume, and nothing shared to write but the uploads", async () => {

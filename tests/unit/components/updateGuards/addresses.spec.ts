@@ -6,12 +6,14 @@ import { runGuard } from "../../../support/kubernetes/guardHarness";
 
 const prepare: JsonObject = {
   name: "prepare",
-  env: [{ name: "OPENNEBULA_HOSTNAME", value: "old" }, { name: "OPENNEBULA_TPROXY" }],
+  env: [{ name: "OPENNEBULA_HOSTNAME", value: "old" }],
 };
 const statefulSet = { spec: { replicas: 3, template: { spec: { initContainers: [prepare] } } } };
 
-async function propose(hostname: string, exec: Cluster["exec"], deployed?: string) {
-  const configMap = { data: deployed === undefined ? null : { "addresses.json": `${deployed}\n` } };
+const hostAddresses = '{"monitorAddress":"","tproxy":[]}';
+
+async function propose(hostname: string, exec: Cluster["exec"], deployed = hostAddresses) {
+  const configMap = { data: { "addresses.json": `${deployed}\n` } };
   const pods = { items: [{ metadata: { name: "one-2" } }] };
   const cluster = new Cluster(
     (_, path) =>
@@ -30,7 +32,7 @@ async function propose(hostname: string, exec: Cluster["exec"], deployed?: strin
   const { warnings } = await runGuard(async () => {
     regressions = await findPathRegressions(frontEnd, {
       hostname,
-      hostAddresses: '{"monitorAddress":"","tproxy":[]}',
+      hostAddresses,
       addresses: hostname,
     });
   });

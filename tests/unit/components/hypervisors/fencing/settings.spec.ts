@@ -74,6 +74,7 @@ describe("VM failover settings", () => {
     const plan = await resolveOutput(buildRecoveryPlan(recovery, [withDevice, withoutDevice]));
     expect(JSON.parse(plan)).to.deep.equal({
       afterSeconds: 5,
+      lease: false,
       hosts: [
         { name: "kvm1", powerControl: { redfish, user: "fence", password: "own" } },
         withoutDevice,

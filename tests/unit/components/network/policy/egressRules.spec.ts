@@ -30,7 +30,7 @@ async function formatEgressRules(
 const requiredRules = [
   "own pods: all ports",
   "everywhere: 53 UDP, 53 TCP, 5353 UDP, 5353 TCP",
-  "198.51.100.0/24: 22 TCP, 5900 to 65535 TCP",
+  "198.51.100.0/24: 22 TCP, 5900 TCP",
 ];
 
 const sftp = {
@@ -62,9 +62,9 @@ describe("the egress rules of the NetworkPolicy", () => {
     expect(await formatEgressRules({ hypervisorRanges })).to.deep.equal([]);
   });
 
-  it("allow SSH and consoles at any address without `hypervisorRanges`", async () => {
+  it("allow SSH and the probe of VM failover at any address without `hypervisorRanges`", async () => {
     expect(await formatEgressRules({ destinations: [] })).to.include(
-      "everywhere: 22 TCP, 5900 to 65535 TCP",
+      "everywhere: 22 TCP, 5900 TCP",
     );
   });
 

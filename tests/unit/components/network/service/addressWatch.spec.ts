@@ -164,7 +164,7 @@ describe("The wait for a load balancer's address", () => {
     });
   }
 
-  it("knows the address of a Service that an earlier release deployed", async () => {
+  it("knows the address of a Service that was deployed without the wait", async () => {
     service.address = first;
     await service.apply(typo);
     service.address = undefined;

@@ -20,7 +20,7 @@ const finishedWith = (...hypervisorStates: object[]) => ({
   hypervisorStates,
 });
 const [healthy, unreachable] = [
-  { name: "kvm1", id: 0, state: "on" },
+  { name: "kvm1", id: 0, state: "on", hasSshKeys: true },
   { name: "kvm2", id: 1, state: "err", error: "can't be reached: no route to host" },
 ];
 const waiting = { name: "kvm3", error: "doesn't let oneadmin in yet; run prepareCommand" };
