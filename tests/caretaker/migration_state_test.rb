@@ -9,23 +9,22 @@ class MigrationStateTest < Minitest::Test
   def test_reads_the_content_of_a_complete_database
     assert_includes describe_server, :isEmpty
     assert_includes describe_server(note: ''), :isEmpty
-    assert_includes describe_server(note: 'back-1', started: ['back-1'], loaded: 'back-1'), :isEmpty
+    assert_includes describe_server(note: 'back-1', loaded: 'back-1'), :isEmpty
   end
 
   def test_skips_the_content_after_an_interrupted_load
-    refute_includes describe_server(note: 'back-2', started: %w[back-1 back-2], loaded: 'back-1'), :isEmpty
+    refute_includes describe_server(note: 'back-2', loaded: 'back-1'), :isEmpty
   end
 
-  def test_tolerates_missing_tables_only_after_an_unfinished_load
-    refute_includes describe_server(started: ['back-1'], content: DAMAGED), :isEmpty
-    assert_raises(Migration::Failure) { describe_server(started: ['back-1'], loaded: 'back-1', content: DAMAGED) }
+  def test_fails_for_missing_tables_after_a_finished_load
+    assert_raises(Migration::Failure) { describe_server(loaded: 'back-1', content: DAMAGED) }
   end
 
   private
 
-  def describe_server(note: nil, started: [], loaded: nil, content: READABLE)
+  def describe_server(note: nil, loaded: nil, content: READABLE)
     describe_with([Migration::Fence, :read, { 'load' => note }],
-                  [Migration::Rollback, :read_loaded, loaded], [Migration::Rollback, :list_started_loads, started],
+                  [Migration::Rollback, :read_loaded, loaded],
                   [Migration::Server, :read_version, '7.4.0'], [Migration::Database, :mysql?, false],
                   [Migration::State, :identify, {}], [Migration::State, :describe_content, content])
   end

@@ -29,7 +29,7 @@ function formatVerdict(measurements: DrillMeasurements): string {
   const count = `${listRecovered(result).length} of ${formatCount(result.vms.length, "VM")}`;
   const others = Object.entries({
     incomplete: result.vms.filter(isIncomplete).length,
-    "opted out": result.vms.filter(({ optedOut }) => optedOut === true).length,
+    "opted out": result.vms.filter(({ optedOut }) => optedOut).length,
   }).flatMap(([name, number]) => (number === 0 ? [] : `, ${number} ${name}`));
   return `The drill ${hasPassed(measurements) ? "passed" : "failed"}: ${count} recovered${others.join("")}.`;
 }
@@ -80,7 +80,7 @@ export function formatDrillReport(name: string, measurements: DrillMeasurements)
         vm.name,
         vm.status,
         ...formatTimes(vm.backupAgeSeconds, vm.rtoSeconds),
-        [vm.reason ?? [], vm.differences ?? []].flat().join("; "),
+        [vm.reason ?? [], vm.differences].flat().join("; "),
       ]),
     ]),
   ];

@@ -30,15 +30,15 @@ const leftoverShape = v.object({
   blocking: flag,
 });
 
-/** The result of `failover plan`. Images of earlier releases omit `leftBehind`. */
+/** The result of `failover plan`. */
 export const planShape = v.object({
   vms: listOf(vmShape),
-  leftBehind: v.optional(v.array(leftoverShape)),
+  leftBehind: v.array(leftoverShape),
 });
 
 type FailoverVm = v.InferOutput<typeof vmShape>;
 type Leftover = v.InferOutput<typeof leftoverShape>;
-type FailoverPlan = Required<v.InferOutput<typeof planShape>>;
+type FailoverPlan = v.InferOutput<typeof planShape>;
 
 export function isBlocked({ vms, leftBehind }: FailoverPlan): boolean {
   return (

@@ -70,26 +70,14 @@ export async function runFailover(
   const accept = options.accept?.length ? options.accept : ["image:all", "snapshots:all"];
   const hasImageBackups = (await findCronJob(api, frontEnd, "backup-datastores")) !== undefined;
   const input = { exclude, accept, hard, hasImageBackups, vmCopy: copies.vmCopy };
-  const { vms, leftBehind } = await runStep("plan", planShape, input, context);
-  const plan = { vms, leftBehind: leftBehind ?? [] };
+  const plan = await runStep("plan", planShape, input, context);
   if (!options.json) prompter.log(formatPlan(plan, site));
   if (isBlocked(plan) || options["dry-run"]) {
     return { text: options.json ? formatJson(plan) : "", code: isBlocked(plan) ? 1 : 0 };
   }
   await confirm("Shut down these VMs?", options, prompter);
-  // An image of an earlier release only knows how to stop the VMs and then back them up.
-  const canPrepare = leftBehind !== undefined;
-  if (!canPrepare) {
-    context.log(
-      "The front-end's image is too old to ask the hosts or copy the VMs before they stop.",
-    );
-  }
-  const task = canPrepare ? "run --failover" : undefined;
-  const prepared = canPrepare ? await prepare(input, task, context) : undefined;
-  const outcome =
-    prepared !== undefined && prepared.failures.length > 0
-      ? prepared
-      : await takeLastBackups(input, task, context);
+  const prepared = await prepare(input, context);
+  const outcome = prepared.failures.length > 0 ? prepared : await takeLastBackups(input, context);
   let failures = outcome.failures;
   if (failures.length === 0) {
     await replicate(context);
@@ -104,30 +92,24 @@ export async function runFailover(
   return formatResult(result, options, failures.length === 0 ? success : failure);
 }
 
+const failoverTask = "run --failover";
+
 /** Runs every Job once while the VMs run. That leaves only the changes for the downtime, and finds a Job that would fail. */
-async function prepare(
-  input: object,
-  task: string | undefined,
-  context: FailoverContext,
-): Promise<BackupOutcome> {
+async function prepare(input: object, context: FailoverContext): Promise<BackupOutcome> {
   const result = await runStep("prepare", departureShape, input, context);
   if (result.failures.length === 0 && result.needsCopy) {
     context.log("Copying the VMs while they run.");
-    await runJob("vm-backup", context, task);
+    await runJob("vm-backup", context, failoverTask);
     await replicate(context);
   }
   return result;
 }
 
-async function takeLastBackups(
-  input: object,
-  task: string | undefined,
-  context: FailoverContext,
-): Promise<BackupOutcome> {
+async function takeLastBackups(input: object, context: FailoverContext): Promise<BackupOutcome> {
   for (let round = 1; ; round++) {
     const stopped = await runStep("stop", departureShape, input, context);
     if (stopped.failures.length > 0) return stopped;
-    if (stopped.pending.length > 0) await runJob("vm-backup", context, task);
+    if (stopped.pending.length > 0) await runJob("vm-backup", context, failoverTask);
     const { pending, attempt } = await runStep("seal", sealShape, {}, context);
     if (pending.length > 0 && round < maxRounds) continue;
     const failures = pending.map(

@@ -3,7 +3,7 @@ import { CodedError, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parser";
 import { formatGroupHelp } from "../../lib/args/subcommands";
 import { entrypoint } from "../../lib/frontend/entrypoint";
-import { parseHosts, buildListHostsCommand } from "../../lib/frontend/hypervisors";
+import { parseHosts, listHostsCommand } from "../../lib/frontend/hypervisors";
 import { buildJobFromCronJob, findJobPod, getJobStatus, pollJob } from "../../lib/frontend/jobs";
 import { checkReplicas, type FrontEndPod, listFrontEndPods } from "../../lib/frontend/replicas";
 import { type KubeApi, type ObjectRef, toObjectRef } from "../../lib/kubernetes/client";
@@ -47,7 +47,7 @@ export async function runHypervisors(
   const frontEnds = await Promise.all(
     (await listFrontEndPods(cluster.api, stack)).map(async (frontEnd) => {
       await checkReplicas(cluster.api, frontEnd, context.log);
-      const output = await cluster.api.exec(frontEnd.pod, "oned", buildListHostsCommand());
+      const output = await cluster.api.exec(frontEnd.pod, "oned", listHostsCommand);
       return { ...frontEnd, hosts: parseHosts(output).map(({ name }) => name) };
     }),
   );

@@ -154,10 +154,7 @@ export class Rollback {
     const { destination, log } = this.context;
     log(`Stopping front-end ${destination.name}.`);
     if (this.phase === "checking") this.phase = handover.hasData ? "held" : "assigned";
-    const { id, hasData } = await destination.hold().catch((error: unknown) => {
-      if (hasErrorCode(error, "ImageTooOld")) this.phase = "running";
-      throw error;
-    });
+    const { id, hasData } = await destination.hold();
     const volume = hasData ? await readVolume(destination.prepare) : undefined;
     if (volume?.receiver !== undefined) this.phase = "assigned";
     const servers = await Promise.all(handover.servers.map(readServer));
@@ -177,7 +174,7 @@ export class Rollback {
     const { destination, log } = this.context;
     const { hold = "" } = handover;
     if (hasLoaded(found, hold)) return;
-    const load = findStartedLoad(found, hold);
+    const { load } = found;
     const isResumed = load === hold;
     const isLoadOfOtherRollback = load !== undefined && !isResumed;
     await call(found, "stop", hold);
@@ -276,18 +273,10 @@ async function restoreOwnData(
   server: Server,
   { hold = "", migration = hold }: Handover,
 ): Promise<void> {
-  const load = findStartedLoad(server, hold);
+  const { load } = server;
   if (load === undefined) return;
   await call(server, "stop", migration);
   await call(server, "revert", load);
-}
-
-/** Returns the ID of the rollback that has begun to replace a server's database. */
-function findStartedLoad(server: Server, hold: string): string | undefined {
-  if (server.load !== undefined) return server.load;
-  // Earlier releases left no note of a load.
-  if (isServing(server)) return undefined;
-  return server.startedLoads.includes(hold) ? hold : undefined;
 }
 
 /** Gives the hosts the server's drivers, or their VMs its OneGate URL. Returns the failures. */

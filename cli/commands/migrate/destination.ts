@@ -10,9 +10,8 @@ import {
   isReady,
 } from "../../lib/kubernetes/pods";
 import type { Log } from "../../lib/kubernetes/streams";
-import { UsageError } from "../../lib/util/errors";
 import { succeeds } from "../../lib/util/timeouts";
-import { openFrontEnd, waitForPod } from "./pod";
+import { openContainer, waitForPod } from "./pod";
 import { call, type Program } from "./program";
 
 /** Makes the `prepare` container wait instead of starting the front-end: see docker/library/migration/hold.sh. */
@@ -46,8 +45,8 @@ export class Destination {
     private readonly log: Log,
   ) {
     this.pod = { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace };
-    this.restore = openFrontEnd(api, this.pod, restoreContainerName);
-    this.prepare = openFrontEnd(api, this.pod, "prepare");
+    this.restore = openContainer(api, this.pod, restoreContainerName);
+    this.prepare = openContainer(api, this.pod, "prepare");
   }
 
   /** Returns the live StatefulSet, the migration that it restores, and the ID of its hold. Undefined if it isn't deployed. */
@@ -72,7 +71,7 @@ export class Destination {
         program:
           container === undefined || isTerminating(pod)
             ? undefined
-            : openFrontEnd(this.api, this.pod, container),
+            : openContainer(this.api, this.pod, container),
       }
     );
   }
@@ -109,11 +108,6 @@ export class Destination {
     const hasData = await waitForPod(this.api, this.pod, this.log, async (pod) => {
       // Kubernetes doesn't replace a pod that isn't ready.
       if (!isHeld(pod)) return this.api.remove(this.pod).then(() => undefined);
-      if (isReady(pod)) {
-        await this.release();
-        const message = `Front-end ${this.name} runs an image of an earlier release, which can't hand its data back. Deploy an image of this release first.`;
-        throw new UsageError("ImageTooOld", message);
-      }
       if (isContainerRunning(pod, "prepare")) {
         return (await succeeds(call(this.prepare, "waiting"))) || undefined;
       }

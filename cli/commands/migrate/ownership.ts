@@ -42,7 +42,7 @@ export interface Handover {
   /** The IDs with which this front-end fences a server: that of its cutover, and that of its rollback. */
   readonly migration: string | undefined;
   readonly hold: string | undefined;
-  /** May be outdated, so it only ever adds a reason to refuse. Earlier releases kept no other record. */
+  /** May be outdated, so it only ever adds a reason to refuse. */
   readonly record: MigrationRecord | undefined;
 }
 
@@ -157,7 +157,6 @@ function checkReplaceable(server: Server, handover: Handover): void {
 function hasNothingToLose(server: Server, handover: Handover): boolean {
   if (isFencedSource(server, handover)) return true;
   if (hasRecordedLoad(server, handover)) return true;
-  if (hasUnrecordedLoad(server, handover)) return true;
   return server.isEmpty && handover.volume?.receiver === undefined;
 }
 
@@ -165,17 +164,6 @@ function hasNothingToLose(server: Server, handover: Handover): boolean {
 function hasRecordedLoad({ load, cloud }: Server, { hold, volume }: Handover): boolean {
   if (load === undefined) return false;
   return load === hold || cloud === volume?.cloud;
-}
-
-/** Returns true if this rollback has begun a load with an earlier release, and the server is still stopped. */
-function hasUnrecordedLoad(
-  { startedLoads, fence, isRunning }: Server,
-  { hold }: Handover,
-): boolean {
-  if (!startedLoads.includes(hold ?? "")) return false;
-  // In earlier releases, an interrupted load into MySQL dropped the fence.
-  if (fence === undefined) return !isRunning;
-  return fence === hold;
 }
 
 function createOverwriteError(server: Server): CodedError {

@@ -65,17 +65,13 @@ function withInput({ place, run }: Program, text: string): Program {
   };
 }
 
-/** Returns a program that sends its script ahead of each action's input, so that nothing is installed. `host` runs any command. */
-export function sendScript(
-  host: Program,
-  interpreter: "ruby -e" | "bash -c",
-  script: string,
-): Program {
+/** Returns a program that sends its Ruby script ahead of each action's input, so that nothing is installed. `host` runs any command. */
+export function sendScript(host: Program, script: string): Program {
   const { place, run } = withInput(host, script);
   const loader = [
     "sh",
     "-c",
-    `exec ${interpreter} "$(head -c "$0")" -- "$@"`,
+    'exec ruby -e "$(head -c "$0")" -- "$@"',
     String(Buffer.byteLength(script)),
   ];
   return { place, run: (args, streams) => run([...loader, ...args], streams) };

@@ -43,7 +43,6 @@ const stateShape = v.object({
   /** ID of the last rollback whose data this server has. */
   loaded: maybeString,
   /** IDs of all rollbacks that have begun to replace the database. */
-  startedLoads: listOf(v.string()),
   /** Index of the last Raft record in the database. */
   applied: count,
   /** Whether the database is that of a new installation. */

@@ -123,5 +123,5 @@ function withAgent(place: string, run: Program["run"]): Program {
     );
     return text.replaceAll(/^require_relative '(\w+)'$/gm, (_, required: string) => read(required));
   };
-  return sendScript({ place, run }, "ruby -e", read("main"));
+  return sendScript({ place, run }, read("main"));
 }

@@ -23,7 +23,7 @@ export interface ConsistencyStatus extends CheckResult {
 
 const runShape = v.object({ time: maybeString, error: maybeString, unknown: maybeString });
 
-/** Reads the last result from the front-end's pod. Returns undefined before the first check and with older images. */
+/** Reads the last result from the front-end's pod. Returns undefined before the first check. */
 export async function readConsistencyStatus(
   api: Pick<KubeApi, "exec">,
   pod: ObjectRef,

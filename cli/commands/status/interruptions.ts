@@ -17,7 +17,7 @@ const interruptionShape = v.object({
   advice: stringOrEmpty,
 });
 
-/** Reads the interrupted operations from the leader's pod. Images of earlier releases don't have the file. */
+/** Reads the interrupted operations from the leader's pod. */
 export async function readInterruptions(
   api: Pick<KubeApi, "exec">,
   pod: ObjectRef,

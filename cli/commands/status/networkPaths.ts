@@ -24,7 +24,7 @@ const statusShape = v.object({
   ),
 });
 
-/** Reads the last result from the leader's pod. Returns undefined before the first test and with older images. */
+/** Reads the last result from the leader's pod. Returns undefined before the first test. */
 export async function readNetworkPaths(
   api: Pick<KubeApi, "exec">,
   pod: ObjectRef,

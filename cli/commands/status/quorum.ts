@@ -17,7 +17,7 @@ import { withTimeoutFallback } from "../../lib/util/timeouts";
 
 /** Whether a front-end can write, and which failures it would survive. */
 export interface Availability {
-  /** Whether the front-end can write. Undefined if that is unknown, as with a single replica or an older image. */
+  /** Whether the front-end can write. Undefined if that is unknown, as with a single replica. */
   readonly writable: boolean | undefined;
   /** Why the front-end can't write. */
   readonly writeError: string | undefined;
@@ -67,7 +67,7 @@ async function readWrites(
     const quorum = `writes require ${getQuorum(replicas.length)} of ${replicas.length} replicas`;
     return { writable: false, writeError: `there is no leader; ${quorum}` };
   }
-  // Read the replica's write status from a file in the pod. Older images don't write this file.
+  // Read the replica's write status from a file in the pod.
   const output = api.exec(leader, "oned", ["cat", "/run/one/raft/status.json"]);
   const status = matchShape(
     raftStatusShape,

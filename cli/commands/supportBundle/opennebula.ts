@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import * as v from "valibot";
-import { buildInlineRubyCommand } from "../../lib/frontend/entrypoint";
-import { buildListHostsCommand } from "../../lib/frontend/hypervisors";
+import { getLibraryPath } from "../../../components/util";
+import { listHostsCommand } from "../../lib/frontend/hypervisors";
 import { type FrontEndKey, inferStatefulSet } from "../../lib/frontend/location";
 import { type KubeApi, type ObjectRef, toObjectRef } from "../../lib/kubernetes/client";
 import { findCommandPod } from "../../lib/kubernetes/frontEnd";
@@ -127,10 +127,7 @@ async function collectPools(collector: Collector, api: KubeApi, pod: Pod): Promi
 
 async function collectHosts(collector: Collector, api: KubeApi, pod: Pod): Promise<void> {
   await collector.attempt(hostsPath, async () => {
-    const output = await api.output(
-      ...findContainer(pod, ["sshd", "oned"]),
-      buildListHostsCommand(),
-    );
+    const output = await api.output(...findContainer(pod, ["sshd", "oned"]), listHostsCommand);
     collector.documents.set(hostsPath, parseShape(anyJson, output, "the pod's list of hosts"));
   });
 }
@@ -142,11 +139,8 @@ async function runDiagnostics<T>(
   containers: readonly string[],
   ...args: string[]
 ) {
-  const command = buildInlineRubyCommand(
-    "library/runtime/states.rb",
-    "library/status/diagnostics.rb",
-  );
-  const output = await api.output(...findContainer(pod, containers), [...command, ...args]);
+  const command = ["ruby", getLibraryPath("status/diagnostics.rb"), ...args];
+  const output = await api.output(...findContainer(pod, containers), command);
   return parseShape(shape, output, "the pod's diagnostics");
 }
 

@@ -4,11 +4,7 @@ import * as v from "valibot";
 import { packageLoginMount } from "../../../components/image";
 import { CodedError } from "../../../components/util";
 import { entrypoint } from "../../lib/frontend/entrypoint";
-import {
-  parseFailureReason,
-  parseResultLine,
-  unknownCommandExitCode,
-} from "../../lib/frontend/output";
+import { parseFailureReason, parseResultLine } from "../../lib/frontend/output";
 import { toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
 import {
   type CronJob,
@@ -234,12 +230,6 @@ async function sendBackup(
   });
   const stderr = new TextSink();
   const code = await api.run(ref, container, [entrypoint, "twin-send"], { stdout: output, stderr });
-  if (code === unknownCommandExitCode) {
-    throw new CodedError(
-      "ImageTooOld",
-      "The backup can't be read: the stack's image is from an earlier release that doesn't support clones. Build an image with this release.",
-    );
-  }
   if (code !== 0) {
     const reason = parseFailureReason(stderr.text, "twin-send");
     throw new CodedError("BackupUnreadable", `The backup can't be read: ${reason}`);

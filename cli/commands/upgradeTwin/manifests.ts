@@ -1,5 +1,5 @@
 import { buildDatabaseInitSql } from "../../../components/database";
-import { CodedError, getLibraryPath } from "../../../components/util";
+import { CodedError } from "../../../components/util";
 import { listInputs } from "../../lib/frontend/inputUses";
 import { isFrontEnd } from "../../lib/kubernetes/frontEnd";
 import {
@@ -90,7 +90,6 @@ function buildStatefulSet(
   const initContainers = [
     ...(options.isCutOff ? [buildIsolationContainer(prepare, options)] : []),
     ...(server ? [buildDatabaseSidecar(getPodSpec(server))] : []),
-    buildSimulationCheck(prepare),
     buildRestoreContainer(prepare, options),
     ...(pod.initContainers ?? []),
   ];
@@ -145,17 +144,6 @@ function buildRestoreContainer(prepare: Container, { image, stage }: ClonePodOpt
     { name: "OPENNEBULA_WAIT_SECONDS", value: "10800" },
   ];
   return { ...prepare, name: "twin", image, args: ["twin"], env };
-}
-
-const imageTooOldMessage =
-  "the image is of an earlier release, which can't simulate its drivers: deploy one of this release first.";
-
-/** Builds an init container that fails if the image is too old to simulate drivers, and would run the real ones. */
-function buildSimulationCheck(prepare: Container): Container {
-  const { env: _env, args: _args, volumeMounts: _mounts, ...common } = prepare;
-  const file = getLibraryPath("simulation/machine_driver.rb");
-  const script = `[ -e ${file} ] || { echo "${imageTooOldMessage}" >&2; exit 1; }`;
-  return { ...common, name: "check", command: ["sh", "-c", script] };
 }
 
 /** Builds the init container that disables the pod's network. It needs root and NET_ADMIN. */

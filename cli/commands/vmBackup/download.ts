@@ -43,11 +43,10 @@ export async function restoreFile(
   }
 }
 
-/** Verifies a file against the size and checksum on the sender's stderr. Passes if an older image printed neither. */
+/** Verifies a file against the size and checksum on the sender's stderr. */
 export async function verifyDownload(file: string, stderr: string): Promise<boolean> {
   const expected = parseChecksum(stderr);
-  if (expected === undefined) return true;
-  if (statSync(file).size !== expected.bytes) return false;
+  if (statSync(file).size !== expected?.bytes) return false;
   const hash = createHash("sha256");
   await pipeline(createReadStream(file), hash);
   return hash.digest("hex") === expected.sha256;

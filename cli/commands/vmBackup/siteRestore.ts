@@ -62,7 +62,7 @@ export async function restoreAllVms(
   const hasWork = plan.vms.some((vm) => isPending(vm) || vm.action === "none");
   if (line["dry-run"] || !hasWork) {
     const isBlocked = plan.vms.some(({ action }) => action === "blocked");
-    const code = isBlocked || plan.ok === false || !hasWork ? 1 : 0;
+    const code = isBlocked || !plan.ok || !hasWork ? 1 : 0;
     return { text: line.json ? formatJson({ plan }) : "", code };
   }
   await confirmPlan(line, prompter);

@@ -103,6 +103,6 @@ async function formatMessage(
       : `Its volume still exists. To use it again, run:\n  ${commands.join("\n  ")}`;
   return (
     `${subject} is gone, and with it the database of ${name}. \`up\` would create an empty cloud while the VMs are still running. ` +
-    `${hint}\nSee docs/backup/lost-cluster.md, "Recover from a deleted namespace". To start over, run ${retry} --new-cloud.`
+    `${hint}\nSee docs/backup/disaster-recovery.md, "Recover from a deleted namespace". To start over, run ${retry} --new-cloud.`
   );
 }

@@ -1,7 +1,5 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { PassThrough } from "node:stream";
-import { CodedError, getLibraryPath, packageRoot } from "../../../components/util";
+import { CodedError } from "../../../components/util";
 import { commandName } from "../args/parser";
 import type { KubeApi } from "../kubernetes/client";
 import { type Log, TextSink } from "../kubernetes/streams";
@@ -30,7 +28,7 @@ export function createEntrypointRunner(
     if (code === unknownCommandExitCode) {
       throw new UsageError(
         "ImageTooOld",
-        `Front-end ${name} runs an image of an earlier release that doesn't support this command. Build an image with this release or remove image.reference, then run ${commandName} up.`,
+        `Front-end ${name} runs the image of another version of this package, which lacks this command. Run ${commandName} up first.`,
       );
     }
     const [command = ""] = args;
@@ -52,15 +50,4 @@ export function runEntrypointWithInput(
   const run: KubeApi["run"] = (pod, container, command, streams) =>
     api.run(pod, container, command, { ...streams, stdin });
   return createEntrypointRunner({ run }, frontEnd)(args, onOutput);
-}
-
-/** Ruby options that load the oned client library, which every released image contains. */
-const client = ["-r", getLibraryPath("runtime/oned.rb")];
-
-/** Builds a command that runs Ruby files from `docker/` as one inline script, because older images lack those files. */
-export function buildInlineRubyCommand(...files: readonly string[]): string[] {
-  const directory = join(packageRoot(), "docker");
-  const script = files.map((file) => readFileSync(join(directory, file), "utf8")).join("\n");
-  // The exec API passes the command in the URL, and proxies reject long URLs, so strip comments and indentation.
-  return ["ruby", ...client, "-e", script.replace(/^require_relative .*\n|^ *#.*\n|^ +/gm, "")];
 }

@@ -1,10 +1,10 @@
 import * as v from "valibot";
 import { type HypervisorState, parseHypervisorStates } from "../../../components/hypervisors";
+import { getLibraryPath } from "../../../components/util";
 import type { ObjectRef, KubeApi } from "../kubernetes/client";
 import type { ConfigMap } from "../kubernetes/kinds";
 import { getErrorMessage } from "../util/errors";
 import { parseShape } from "../util/shape";
-import { buildInlineRubyCommand } from "./entrypoint";
 
 /** A host's state in OpenNebula, including pending package updates. */
 export interface HostStatus extends HypervisorState {
@@ -30,13 +30,8 @@ export interface HypervisorStatus {
   readonly outdated: string | undefined;
 }
 
-/** Builds the command that prints OpenNebula's hosts as JSON. Run it in the oned container. */
-export const buildListHostsCommand = (): string[] =>
-  buildInlineRubyCommand(
-    "library/runtime/host_state.rb",
-    "caretaker/enrolment/host.rb",
-    "library/status/hosts.rb",
-  );
+/** The command that prints OpenNebula's hosts as JSON. Run it in the oned container. */
+export const listHostsCommand = ["ruby", getLibraryPath("status/hosts.rb")];
 
 /** Queries OpenNebula for its hosts. Falls back to the result of the last enrollment if the pod is unavailable. */
 export async function readHypervisorStatus(
@@ -46,7 +41,7 @@ export async function readHypervisorStatus(
 ): Promise<HypervisorStatus> {
   let outdated = "the pod isn't ready";
   try {
-    const output = pod && (await api.exec(pod, "oned", buildListHostsCommand()));
+    const output = pod && (await api.exec(pod, "oned", listHostsCommand));
     if (output !== undefined) return { hosts: parseHosts(output), outdated: undefined };
   } catch (error) {
     outdated = getErrorMessage(error);

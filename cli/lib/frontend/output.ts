@@ -1,5 +1,4 @@
 // Parsers for the output of the front-end image. No other module may depend on the wording of its messages.
-// The CLI also works with images of earlier releases, so extend a pattern instead of replacing it.
 import { asObject, isObject, tryParseJson, type JsonObject } from "../util/json";
 
 const patterns = {
@@ -38,7 +37,7 @@ export function parseResultLine(stderr: string): JsonObject {
   return asObject(tryParseJson(/^RESULT (.*)/m.exec(stderr)?.[1] ?? ""));
 }
 
-/** Returns the size and checksum that `vm-backup` prints before it sends a file. Older images print neither. */
+/** Returns the size and checksum that `vm-backup` prints before it sends a file. */
 export function parseChecksum(stderr: string): { bytes: number; sha256: string } | undefined {
   const { bytes, sha256 } = patterns.checksum.exec(stderr)?.groups ?? {};
   return sha256 === undefined ? undefined : { bytes: Number(bytes), sha256 };

@@ -147,12 +147,6 @@ function describeExit(container: ContainerStatus): { container: string; text: st
     return { container: name, text: `${name} ran out of memory (OOMKilled)` };
   }
   const lines = getLastTermination(container)?.message?.trim().split("\n") ?? [];
-  // Images of earlier releases report only oned's log, whose last line doesn't name a driver timeout as the cause.
-  if (lines.some((line) => line.includes("Driver initialization time out"))) {
-    const text =
-      "a driver didn't start in time. Reduce the node's load, or raise the CPU request in services.oned.resources";
-    return { container: name, text };
-  }
   // Skip the Ruby backtrace that follows an error message.
   const lastLine = lines.filter((line) => !/^\s+from /.test(line)).at(-1);
   const text = lastLine || `${name} exited with code ${getExitCode(container)}`;

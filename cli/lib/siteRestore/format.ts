@@ -29,8 +29,8 @@ export function formatReasons(
 }
 
 /** Returns true if a VM lacks something, and the operator hasn't accepted that. */
-export function isIncomplete({ missing = [], accepted }: VmDetails): boolean {
-  return missing.length > 0 && accepted !== true;
+export function isIncomplete({ missing, accepted }: VmDetails): boolean {
+  return missing.length > 0 && !accepted;
 }
 
 /** Lists the VMs that aren't restored exactly. `blocked` are the VMs that fail the restore, and `skipped` those that don't. */
@@ -40,8 +40,8 @@ function formatAccount(
   skipped: readonly VmDetails[],
 ): string[] {
   const changed = vms
-    .filter(({ differences = [] }) => differences.length > 0)
-    .map((vm) => ({ ...vm, reason: vm.differences?.join("; ") ?? "" }));
+    .filter(({ differences }) => differences.length > 0)
+    .map((vm) => ({ ...vm, reason: vm.differences.join("; ") }));
   const incomplete = changed.filter(isIncomplete);
   const [first] = [...blocked, ...incomplete];
   const example = shell`--accept-missing ${String(first?.id)}`;
@@ -54,11 +54,11 @@ function formatAccount(
     ),
     ...formatReasons(
       "Opted out",
-      skipped.filter(({ optedOut }) => optedOut === true),
+      skipped.filter(({ optedOut }) => optedOut),
     ),
     ...formatReasons(
       "Skipped",
-      skipped.filter(({ optedOut }) => optedOut !== true),
+      skipped.filter(({ optedOut }) => !optedOut),
     ),
     ...(first ? ["", `To accept what a VM is missing, add an option such as ${example}.`] : []),
   ];

@@ -270,11 +270,6 @@ export async function planSiteRestore(
     request,
   );
   assertShape(planShape, plan, `the restore plan of front-end ${frontEnd.name}`);
-  // An older image would ignore the selection and restore all VMs.
-  if (plan.ok === undefined && [request.vms, request.acceptMissing].some((list) => list?.length)) {
-    const message = `Front-end ${frontEnd.name} runs an image that doesn't support --vm and --accept-missing. Use the image of this release.`;
-    throw new UsageError("ImageTooOld", message);
-  }
   return plan;
 }
 

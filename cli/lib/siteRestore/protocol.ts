@@ -42,14 +42,13 @@ const vmShape = v.object({
   bytes: v.number(),
   backupTime: v.nullish(v.string()),
   backupAgeSeconds: v.nullable(v.number()),
-  // Images of earlier releases omit the following fields.
   /** Everything in which the restored VM differs from its original, including `missing`. */
-  differences: v.optional(v.array(v.string())),
+  differences: v.array(v.string()),
   /** What the restored VM lacks, such as a disk. */
-  missing: v.optional(v.array(v.string())),
-  accepted: v.optional(v.boolean()),
+  missing: v.array(v.string()),
+  accepted: v.boolean(),
   /** True if the VM is skipped because it was excluded from backups or from a planned failover. */
-  optedOut: v.optional(v.boolean()),
+  optedOut: v.boolean(),
 });
 
 const plannedVmShape = v.object({
@@ -76,8 +75,8 @@ export const planShape = v.object({
   sameCloud: v.boolean(),
   isolated: v.nullable(v.string()),
   warnings: v.array(v.string()),
-  /** False if a VM is blocked or lacks something that wasn't accepted. Images of earlier releases omit the field. */
-  ok: v.optional(v.boolean()),
+  /** False if a VM is blocked or lacks something that wasn't accepted. */
+  ok: v.boolean(),
   bytes: v.number(),
   bytesPerSecond: v.number(),
   estimatedSeconds: v.number(),
@@ -160,7 +159,6 @@ export type VmDetails = v.InferOutput<typeof vmShape>;
 export type PlannedVm = v.InferOutput<typeof plannedVmShape>;
 export type SiteRestorePlan = v.InferOutput<typeof planShape>;
 export type RestoredVm = v.InferOutput<typeof restoredVmShape>;
-export type RestoredTier = v.InferOutput<typeof restoredTierShape>;
 export type SiteRestoreResult = v.InferOutput<typeof resultShape>;
 export type ProgressEvent = v.InferOutput<typeof progressShape> | LogEvent;
 

@@ -18,11 +18,6 @@ module Migration
         File.read(LOADED) if File.exist?(LOADED)
       end
 
-      # Returns the IDs of the rollbacks that have begun to replace the database.
-      def list_started_loads
-        Dir.glob("#{ZONES}-*").map { |file| file.delete_prefix("#{ZONES}-") }
-      end
-
       # Checks that the server can load the tar archive on stdin, without changing its data.
       def try_backup
         unpack do |directory|

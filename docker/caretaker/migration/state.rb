@@ -28,19 +28,10 @@ module Migration
       def describe
         record = Fence.read
         loaded = Rollback.read_loaded
-        started = Rollback.list_started_loads
-        state = record.merge(version: Server.read_version, backend: Database.mysql? ? 'mysql' : 'sqlite', loaded: loaded, startedLoads: started, **identify)
+        state = record.merge(version: Server.read_version, backend: Database.mysql? ? 'mysql' : 'sqlite', loaded: loaded, **identify)
         return state if load_interrupted?(record['load'], loaded)
 
-        begin
-          state.merge(describe_content)
-        rescue Failure
-          # Earlier releases left no note of an interrupted load.
-          unfinished_loads = started - [loaded]
-          raise if unfinished_loads.empty?
-
-          state
-        end
+        state.merge(describe_content)
       end
 
       # What the new front-end must have after its first start: see library/migration/verification.rb.

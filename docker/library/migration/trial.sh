@@ -13,13 +13,7 @@ readonly TRIAL_TABLES=$VOLUME/home/.trial-tables
 
 # These files derive their paths from HOME and PLACE.
 load backup/restored-files backup/restoring
-# The CLI also runs this file in earlier images, which have the old file name.
-if [[ -e $LIBRARY/database/ownership.sh ]]; then
-  load database/ownership
-else
-  load database/belonging
-fi
-load database/check database/upgrade
+load database/ownership database/check database/upgrade
 
 # create_installation: with ONE_LOCATION, oned and onedb use only this directory
 create_installation() {

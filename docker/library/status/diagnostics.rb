@@ -5,7 +5,7 @@ require_relative '../runtime/states'
 
 module Status
   # Prints JSON for the CLI's support-bundle command: the state of this pod, or with the argument "cloud", OpenNebula's objects.
-  # The output has secrets, which the CLI removes. The CLI sends this script to the pod, so it must run on every released image.
+  # The output has secrets, which the CLI removes.
   class Diagnostics
     STATE_FILES = ['/run/one/{check.json,interrupted.json,volume-full,members,leader}',
                    '/run/one/raft/{status.json,replicas.json,blocked,diverged,unfit,unsure,older,election-hold,rollout-hold}'].freeze

@@ -25,7 +25,6 @@ module Status
 
       private
 
-      # This script also runs in images without the monitoring proxy, so it can't use that client.
       def read_proxy_status
         status = UNIXSocket.open('/run/one/monitoring/control') { |socket| socket.write("{}\n") && socket.gets }
         JSON.parse(status || '{}')

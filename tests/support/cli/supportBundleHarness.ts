@@ -51,7 +51,7 @@ export function useSupportBundle() {
 }
 
 function respondToScript(command: readonly string[]): unknown {
-  if (!command.join().includes("Diagnostics")) {
+  if (!command.join().includes("status/diagnostics.rb")) {
     return [{ name: "kvm1.example.net", state: "err", error: "No route" }];
   }
   if (command.at(-1) !== "cloud") {

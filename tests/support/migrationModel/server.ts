@@ -84,7 +84,6 @@ export class ModelServer {
     }
     if (action !== "state") return {};
     const isEmpty = rows.length === 0 && !record["load"];
-    const startedLoads = [...this.former.keys()];
     return {
       ...record,
       version: "7.4.0",
@@ -94,7 +93,6 @@ export class ModelServer {
       isRunning,
       isEmpty,
       loaded,
-      startedLoads,
     };
   }
 

@@ -1,4 +1,3 @@
-import { randomBytes } from "node:crypto";
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parser";
 import { getErrorMessage } from "../../../lib/util/errors";
@@ -40,7 +39,6 @@ export async function ensureFirstVm(client: OneClient, options: VmOptions): Prom
   await removeIncompatibleImage(client, options.architecture, vmName);
   const existing = await client.find("vm", vmName);
   if (existing === undefined) await createVm(client, options);
-  else await secureTemplates(client);
   const id = (existing ?? (await client.find("vm", vmName)))?.text("ID") ?? vmName;
   const needsRestart = await secureVm(
     client,
@@ -164,7 +162,7 @@ async function secureTemplates(client: OneClient): Promise<void> {
   }
 }
 
-/** Adds the console password, keys and autostart to a VM that lacks them. Returns true if the VM needs a restart for that. */
+/** Adds the keys and autostart to a VM that lacks them. Returns true if the VM needs a restart for that. */
 async function secureVm(
   client: OneClient,
   vm: XmlElement,
@@ -177,14 +175,8 @@ async function secureVm(
   const current = vm.text("TEMPLATE/CONTEXT/SSH_PUBLIC_KEY");
   const merged = mergeKeys(current, keys);
   const hasContext = vm.findAll("TEMPLATE/CONTEXT").length > 0;
-  const isOpen =
-    vm.text("TEMPLATE/GRAPHICS/TYPE") !== "" && vm.text("TEMPLATE/GRAPHICS/PASSWD") === "";
-  const changes = {
-    // VNC uses at most 8 characters.
-    ...(isOpen && { GRAPHICS: { PASSWD: randomBytes(6).toString("base64url") } }),
-    ...(hasContext && merged !== current && { CONTEXT: { SSH_PUBLIC_KEY: merged } }),
-  };
-  if (Object.keys(changes).length === 0) return false;
+  if (!hasContext || merged === current) return false;
+  const changes = { CONTEXT: { SSH_PUBLIC_KEY: merged } };
   await client.runWithTemplate(["onevm", "updateconf", "--append", id], changes);
   // Wait, because updating the VM's CONTEXT attribute briefly takes the VM out of the running state.
   await waitUntilRunning(client, id);

@@ -10,11 +10,9 @@ export const tlsRule: PlanRule = (change) => {
   return [...services.flatMap(describeProtocol), describeCertificate(change)];
 };
 
-/** Returns true if a Service's target port terminates TLS. Earlier releases specified the port by name. */
+/** Returns true if a Service's target port terminates TLS. */
 function isTlsPort(target: unknown): boolean {
-  return portTable.some(
-    ({ name, number, secures }) => secures !== undefined && (target === number || target === name),
-  );
+  return portTable.some(({ number, secures }) => secures !== undefined && target === number);
 }
 
 function describeProtocol(service: PlanStep): PlanItems {

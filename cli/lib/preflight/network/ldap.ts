@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import { getPodName } from "../../../../components/kubernetes";
-import { buildInlineRubyCommand } from "../../frontend/entrypoint";
+import { getLibraryPath } from "../../../../components/util";
 import { findCommandPod } from "../../kubernetes/frontEnd";
 import { getName } from "../../kubernetes/objects";
 import { listFrontEndStatefulSets } from "../../pulumi/desiredState";
@@ -32,7 +32,7 @@ export async function checkLdap({ api, stack }: PreflightContext): Promise<Prefl
     try {
       const pod = await findCommandPod(api, statefulSet);
       ({ name } = pod);
-      const command = buildInlineRubyCommand("library/doctor/login.rb");
+      const command = ["ruby", getLibraryPath("doctor/login.rb")];
       return parseLdapResults(name, await api.exec(pod, "oned", command));
     } catch (error) {
       const reason = getErrorMessage(error).split("\n")[0] ?? "";

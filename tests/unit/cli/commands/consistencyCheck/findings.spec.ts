@@ -153,7 +153,7 @@ describe("check", () => {
     const errors = "entrypoint: 'check' isn't a role of this image: give one of backup.\n";
     const run = createEntrypointRunner(stubExec(64, "", errors), { name: "one", pod });
     const error = await expectRejection(run(["check"]), "ImageTooOld");
-    expect(error.message).to.match(/Front-end one .*earlier release.* Build an image/);
+    expect(error.message).to.match(/Front-end one .*another version.* up first/);
   });
 
   it("passes on the reason why the command failed in the pod", async () => {

@@ -12,7 +12,18 @@ const recovery = { priority: 20, startedAt: time, readyAt: time, rtoSeconds: 300
 function measure(statuses: RestoredVm["status"][], name = "db"): DrillMeasurements {
   const backup = { bytes: 1, backupTime: time, backupAgeSeconds: 7200, copiedAt: time };
   const vms = statuses.map((status, id) => {
-    return { id, name, status, reason: null, host: "dr1", newId: id, ...backup, ...recovery };
+    const notes = { differences: [], missing: [], accepted: false, optedOut: false };
+    return {
+      id,
+      name,
+      status,
+      reason: null,
+      ...notes,
+      host: "dr1",
+      newId: id,
+      ...backup,
+      ...recovery,
+    };
   });
   const tiers = [{ ...recovery, vms: vms.length, failed: 0, unresponsive: 0, rpoSeconds: 7200 }];
   const ok = !statuses.includes("failed");

@@ -111,13 +111,6 @@ describe("failover", () => {
     expect(listTasks()).to.deep.equal(['"run --failover"', '"run"', '"run"', '"run"']);
   });
 
-  it("uses only the steps that an image of an earlier release has", async () => {
-    results["plan"] = [{ vms: [vm] }];
-    expect((await run({ yes: true })).code).to.equal(0);
-    expect(events).to.deep.equal(["plan", "stop", "one-vm-backup", "seal", ...copies, "verify"]);
-    expect(new Set(listTasks())).to.deep.equal(new Set(['"run"']));
-  });
-
   it("reports the attempt, and an excluded VM that couldn't be started", async () => {
     results["stop"] = [{ warnings: ["web (8): its host is down"] }];
     results["seal"] = [{ attempt: "first" }];
@@ -132,7 +125,7 @@ describe("failover", () => {
     expect((await run({ "dry-run": true })).code).to.equal(0);
     await expectRejection(run({}), "Canceled");
     await expectRejection(run({ json: true }), "ConfirmationRequired");
-    results["plan"] = [{ vms: [{ ...vm, action: "blocked" }] }];
+    results["plan"] = [{ vms: [{ ...vm, action: "blocked" }], leftBehind: [] }];
     expect((await run({ yes: true })).code).to.equal(1);
     results["plan"] = [{ vms: [vm], leftBehind: [{ name: "image:1", blocking: true }] }];
     expect((await run({ yes: true })).code).to.equal(1);

@@ -35,8 +35,6 @@ describe("the server that `migrate back` overwrites", () => {
     "a new installation": { isEmpty: true, isRunning: true },
     "a new installation that the rollback has stopped": { isEmpty: true, fence: hold },
     "the fenced source": { fence: migration },
-    "one whose load lost the fence in an earlier release": { startedLoads: ["other", hold] },
-    "one whose load wasn't recorded": { startedLoads: [hold], fence: hold },
     "one that an abandoned rollback has loaded in part": {
       fence: "other",
       load: "other",
@@ -56,9 +54,8 @@ describe("the server that `migrate back` overwrites", () => {
   for (const [title, report] of Object.entries<JsonObject>({
     "a running cloud": { isRunning: true },
     "a stopped cloud": { isRunning: false },
-    "the source of a later migration": { fence: "migration-2", loaded: hold, startedLoads: [hold] },
-    "another rollback's destination": { loaded: "other", startedLoads: ["other"] },
-    "one that was started after an interrupted load": { startedLoads: [hold], isRunning: true },
+    "the source of a later migration": { fence: "migration-2", loaded: hold },
+    "another rollback's destination": { loaded: "other" },
   })) {
     it(`must not be ${title}`, () => {
       expectError(() => check(report), "ServerInUse");

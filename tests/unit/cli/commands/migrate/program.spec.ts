@@ -28,7 +28,7 @@ const readFailure = (run: () => Promise<unknown>) =>
     .then(() => "", String);
 
 describe("The programs of a migration", () => {
-  useTools("bash");
+  useTools("ruby");
 
   it("talk in both directions", async () => {
     const client = 'echo 20; read -r answer; [ "$answer" = 21 ]';
@@ -54,8 +54,8 @@ describe("The programs of a migration", () => {
   });
 
   it("return the result or the exit code of a script that was sent", async () => {
-    const script = `echo '{"done": true}'; exit "$1"`;
-    const program = sendScript(shell, "bash -c", script);
+    const script = `puts '{"done": true}'; exit Integer(ARGV[0])`;
+    const program = sendScript(shell, script);
     expect(await call(program, "0")).to.deep.equal({ done: true });
     expect(await readFailure(() => call(program, "3"))).to.contain("exit code 3");
   });

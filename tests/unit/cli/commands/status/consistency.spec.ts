@@ -54,7 +54,7 @@ describe("status: consistency check", () => {
     expect(await format({ time, findings })).to.include("and 2 more VMs that remain off");
   });
 
-  it("is omitted for an older image", async () => {
+  it("is omitted before the first check", async () => {
     expect(await format("")).to.equal(undefined);
     const exec = () => Promise.reject(new Error("No such file"));
     expect(await readConsistencyStatus({ exec }, pod)).to.equal(undefined);

@@ -20,7 +20,7 @@ describe("The network paths in `status`", () => {
     expect(await format({ tested: 0, untested: ["kvm1"] })).to.equal("not tested: kvm1");
   });
 
-  it("are omitted for an image without the test", async () => {
+  it("are omitted before the first test", async () => {
     const exec = () => Promise.reject(new Error("No such file"));
     expect(await readNetworkPaths({ exec }, pod)).to.equal(undefined);
   });

@@ -79,7 +79,7 @@ describe("clone manifests", () => {
     const names = getObjects(pod, "initContainers").map((container) =>
       getString(container, "name"),
     );
-    expect(names.slice(0, 5)).to.deep.equal(["cut-off", "server", "check", "twin", "prepare"]);
+    expect(names.slice(0, 4)).to.deep.equal(["cut-off", "server", "twin", "prepare"]);
     expect(getObjects(findInitContainer("prepare"), "env")).to.deep.include({
       name: "OPENNEBULA_SIMULATION",
       value: "twin",

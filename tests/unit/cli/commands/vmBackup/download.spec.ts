@@ -34,8 +34,8 @@ describe("restoreFile", () => {
     expect([code, text, left]).to.deep.equal([0, content, 1]);
   });
 
-  it("retries if the connection is lost before the checksum", async () => {
-    expect(await restore("", "lost", content)).to.include({ code: 0, text: content });
+  it("retries if the connection is lost", async () => {
+    expect(await restore(checksumLine, "lost", content)).to.include({ code: 0, text: content });
   });
 
   it("never writes a partial file", async () => {
@@ -44,9 +44,10 @@ describe("restoreFile", () => {
     expect(text).to.equal("");
   });
 
-  it("accepts a file from an older image that prints no checksum", async () => {
+  it("rejects a file without a checksum", async () => {
     const { code, text } = await restore("reading disk 0, 1 GB\n", content);
-    expect([code, text]).to.deep.equal([0, content]);
+    expect(code).to.contain("is incomplete");
+    expect(text).to.equal("");
   });
 
   it("passes on the remote exit code and error", async () => {

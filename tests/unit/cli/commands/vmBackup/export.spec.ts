@@ -37,7 +37,8 @@ describe("exportVm", () => {
       output.write(disk.slice(skipped, skipped + bytes));
       await Promise.resolve();
       if (skipped + bytes < disk.length) throw new Error("the connection to the pod broke");
-      return "";
+      const sum = createHash("sha256").update(disk).digest("hex");
+      return `sending ${disk.length} bytes with the SHA-256 ${sum}\n`;
     };
 
   async function run(ask: RunOrThrow): Promise<string> {

@@ -14,7 +14,16 @@ const frontEnd = {
   namespace,
   pod: { apiVersion: "v1", kind: "Pod", name: "one-0", namespace },
 };
-const vm = { id: 7, name: "db", priority: 9, host: "dr1", bytes: 3e9, backupAgeSeconds: 7200 };
+const notes = { differences: [], missing: [], accepted: false, optedOut: false };
+const vm = {
+  ...notes,
+  id: 7,
+  name: "db",
+  priority: 9,
+  host: "dr1",
+  bytes: 3e9,
+  backupAgeSeconds: 7200,
+};
 const plannedVm = { ...vm, action: "restore", start: true, datastores: ["ssd"], networks: ["lan"] };
 const plan = {
   time: "2026-01-31T12:00:00Z",

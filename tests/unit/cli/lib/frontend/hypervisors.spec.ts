@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { parseHosts, buildListHostsCommand } from "../../../../../cli/lib/frontend/hypervisors";
+import { parseHosts, listHostsCommand } from "../../../../../cli/lib/frontend/hypervisors";
 import { shell } from "../../../../../components/util";
 import { FakeCloudScripts } from "../../../../support/scripts/fakeCloudScripts";
 
@@ -21,7 +21,7 @@ describe("host status script", () => {
     "hostpool.monitoring": `<MONITORING_DATA>${records}</MONITORING_DATA>`,
   };
   const run = (cloud: object) =>
-    scripts.run(shell`export RUBYOPT="-r$FIXTURE"; ${buildListHostsCommand()}`, cloud);
+    scripts.run(shell`export RUBYOPT="-r$FIXTURE"; ${listHostsCommand}`, cloud);
 
   it("prints every host in full, even with long templates", async () => {
     const { stdout } = await run({ answers });
@@ -35,10 +35,6 @@ describe("host status script", () => {
     const patched = { maintenance: "patch", waitingPatches: 0, waitsForRestart: true };
     expect(hosts[2]).to.deep.equal({ name: "kvm2", id: 2, state: "on", ...patched });
     expect(hosts[3]).to.include({ state: "err", error: `"no" & ${long}` });
-  });
-
-  it("is short enough for the URL length limit of proxies", () => {
-    expect(encodeURIComponent(buildListHostsCommand().join(" "))).to.have.length.below(6000);
   });
 
   it("prints an empty list without hosts, and a one-line error if oned rejects the credentials", async () => {

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { getStartBlocker, diagnosePod } from "../../../../../cli/lib/kubernetes/pods";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { buildExitedContainer, unreadyPods } from "../../../../support/kubernetes/unreadyPods";
+import { unreadyPods } from "../../../../support/kubernetes/unreadyPods";
 
 const buildPod = (status: object): JsonObject =>
   JSON.parse(JSON.stringify({ status })) as JsonObject;
@@ -18,12 +18,6 @@ describe("diagnosePod", () => {
       );
     });
   }
-
-  it("finds a driver timeout in the log of an earlier release's image", () => {
-    const log = "[HKM][E]: Driver initialization time out\n\nCould not start the Hook Manager";
-    const containerStatuses = [buildExitedContainer("oned", 255, log)];
-    expect(diagnosePod(buildPod({ containerStatuses }))?.text).to.contain("didn't start in time");
-  });
 
   it("reports no problem for a ready pod, despite earlier failures", () => {
     const failed = unreadyPods.find(({ state }) => state === "failed");

@@ -95,21 +95,6 @@ describe("the first VM of quickstart", () => {
     });
   }
 
-  it("gets its key and password later if an earlier release created it", async () => {
-    const one = new FakeOneCommands();
-    one.export("Alpine Linux 3.24", "alpine");
-    one.instantiate("alpine", "first");
-    Object.assign(one.all("user")[0] ?? {}, { TEMPLATE: { SSH_PUBLIC_KEY: "ssh-rsa AAAAother" } });
-    const vm = await start(one);
-    expect(vm.needsRestart).to.equal(true);
-    expect(vm.consolePassword).to.have.length(8);
-    expect(readText(one.all("user")[0], "TEMPLATE/SSH_PUBLIC_KEY")).to.equal(
-      `ssh-rsa AAAAother\n${key}`,
-    );
-    expect(readText(one.all("template")[0], "TEMPLATE/GRAPHICS/RANDOM_PASSWD")).to.equal("YES");
-    expect(one.changes.join()).not.to.match(/terminate|poweroff/);
-  });
-
   it("reports why it doesn't boot, and keeps its disks when it is started again", async () => {
     const one = new FakeOneCommands();
     one.bootError = "cannot allocate memory";

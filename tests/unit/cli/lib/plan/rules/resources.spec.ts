@@ -171,9 +171,7 @@ describePlanItems("restarts", [
 
 describePlanItems("certificates and keys", [
   ["a TLS target port", target(2633), target(12633), "!ClientTlsChanged"],
-  ["a named target port as a number", target("oned"), target(2633), "ResourceChanged"],
-  ["a named TLS target port as a number", target("oned-tls"), target(12633), "ResourceChanged"],
-  ["an unencrypted target port", target("oned-tls"), target(2633), "!ClientTlsChanged"],
+  ["an unencrypted target port", target(12633), target(2633), "!ClientTlsChanged"],
   ["a deleted certificate", certificate("a"), undefined, "CertificateChanged"],
   ["a renewed CA certificate", ca(1), [ca(2), certificate("a")], "CertificateChanged"],
   ["a new SSH key", sshKey("a"), sshKey("b"), "!CredentialChanged"],
