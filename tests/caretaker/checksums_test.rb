@@ -1,7 +1,7 @@
 require 'open3'
 require_relative 'support'
 
-# The checksums of a backup set, which earlier releases wrote and verify with sha256sum.
+# The checksums of a backup set.
 class ChecksumsTest < Minitest::Test
   NAMES = ['database.sqlite', 'home/.one/one_key', 'etc/a *b ./ü', 'etc/-n', 'etc/back\\slash'].freeze
 
@@ -12,12 +12,6 @@ class ChecksumsTest < Minitest::Test
       File.write("#{@set}/#{name}", name)
     end
     assert run_script('checksums=$(print_checksums .); jq "{checksums: .}" <<<"$checksums" >manifest.json'), @output
-  end
-
-  def test_earlier_releases_verify_the_checksums
-    assert run_script(%(jq -r '.checksums | to_entries[] | "\\(.value)  ./\\(.key)"' manifest.json | sha256sum --check --strict)), @output
-    assert_equal NAMES.size, @output.lines.size
-    assert run_script('verify_backup_set .'), @output
   end
 
   def test_a_changed_file_is_named

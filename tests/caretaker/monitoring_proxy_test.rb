@@ -119,9 +119,9 @@ class MonitoringFilterTest < Minitest::Test
   end
 
   def test_every_host_attribute_that_the_image_writes_is_reserved
-    Image.load('recovery/forecasts', 'recovery/relocation', 'enrolment/hosts', 'placement/room')
+    Image.load('recovery/forecasts', 'recovery/relocation', 'runtime/second_site', 'placement/room')
     names = %i[REASON RESULT LEASE UUID FAULT TRIED BOOT_ID].map { |name| Recovery::Host.const_get(name) } +
-            [Recovery::Forecasts::KEY, Recovery::Forecasts::LACK, Recovery::Relocation::NFS3, Enrolment::Hosts::ANEW, SecondSite::MARK,
+            [Recovery::Forecasts::KEY, Recovery::Forecasts::LACK, Recovery::Relocation::NFS3, SecondSite::MARK,
              Placement::Room::OTHER_STORAGE]
     assert_empty(names.reject { |name| Attributes.reserved?(name) })
   end

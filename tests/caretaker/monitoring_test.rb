@@ -56,26 +56,6 @@ class MonitoringTest < Minitest::Test
     end
   end
 
-  # Earlier releases set a host offline to restart its agent.
-  def test_an_enrolment_that_was_killed_leaves_no_host_offline
-    Image.load('enrolment/hosts')
-    oned = @oned
-    Oned.define_singleton_method(:new) { |*, **| oned }
-    noted = Time.now.to_i
-    @cloud.update('host', 0, 'MONITORING_ANEW' => noted)
-    # It has died since then.
-    put('recovery', HostStatus::OFFLINE)
-    Enrolment::Hosts.end_restarts
-    assert_equal 'off', host.first
-    @cloud.update('host', 0, 'MONITORING_ANEW' => noted, 'MAINTENANCE' => '')
-    Enrolment::Hosts.end_restarts
-    assert_equal 'init', host.first
-    # This time, it was a person.
-    put('', HostStatus::OFFLINE)
-    Enrolment::Hosts.end_restarts
-    assert_equal 'off', host.first
-  end
-
   def put(reason, status)
     @cloud.update('host', 0, 'MAINTENANCE' => reason)
     @cloud.call('host.status', 0, status)

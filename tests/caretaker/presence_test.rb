@@ -38,10 +38,8 @@ class PresenceTest < Minitest::Test
   end
 
   def test_a_host_reports_a_confinement_gap_in_printable_characters
-    presence = look_at_host { "7.4.0-1\nconfinement gap: run the script\e[2J\nconfinement setup needed\n" }
+    presence = look_at_host { "7.4.0-1\nconfinement gap: run the script\e[2J\n" }
 
     assert_equal({ 'kvm1' => 'run the script' }, presence.confinement_gaps)
-    assert presence.confinement_setup_needed?('kvm1')
-    refute look_at_host { "7.4.0-1\n" }.confinement_setup_needed?('kvm1')
   end
 end

@@ -40,12 +40,6 @@ class RemovedRecoveryTest < Minitest::Test
     refute_predicate Recovery::Removal, :pending?
   end
 
-  def test_the_plan_of_an_earlier_component_does_not_stop_failover
-    enroll({})
-    assert_equal LEFT.keys - ['RECOVERY_LEASE'], list_left
-    refute_predicate Recovery::Removal, :pending?
-  end
-
   def test_the_running_host_monitor_exits_and_its_successor_waits_until_recovery_is_set_again
     first, output = start_monitor
     assert_match(/\Amonitoring the hosts/, output.gets)

@@ -2,7 +2,7 @@ require 'minitest/mock'
 require 'net/http'
 require_relative 'support'
 
-Image.load('raft/directory', 'raft/plaintext_port', 'raft/relay', 'raft/tls_server')
+Image.load('raft/directory', 'raft/relay', 'raft/tls_server')
 
 # Replicas with real sockets and TLS, each at its own loopback address. Only the Kubernetes API is a fake.
 class ReplicationTlsTest < Minitest::Test
@@ -52,24 +52,15 @@ class ReplicationTlsTest < Minitest::Test
     @servers << Raft::TlsServer.new(address(ordinal), Raft::PORTS['RAFT_TLS'], @callee, certificate, &Echo.method(:handle))
   end
 
-  def build_pod(ordinal, certificate: @certificates[ordinal], prepare: { 'exitCode' => 0, 'message' => "replication: TLS\n" }, sidecar: 'raft')
-    statuses = [{ 'name' => 'prepare', 'state' => { 'terminated' => prepare } }, { 'name' => sidecar }]
+  def build_pod(ordinal, certificate: @certificates[ordinal])
     { 'metadata' => { 'uid' => 'uid', 'annotations' => { Raft::Directory::ANNOTATION => certificate&.fingerprint } },
-      'status' => { 'phase' => 'Running', 'podIP' => address(ordinal), 'initContainerStatuses' => statuses } }
+      'status' => { 'podIP' => address(ordinal) } }
   end
-
-  def build_older_pod(ordinal, **options) = build_pod(ordinal, certificate: nil, prepare: { 'exitCode' => 0 }, **options)
 
   def call(body = 'call', ordinal: 1, timeout: 5)
     Net::HTTP.start('127.0.0.1', @servers.first.port, read_timeout: timeout) do |http|
       http.post('/RPC2', body, 'Host' => "one-#{ordinal}.one-headless:2635", 'Content-Type' => 'text/xml')
     end
-  end
-
-  def plaintext_open?
-    Socket.tcp(address(1), Raft::PORTS['RAFT']) { true }
-  rescue Errno::ECONNREFUSED, Errno::ECONNRESET
-    false
   end
 
   def assert_new_connection(earlier)
@@ -174,41 +165,13 @@ class ReplicationTlsTest < Minitest::Test
     assert_equal %w[502 502], [call(ordinal: 2).code, call(ordinal: 4).code]
   end
 
-  def test_uses_plaintext_only_while_a_replica_has_an_older_image
-    port = Raft::PlaintextPort.new(Members.new(1), @callee, Echo)
-    port.update
-    refute_predicate self, :plaintext_open?
-    @callee.update(2, build_older_pod(2))
-    assert_output(nil, /replication with one-2 is unencrypted/) { port.update }
-    @servers.last.close
-    @caller.update(1, build_older_pod(1))
-    assert_equal ' call', call.body
-    @callee.update(2, nil)
-    assert_output(nil, /closed the plaintext port/) { port.update }
-    wait_until { !plaintext_open? }
-  end
-
-  def test_never_takes_a_starting_or_single_pod_for_an_older_replica
-    failed = build_older_pod(2).tap { |pod| pod['status']['phase'] = 'Failed' }
-    starting = [nil, { 'exitCode' => 1 }].map { |prepare| build_pod(2, certificate: nil, prepare: prepare) }
-    [*starting, build_pod(2, certificate: nil), build_older_pod(2, sidecar: 'sshd'), failed].each do |pod|
-      @caller.update(2, pod)
-      assert_nil @caller.find(2), pod.inspect
-      assert_empty @caller.list_plaintext_pods
-    end
-  end
-
-  def test_stops_plaintext_when_the_api_no_longer_confirms_the_older_image
-    @caller.update(2, build_older_pod(2))
-    assert_equal ['one-2'], @caller.list_plaintext_pods
-    @caller.define_singleton_method(:now) { super() + Raft::Directory::PLAINTEXT_SECONDS }
-    assert_empty @caller.list_plaintext_pods
-    assert_nil @caller.find(2)
-    refute_nil @caller.find(1)
+  def test_calls_no_replica_that_has_not_published_its_certificate
+    @caller.update(1, build_pod(1, certificate: nil))
+    assert_equal '502', call.code
   end
 
   def test_a_restarted_container_keeps_its_key_and_its_tls_peers_without_the_api
-    @caller.update(2, build_older_pod(2))
+    @caller.update(2, build_pod(2, certificate: nil))
     assert_equal @certificates[0].fingerprint, create_certificate(0).fingerprint
     assert_equal 0o600, File.stat("#{@folder}/0.pem").mode & 0o777
     restarted = create_directory(0)

@@ -2,16 +2,14 @@ require 'json'
 require 'net/http'
 require_relative 'support'
 
-Image.load('monitoring/listener', 'raft/plaintext_port', 'raft/status_report', 'raft/tls_server')
+Image.load('monitoring/listener', 'raft/status_report', 'raft/tls_server')
 Process.setrlimit(:NOFILE, [Process.getrlimit(:NOFILE).last, 8192].min)
 
 # The ports that use the waiting room, with clients that never finish. All of them connect from loopback addresses.
 class WaitingRoomTest < Minitest::Test
   CROWD = 2000
-  Directory = Struct.new(:fingerprint, :address) do
+  Directory = Struct.new(:fingerprint) do
     def trusts?(other) = other == fingerprint
-    def list_plaintext_pods = ['one-1']
-    def find(_ordinal) = self
   end
 
   module Echo
@@ -63,13 +61,6 @@ class WaitingRoomTest < Minitest::Test
     Raft::HttpMessage.read(socket) { socket.to_io.wait_readable(4) || flunk('no response') }.body
   end
 
-  def open_plaintext_port
-    address = "127.#{rand(2..254)}.#{rand(1..254)}.1"
-    port = Raft::PlaintextPort.new(Struct.new(:own).new(0), Directory.new(nil, address), Echo).tap(&:update)
-    keep(port.instance_variable_get(:@server))
-    address
-  end
-
   def start_room(seconds: 30, max_bytes: 1000)
     listener = Socket.tcp_server_sockets('127.0.0.1', 0)
     @reasons = []
@@ -91,19 +82,10 @@ class WaitingRoomTest < Minitest::Test
     assert_operator JSON.parse(File.read(Raft::StatusReport::FILE)).dig('refusedConnections', port.to_s), :>=, CROWD - WaitingRoom::MAX_CLIENTS
   end
 
-  def test_an_older_replica_calls_behind_a_crowd_with_unfinished_bodies
-    address = open_plaintext_port
-    gather_crowd(Raft::PORTS['RAFT'], "POST /RPC2 HTTP/1.1\r\nContent-Length: 9\r\n\r\nx", to: address)
-    assert_equal 'call', call(connect(Raft::PORTS['RAFT'], to: address))
-  end
-
   def test_a_body_above_the_limit_is_refused_before_it_is_sent
-    plaintext = connect(Raft::PORTS['RAFT'], to: open_plaintext_port)
-    tls = shake_hands(connect(start_tls_server))
-    { plaintext => 16 << 20, tls => 1 << 30 }.each do |socket, limit|
-      socket.write("POST /RPC2 HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: #{limit + 1}\r\n\r\n")
-      assert_empty Timeout.timeout(4) { socket.read }
-    end
+    socket = shake_hands(connect(start_tls_server))
+    socket.write("POST /RPC2 HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: #{(1 << 30) + 1}\r\n\r\n")
+    assert_empty Timeout.timeout(4) { socket.read }
   end
 
   def test_a_host_reports_behind_a_crowd

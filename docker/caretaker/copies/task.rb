@@ -17,8 +17,7 @@ module Copies
     # These are files with the settings, the last result, and for virtual machines the backups that OpenNebula knows.
     def copy(settings, last, backups = nil)
       @settings, @last, saved = [settings, last, backups].map { |file| file && JSON.parse(File.read(file)) }
-      # A front-end of an earlier release only has the list.
-      @cloud, @backups = saved.is_a?(Hash) ? saved.values_at('cloud', 'backups') : [nil, saved]
+      @cloud, @backups = saved&.values_at('cloud', 'backups')
       @days = @settings.fetch('days')
       @scratch = ENV.fetch('TMPDIR')
       # Large files make fewer requests.

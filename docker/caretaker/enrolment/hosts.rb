@@ -11,8 +11,6 @@ module Enrolment
 
     # Seconds for an answer of oned. It makes a host even if nobody waits for the answer, and that host would lack our mark.
     PATIENCE = 120
-    # Attribute with the time at which the monitoring of a host began anew, while that lasts, and seconds for which it counts.
-    ANEW, RECENT = 'MONITORING_ANEW', 86_400
 
     # The hosts of the site from which this front-end was restored. They are excluded from the enumeration.
     attr_reader :first_site
@@ -85,15 +83,6 @@ module Enrolment
       # The hosts keep their state, and offline hosts are skipped.
       def restart_monitoring(hosts)
         ::Monitoring::Control.restart_agents(hosts.map(&:id)) unless hosts.empty?
-      end
-
-      # Earlier releases set a host offline to restart its agent. Enables the hosts that a killed enrollment left so, unless they have
-      # failed since then, or are in maintenance.
-      def end_restarts
-        new.reject { |host| host.attribute(ANEW).empty? }.each do |host|
-          enable(host) if host.offline? && host.maintenance.empty? && host.attribute(ANEW).to_i > Time.now.to_i - RECENT
-          cloud.update('host', host.id, ANEW => '')
-        end
       end
 
       private

@@ -36,7 +36,7 @@ module Enrolment
 
     # True if the script has something to do there.
     def due?(name)
-      outdated?(name) || @presence.confinement_setup_needed?(name) || (@login.lease && !@presence.lease_prepared?(name))
+      outdated?(name) || (@login.lease && !@presence.lease_prepared?(name))
     end
 
     # Updates some hosts at a time, whose virtual machines keep running, and stops at the first failure. Returns the reasons, by name,

@@ -16,12 +16,12 @@ module Enrolment
       output[/^package login revision: (\w+)$/, 1]
     end
 
-    # `settings` is the plan's `login.packageSource`. Components of earlier releases send none.
+    # `settings` is the plan's `login.packageSource`.
     def initialize(settings, administrator, presence)
       @settings = settings
       @administrator = administrator
       @presence = presence
-      @revision = Digest::SHA256.hexdigest(settings['revision'])[0, 16] if settings&.key?('revision')
+      @revision = Digest::SHA256.hexdigest(settings['revision'])[0, 16] if settings.key?('revision')
     end
 
     # Returns shell code that passes the login to the script that follows the code.
@@ -33,7 +33,7 @@ module Enrolment
 
     # Updates the hosts that have a different login than the plan. Returns the reasons for failures, by host name.
     def update(names)
-      outdated = @settings.nil? ? [] : names.reject { |name| current?(name) }
+      outdated = names.reject { |name| current?(name) }
       return {} if outdated.empty?
 
       failures = run(outdated, 'update_package_source', build_login_variables)
@@ -43,8 +43,6 @@ module Enrolment
 
     # Removes the login from hosts that leave the cloud. A failure is only a warning, because such a host may be powered off.
     def remove(names)
-      return if @settings.nil?
-
       answers = names.zip(Command.parallel(names) { |name| Command.ssh(name, PROBE, tries: 1) })
       holders = answers.select { |_, answer| answer.success? ? self.class.parse_revision(answer.out) : @revision }
       run(holders.map(&:first), 'remove_package_login').each do |name, reason|

@@ -17,7 +17,6 @@ module Enrolment
       raise Problem, "#{@name}: '#{@address}' isn't a valid address" unless @address.nil? || ADDRESS.match?(@address)
 
       @im_driver, @vm_driver, @cluster = %w[imDriver vmDriver cluster].map { |key| given.fetch(key) }
-      # Components of earlier releases know no other port.
       @ssh_port = Integer(given['sshPort'] || USUAL_PORT)
       # Without a comment.
       @host_key = given['sshHostKey']&.split&.first(2)&.join(' ')
@@ -76,9 +75,8 @@ module Enrolment
       @hypervisors.any? { |hypervisor| hypervisor.name == name }
     end
 
-    # Components of earlier releases send no `paths`, and show no warnings.
     def test_paths?
-      !catch_up? && @paths.fetch('test', preflight?)
+      !catch_up? && @paths['test']
     end
 
     def path_facts
@@ -96,11 +94,6 @@ module Enrolment
 
     def recovery?
       @recovery == true
-    end
-
-    # Components of earlier releases don't say whether `recovery` is set.
-    def without_recovery?
-      @recovery == false
     end
 
     # True if a host that fails is no failure of the enrolment.

@@ -84,10 +84,6 @@ module Enrolment
       @answers.fetch(name).out.include?('sanlock')
     end
 
-    def confinement_setup_needed?(name)
-      Confinement.setup_needed?(@answers.fetch(name).out)
-    end
-
     # Returns, by host name, why VMs on that host can open each other's disks.
     def confinement_gaps
       @answers.select { |_, answer| answer.success? }.transform_values { |answer| Confinement.find_gap(answer.out) }.compact

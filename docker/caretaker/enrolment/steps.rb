@@ -51,7 +51,6 @@ module Enrolment
 
     def run
       Recovery::Removal.cancel if @plan.recovery?
-      Hosts.end_restarts
       hosts = Hosts.new
       admit_returning(hosts.first_site)
       leaving = @plan.manage? ? hosts.select { |host| host.marked? && !declared?(host.name) } : []
@@ -65,7 +64,7 @@ module Enrolment
       return synchronize if @preflight.failed?
 
       @plan.manage? ? reconcile(hosts, leaving) : synchronize
-      Recovery::Removal.run(Hosts.cloud) if @plan.without_recovery?
+      Recovery::Removal.run(Hosts.cloud) unless @plan.recovery?
       release_leases if !@plan.lease? && Hosts.new.any?(&:leased?)
     end
 

@@ -61,10 +61,6 @@ module Simulation
       end
     end
 
-    def switch_on(host)
-      FileUtils.rm_f(off(host))
-    end
-
     def on?(host)
       !File.exist?(off(host))
     end

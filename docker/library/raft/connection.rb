@@ -23,15 +23,15 @@ module Raft
     # @return [Directory::Peer]
     attr_reader :peer
 
-    # Connects, and authenticates both ends unless the replica's image predates TLS.
+    # Connects, and authenticates both ends.
     # @param peer [Directory::Peer]
     # @param certificate [Certificate]
     def initialize(peer, certificate)
       @peer = peer
-      @socket = Socket.tcp(peer.address, PORTS[peer.fingerprint ? 'RAFT_TLS' : 'RAFT'], connect_timeout: NETWORK_TIMEOUT)
+      @socket = Socket.tcp(peer.address, PORTS['RAFT_TLS'], connect_timeout: NETWORK_TIMEOUT)
       @socket.setsockopt(:TCP, :NODELAY, true)
       @socket.setsockopt(:TCP, :USER_TIMEOUT, (NETWORK_TIMEOUT * 1000).to_i)
-      start_tls(certificate) if peer.fingerprint
+      start_tls(certificate)
       @used = now
     ensure
       close unless @used

@@ -47,7 +47,7 @@ module Raft
       true
     end
 
-    # Prompts the other replicas to check on the leader now. They verify the hint, and older images ignore it.
+    # Prompts the other replicas to check on the leader now. They verify the hint.
     def announce_step_down
       @members.others.each { |ordinal| Thread.new { send_hint(@members.host(ordinal)) } }
     end

@@ -1,24 +1,17 @@
 require 'json'
-require_relative '../runtime/clock'
 require_relative '../runtime/kubernetes'
 
 module Raft
   # The addresses and certificate fingerprints of the replicas, from their pods in the Kubernetes API. Each replica publishes its
-  # fingerprint as an annotation. Nothing that arrives over the pod network affects whom a replica trusts, or whether it uses TLS.
+  # fingerprint as an annotation. Nothing that arrives over the pod network affects whom a replica trusts.
   class Directory
-    include Clock
-
     ANNOTATION = 'opennebula-kubernetes/replication-certificate'.freeze
-    # The termination message of the init container `prepare` in every image that encrypts replication: storage/volume.sh.
-    TLS_MARKER = 'replication: TLS'.freeze
     # Lets a restarted raft container replicate while the Kubernetes API is unavailable.
     FILE = '/run/one/raft/peers.json'.freeze
-    # Seconds for which a replica may use plaintext after the API last confirmed its older image. Each new watch confirms it.
-    PLAINTEXT_SECONDS = 90
     # Seconds between two checks for a scale-up.
     SCALE_PERIOD = 5
 
-    # A replica. The fingerprint is nil if its image predates TLS.
+    # A replica.
     Peer = Struct.new(:address, :fingerprint)
 
     # @param members [Members]
@@ -53,19 +46,13 @@ module Raft
     # @param ordinal [Integer]
     # @return [Peer, nil] nil if the pod is missing or hasn't published its certificate yet
     def find(ordinal)
-      peer = @peers[ordinal]
-      peer if peer && (peer.fingerprint || now - @confirmed.fetch(ordinal) < PLAINTEXT_SECONDS)
+      @peers[ordinal]
     end
 
     # @param fingerprint [String]
     # @return [Boolean] whether the certificate is that of a current replica
     def trusts?(fingerprint)
       @peers.each_value.any? { |peer| peer.fingerprint == fingerprint }
-    end
-
-    # @return [Array<String>] the pods whose image predates TLS
-    def list_plaintext_pods
-      @peers.keys.select { |ordinal| find(ordinal)&.then { |peer| peer.fingerprint.nil? } }.sort.map { |ordinal| @members.pod(ordinal) }
     end
 
     # @return [Boolean] whether this pod's certificate is published and the other pods have been read
@@ -80,7 +67,7 @@ module Raft
       publish(pod) if pod && ordinal == @members.own
       peer = pod && parse_peer(pod)
       @lock.synchronize do
-        @confirmed[ordinal] = now
+        @confirmed[ordinal] = true
         next if @peers[ordinal] == peer
 
         # Readers take no lock, so the hash is replaced, never changed.
@@ -114,20 +101,11 @@ module Raft
     def parse_peer(pod)
       address = pod.dig('status', 'podIP')
       fingerprint = pod.dig('metadata', 'annotations', ANNOTATION)
-      Peer.new(address, fingerprint) if address && (fingerprint || older_image?(pod))
-    end
-
-    # A missing annotation proves nothing, because every new pod starts without one. Only the kubelet writes the status.
-    def older_image?(pod)
-      containers = pod.dig('status', 'initContainerStatuses').to_a.to_h { |container| [container['name'], container] }
-      prepared = containers.dig('prepare', 'state', 'terminated')
-      return false unless containers.key?('raft') && prepared&.fetch('exitCode')&.zero?
-
-      !prepared['message'].to_s.include?(TLS_MARKER) && %w[Pending Running].include?(pod.dig('status', 'phase'))
+      Peer.new(address, fingerprint) if address && fingerprint
     end
 
     def store
-      File.write("#{@file}.new", JSON.generate(@peers.filter_map { |ordinal, peer| [ordinal, *peer.to_a] if peer.fingerprint }))
+      File.write("#{@file}.new", JSON.generate(@peers.map { |ordinal, peer| [ordinal, *peer.to_a] }))
       File.rename("#{@file}.new", @file)
     end
   end

@@ -12,7 +12,7 @@ module Raft
     QUIET_TIMEOUT = 1
     # Seconds in which a successor is usually elected. Postponing this replica's election would make it forget that leader.
     USUAL_ELECTION = 0.5
-    # Seconds to wait for a successor. Followers with an older image wait for their election timeout.
+    # Seconds to wait for a successor.
     SUCCESSOR_TIMEOUT = 8
     # Seconds for kube-proxy and load balancers to apply the new endpoints.
     PROPAGATION = 2

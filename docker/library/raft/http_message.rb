@@ -24,10 +24,9 @@ module Raft
     # Removes the head from the start of a message. The rest becomes the body, to which the caller appends until it is complete.
     # @param data [String]
     # @param socket [Socket, OpenSSL::SSL::SSLSocket]
-    # @param max_body [Integer]
     # @return [HttpMessage, nil] nil if the head is incomplete
     # @raise [WaitingRoom::Refusal] if the message is malformed or too large
-    def self.take_head(data, socket, max_body = MAX_BODY)
+    def self.take_head(data, socket)
       length = data.index("\r\n\r\n")
       raise WaitingRoom::Refusal.new(:oversized, "the HTTP header exceeds #{MAX_HEAD} bytes") if (length || data.bytesize) > MAX_HEAD
       return if length.nil?
@@ -35,7 +34,7 @@ module Raft
       message = new(data.slice!(0, length + 4), data)
       size = message['Content-Length']
       raise WaitingRoom::Refusal.new(:malformed, 'the HTTP message has no valid Content-Length') unless size&.match?(/\A\d+\z/)
-      raise WaitingRoom::Refusal.new(:oversized, "the HTTP body exceeds #{max_body} bytes") if size.to_i > max_body
+      raise WaitingRoom::Refusal.new(:oversized, "the HTTP body exceeds #{MAX_BODY} bytes") if size.to_i > MAX_BODY
 
       socket.write("HTTP/1.1 100 Continue\r\n\r\n") if message['Expect']
       message

@@ -17,21 +17,19 @@ module Raft
     # Listens, and serves in a thread.
     # @param address [String, nil] nil for all addresses
     # @param port [Integer]
-    # @param max_body [Integer] the largest request, in bytes
     # @param seconds [Numeric] how long a connection may wait for its thread
     # @yieldparam request [HttpMessage]
     # @yieldparam client [Socket, OpenSSL::SSL::SSLSocket]
     # @yieldreturn [Array(Integer, String)] the status and the body of the response
-    def initialize(address, port, max_body: HttpMessage::MAX_BODY, seconds: READ_TIMEOUT, &handler)
+    def initialize(address, port, seconds: READ_TIMEOUT, &handler)
       @handler = handler
-      @max_body = max_body
       @slots = SizedQueue.new(MAX_THREADS)
       @logged = -Float::INFINITY
       @listeners = Socket.tcp_server_sockets(address, port)
       # Accepted sockets inherit the option.
       @listeners.each { |listener| listener.setsockopt(:TCP, :NODELAY, true) }
       @port = @listeners.first.local_address.ip_port
-      @room = WaitingRoom.new(@listeners, seconds: seconds, max_bytes: 2 * max_body) { |client, refusal| log_refusal(client, refusal) }
+      @room = WaitingRoom.new(@listeners, seconds: seconds, max_bytes: 2 * HttpMessage::MAX_BODY) { |client, refusal| log_refusal(client, refusal) }
       @thread = Thread.new { @room.run { |client| admit?(client) && start_thread(client) } }
       @thread.abort_on_exception = true
     end
@@ -49,7 +47,7 @@ module Raft
 
     def admit?(client)
       @room.read(client) || raise(EOFError)
-      client.state ||= HttpMessage.take_head(client.bytes, client.socket, @max_body)
+      client.state ||= HttpMessage.take_head(client.bytes, client.socket)
       client.state&.complete?
     end
 

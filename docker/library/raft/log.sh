@@ -38,20 +38,6 @@ list_records() {
     FROM logdb WHERE log_index >= $1 ORDER BY log_index LIMIT $2"
 }
 
-# repair_federation_indexes: lets oned purge the records that an older image's leader sent with the federation index 1 (see
-# sqlite/changes.c). The first one may really have it. Batches keep SQLite's journal small.
-repair_federation_indexes() {
-  local first changed=1
-  if on_server; then
-    return 0
-  fi
-  first=$(ask_live "SELECT COALESCE(MIN(log_index), 0) FROM logdb WHERE fed_index = 1") || return
-  while ((changed > 0)); do
-    changed=$(ask_live "UPDATE logdb SET fed_index = 18446744073709551615
-      WHERE rowid IN (SELECT rowid FROM logdb WHERE fed_index = 1 AND log_index <> $first LIMIT 10000); SELECT changes()") || return
-  done
-}
-
 # truncate_raft_log INDEX: deletes this record and all after it
 truncate_raft_log() {
   ask_live "DELETE FROM logdb WHERE log_index >= $1"

@@ -31,7 +31,7 @@ module Raft
 
     private
 
-    # Returns nil if the answer is unknown. An image of an earlier release passes the request to oned, which rejects it.
+    # Returns nil if the answer is unknown.
     def fetch_actions
       statuses = @members.statuses.compact
       leader, = statuses.find { |_, status| status.leads? }

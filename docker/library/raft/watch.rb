@@ -17,7 +17,6 @@ require_relative 'handover'
 require_relative 'leader_label'
 require_relative 'leave'
 require_relative 'members'
-require_relative 'plaintext_port'
 require_relative 'quorum_drain'
 require_relative 'raft_proxy'
 require_relative 'relay'
@@ -58,7 +57,6 @@ module Raft
   ReplicaMonitor.new(members).start
   # Without it, no other pod reaches this one's oned.
   TlsServer.new(nil, PORTS['RAFT_TLS'], directory, certificate) { |request| proxy.handle(request) }
-  PlaintextPort.new(members, directory, proxy).start
   # These never wait for Kubernetes or another pod, unlike the loop below.
   poller = StatusPoller.new(PERIOD, election) do |polled|
     Operations::Lease.update(polled) { |term| followers.find_confirmation(term, members.needed) }

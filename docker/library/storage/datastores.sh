@@ -121,7 +121,7 @@ start_move() {
   if [[ -n $found ]]; then
     stop "the storage.datastores volume already contains files (${found##*/}), and the data volume also has images. Provide an empty volume to copy the images to."
   fi
-  # With earlier container images, another replica may already have assigned and recorded an ID.
+  # A volume that has an ID keeps it, because other replicas may have recorded it.
   if [[ -z $id ]]; then
     id=$(read_volume_id "$data_marker")
   fi

@@ -79,8 +79,8 @@ write_members() {
   done >/run/one/members
 }
 
-# announce_tls: the other pods read this in the pod's status, and then never use plaintext with this pod (raft/directory.rb). It must be
-# the last step, because it would hide the cause of a later failure.
+# announce_tls: during a rolling update, replicas of commit 60ba8b1b open a plaintext port unless this pod's status has this message. It
+# must be the last step, because it would hide the cause of a later failure.
 announce_tls() {
   if has_replicas && [[ -w /dev/termination-log ]]; then
     echo "replication: TLS" >/dev/termination-log

@@ -87,11 +87,11 @@ export class BackupCloud {
       puts VmBackup::Overlays.merge([vm]).values`);
   }
 
-  /** Asks the host as host enrollment does. Returns whether the setup script must run, and the warning, if any. */
+  /** Asks the host as host enrollment does. Returns the warning, or null. */
   async probeConfinement(): Promise<unknown> {
     const output = await this.runRuby(`probe = Enrolment::Confinement
       out = Command.must('ssh', '${hostAddress}', probe::PROBE).out
-      puts JSON.generate(needsSetup: probe.setup_needed?(out), warning: probe.find_gap(out))`);
+      puts JSON.generate(probe.find_gap(out))`);
     return JSON.parse(output);
   }
 

@@ -59,20 +59,11 @@ describe("VM backups on a host that enforces AppArmor", function () {
     expect(await cloud.mergeOverlays(firstVm)).to.match(/can't merge .*Permission denied/s);
   });
 
-  it("restores the confinement that an earlier script disabled, while VMs keep running", async () => {
-    // The earlier script wrote the rule for all disks, and then this setting.
-    await host.run(`touch /etc/apparmor.d/local/abstractions/libvirt-qemu; sleep 1; ${noDriver}`);
+  it("prepares the host and reports the rule for all disks, while VMs keep running", async () => {
     vm = await cloud.startVm("data");
     await cloud.write(vm, 1);
     const before = [await describeQemu(firstVm), await describeQemu(vm)];
-    expect(before[1]).to.match(/ unconfined$/);
-    expect(await cloud.probeConfinement()).to.include({ needsSetup: true });
-
-    const output = await host.runSetupScript(publicKey);
-    expect(output).to.match(
-      new RegExp(`warning: AppArmor doesn't isolate .*: ${firstVm} ${vm}$`, "m"),
-    );
-    expect(await host.run(`grep -c ^security_driver ${qemuConf} || true`)).to.equal("0");
+    expect(await host.runSetupScript(publicKey)).to.contain("warning: every VM can open the disks");
     expect([await describeQemu(firstVm), await describeQemu(vm)]).to.deep.equal(before);
     await cloud.write(vm, 2);
   });
@@ -85,11 +76,12 @@ describe("VM backups on a host that enforces AppArmor", function () {
     expect(await cloud.readDisks(firstVm)).to.deep.equal(onBothDisks(1, 2));
   });
 
-  it("confines a VM when it next starts", async () => {
+  it("confines a VM when it next starts without that rule", async () => {
+    await host.run(": >/etc/apparmor.d/local/abstractions/libvirt-qemu");
     await cloud.change(vm, `poweroff --hard ${vm}`, "off");
     await cloud.change(vm, `resume ${vm}`);
     expect(await describeQemu(vm)).to.match(enforced);
-    expect(await cloud.probeConfinement()).to.deep.equal({ needsSetup: false, warning: null });
+    expect(await cloud.probeConfinement()).to.equal(null);
   });
 
   it("backs up a VM with two disks twice", async () => {

@@ -26,7 +26,13 @@ interface TestHost {
 
 const refused = "oneadmin@kvm: Permission denied (publickey).";
 const down = "ssh: connect to host kvm port 22: No route to host";
-const login = { user: "root", script: "prepare", updatesAtOnce: 1, version: "7.4.1" };
+const login = {
+  user: "root",
+  script: "prepare",
+  updatesAtOnce: 1,
+  version: "7.4.1",
+  packageSource: { variables: {} },
+};
 
 describe("Host enrollment", () => {
   const scripts = new FakeCloudScripts("jq");

@@ -101,14 +101,6 @@ describe("Raft log catch-up of a restarted replica", () => {
     });
   });
 
-  it("repairs the federation index 1 of all records but the first, and no other index", async () => {
-    const rows = [8, 9, 10].map((index): Row => [index, 4, 1, `user-${index}`]);
-    const script = `ask_live "UPDATE logdb SET fed_index = CASE log_index WHEN 9 THEN 9 ELSE 1 END"
-      repair_federation_indexes && touch /tmp/calls`;
-    const { log } = await runCatchUp(rows, [], script);
-    expect(log).to.equal("7/3/1/1/0 8/4/1/1/1 9/4/1/1/0 10/4/1/1/1");
-  });
-
   describe("without a leader", () => {
     // The other follower has record 9, and knows that record 8 is committed.
     const join = `load raft/compare-log
