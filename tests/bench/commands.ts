@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { PackedProject } from "../support/engine/packedProject";
-import { compileCommit } from "../support/image/release";
+import { compileCommit, previousRelease } from "../support/image/release";
 import { buildImageOfCommit, getTestImage, type TestImage } from "../support/image/testImage";
 import { removeNamespace } from "../support/kubernetes/kubectl";
 import { formatFigure, measureRounds, measureSeconds } from "./figure";
@@ -12,17 +12,15 @@ export const part: Benchmark = { runs: 9, measure };
 
 const namespace = "bench-commands";
 const baselineNamespace = "bench-commands-baseline";
-/** The release that neither `pulumi preview` nor `diff` may be slower than. */
-const baselineRelease = "f5b05311";
 const preview = ["pulumi", "preview", "--expect-no-changes"];
 
 async function measure(runs: number): Promise<readonly string[]> {
   const frontEnd = await createProject(namespace, await getTestImage());
-  const baselineImage = await buildImageOfCommit(baselineRelease);
+  const baselineImage = await buildImageOfCommit(previousRelease);
   const baseline = await createProject(
     baselineNamespace,
     baselineImage,
-    await compileCommit(baselineRelease),
+    await compileCommit(previousRelease),
   );
   const configMap = await PackedProject.create(`import * as k8s from "@pulumi/kubernetes";
     new k8s.core.v1.ConfigMap("one", { metadata: { namespace: "${namespace}" }, data: { a: "b" } });`);
@@ -51,7 +49,7 @@ async function measure(runs: number): Promise<readonly string[]> {
     });
     const floor = ["`kubectl get pods` plus Node's start", measured.kubectl] as const;
     const plain = ["a program with one ConfigMap", measured.plain] as const;
-    const release = `commit ${baselineRelease}`;
+    const release = `commit ${previousRelease}`;
     return [
       formatFigure("s", ["`pulumi preview`", measured.component], [release, measured.baseline]),
       formatFigure("s", ["`diff`", measured.diff], [release, measured.baselineDiff]),

@@ -2,7 +2,7 @@ import { rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { UserProject } from "../support/cli/userProject";
 import { stackReferenceProgram } from "../support/engine/userPrograms";
-import { compileCommit } from "../support/image/release";
+import { compileCommit, previousRelease } from "../support/image/release";
 import { projectRoot } from "../support/projectFiles";
 import { minimal } from "../support/scenarios";
 import { runForOutput } from "../support/util/runCommand";
@@ -12,9 +12,6 @@ import type { Benchmark } from "./run";
 /** Duration of `diff` for an edit of a TypeScript program. Needs neither a cluster nor Pulumi. */
 export const part: Benchmark = { runs: 7, measure };
 
-/** `diff` may take at most 1.1 times as long as this release, each with the SDK of its lock file. */
-const baselineRelease = "8f4f6595";
-
 const programs = {
   "known inputs": `import { OpenNebula } from "opennebula-kubernetes";
     new OpenNebula("one", ${JSON.stringify({ ...minimal, hostname: "COLOR.example.net" })});`,
@@ -22,7 +19,7 @@ const programs = {
 };
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const release = await compileCommit(baselineRelease);
+  const release = await compileCommit(previousRelease);
   const lines: string[] = [];
   for (const [title, program] of Object.entries(programs)) {
     const { current, baseline } = await measureRounds(runs, {
@@ -33,7 +30,7 @@ async function measure(runs: number): Promise<readonly string[]> {
       formatFigure(
         "s",
         [`\`diff\` with ${title}`, current],
-        [`commit ${baselineRelease}`, baseline],
+        [`commit ${previousRelease}`, baseline],
       ),
     );
   }

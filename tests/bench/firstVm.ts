@@ -73,9 +73,9 @@ async function measureByHand(remains: Cleanup, image: string): Promise<number> {
   await pod.write("credentials/ssh-public-key", sampleKeys.pkcs1.publicKey);
   const address = await pod.address();
   server.host.write(".ssh/known_hosts", `${address} ${await pod.read("hostkey/ssh_host_key.pub")}`);
+  await pod.declareAddresses({ monitorAddress: address });
   const environment = {
     OPENNEBULA_HOSTNAME: address,
-    OPENNEBULA_MONITOR_ADDRESS: address,
     OPENNEBULA_ONEGATE_ENDPOINT: `http://${address}:5030`,
   };
   return measureSeconds(async () => {

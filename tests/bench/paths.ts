@@ -1,29 +1,30 @@
 import { addServer, createDatastoreDirectory } from "../long/cluster/faults/realCloud";
 import { hostname, UserCloud } from "../long/engine/hosts/userCloud";
 import { coreServices, lowCpuServices } from "../support/cluster/replicaSettings";
-import { compileCommit, releaseWithoutPathTest } from "../support/image/release";
+import { compileCommit, previousRelease } from "../support/image/release";
 import { buildImageOfCommit } from "../support/image/testImage";
 import { execInPod } from "../support/kubernetes/kubectl";
 import { Cleanup } from "../support/mocha/cleanup";
 import { formatFigure, measureRounds, measureSeconds } from "./figure";
 import type { Benchmark } from "./run";
 
-/** What the test of the network paths adds to an enrollment, and how it scales when hosts drop every packet. */
+/** An enrollment with its test of the network paths, and how that test scales when hosts drop every packet. */
 export const part: Benchmark = { runs: 3, measure };
 
 async function measure(runs: number): Promise<readonly string[]> {
   const remains = new Cleanup();
   try {
-    const [current, previous] = [
-      await deploy(remains),
-      await deploy(remains, releaseWithoutPathTest),
-    ];
+    const [current, previous] = [await deploy(remains), await deploy(remains, previousRelease)];
     const { now, before } = await measureRounds(runs, {
       now: current.enroll,
       before: previous.enroll,
     });
     return [
-      formatFigure("s", ["`up` that enrolls two hosts", now], ["without the path test", before]),
+      formatFigure(
+        "s",
+        ["`up` that enrolls two hosts", now],
+        [`commit ${previousRelease}`, before],
+      ),
       await compareSizes(current.cloud, runs),
     ];
   } finally {

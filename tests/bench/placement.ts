@@ -1,15 +1,10 @@
-import { copyFileSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { placed, PlacementCloud, slowVm, smallVm } from "../long/cluster/placement/cloud";
-import { buildImage } from "../support/image/docker";
-import { releaseWithPackagedScheduler } from "../support/image/release";
-import { buildImageOfCommit, getTestImage, pushTestImage } from "../support/image/testImage";
+import { getTestImage } from "../support/image/testImage";
 import { Cleanup } from "../support/mocha/cleanup";
-import { projectRoot } from "../support/projectFiles";
-import { createTempDir, TempDir } from "../support/util/tempDir";
 import { formatFigure, measureSeconds, repeat } from "./figure";
 import { measureLoad } from "./load";
+import { buildPackagedImage } from "./packagedImage";
 import type { Benchmark } from "./run";
 
 /** A tenant's VMs on simulated hosts that boot each in 3 s, beside a release with the packaged scheduler. */
@@ -43,18 +38,6 @@ async function measure(runs: number): Promise<readonly string[]> {
       baseline ?? ["Packaged", read("packaged", name)],
     );
   });
-}
-
-/** Builds the release's image with today's simulated VM driver, so that both sides have the same hosts. */
-async function buildPackagedImage(): Promise<string> {
-  const { reference } = await buildImageOfCommit(releaseWithPackagedScheduler);
-  const context = createTempDir();
-  const file = "machine_driver.rb";
-  copyFileSync(join(projectRoot, "docker/caretaker/simulation", file), join(context, file));
-  const copy = `COPY ${file} /usr/local/lib/opennebula-kubernetes/simulation/`;
-  new TempDir(context).write("Dockerfile", `FROM ${reference}\n${copy}\n`);
-  const tag = reference.replace(/@.*/, ":packaged-scheduler");
-  return pushTestImage(await buildImage({ context, tag, args: {} }));
 }
 
 /** The packaged scheduler deadlocks in the large burst, so that runs only on request. */

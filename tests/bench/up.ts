@@ -1,6 +1,6 @@
 import { median } from "simple-statistics";
 import { UserCloud } from "../long/engine/hosts/userCloud";
-import { compileCommit, releaseWithoutAddressWait } from "../support/image/release";
+import { compileCommit, previousRelease } from "../support/image/release";
 import { buildImageOfCommit, getTestImage, type TestImage } from "../support/image/testImage";
 import { deleteNamespace } from "../support/kubernetes/kubectl";
 import { Cleanup } from "../support/mocha/cleanup";
@@ -8,7 +8,7 @@ import { projectRoot } from "../support/projectFiles";
 import { formatFigure, measureRounds, measureSeconds, repeat } from "./figure";
 import type { Benchmark } from "./run";
 
-/** The first `pulumi up` with a prebuilt image and a host, and one without changes, beside those of an earlier release. */
+/** The first `pulumi up` with a prebuilt image and a host, and one without changes, beside those of the previous release. */
 export const part: Benchmark = { runs: 3, measure };
 
 const namespace = "bench-up";
@@ -18,14 +18,14 @@ async function measure(runs: number): Promise<readonly string[]> {
   if (image.isStub) {
     throw new Error("up needs real OpenNebula packages: see contributing/testing.md.");
   }
-  const earlierImage = await buildImageOfCommit(releaseWithoutAddressWait);
-  const earlierCheckout = await compileCommit(releaseWithoutAddressWait);
+  const earlierImage = await buildImageOfCommit(previousRelease);
+  const earlierCheckout = await compileCommit(previousRelease);
   const unchanged = { current: new Array<number>(), earlier: new Array<number>() };
   const first = await measureRounds(runs, {
     current: () => deploy(projectRoot, image, unchanged.current),
     earlier: () => deploy(earlierCheckout, earlierImage, unchanged.earlier),
   });
-  const baseline = `release ${releaseWithoutAddressWait}`;
+  const baseline = `release ${previousRelease}`;
   return [
     formatFigure("s", ["first `pulumi up`", first.current], [baseline, first.earlier]),
     formatFigure(

@@ -2,11 +2,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { RpcValue } from "../image/support/xmlRpc";
 import { poll, Tenant } from "../long/cluster/placement/tenant";
 import { BusyCloud, password, readField, vmTemplate } from "../long/engine/operations/busyCloud";
-import { releaseWithPackagedScheduler } from "../support/image/release";
-import { buildImageOfCommit, getTestImage } from "../support/image/testImage";
+import { getTestImage } from "../support/image/testImage";
 import { Cleanup } from "../support/mocha/cleanup";
 import { SunstoneSession } from "../support/servers/sunstoneSession";
 import { formatFigure, measureSeconds } from "./figure";
+import { buildPackagedImage } from "./packagedImage";
 import type { Benchmark } from "./run";
 import { buildVmCopySql } from "./vmCopies";
 
@@ -26,11 +26,11 @@ async function measure(runs: number): Promise<readonly string[]> {
   if (current.isStub) {
     throw new Error("vmOperations needs real OpenNebula packages: see contributing/testing.md.");
   }
-  const packaged = await buildImageOfCommit(releaseWithPackagedScheduler);
+  const packaged = await buildPackagedImage();
   const remains = new Cleanup();
   try {
     const cloud = await BusyCloud.create(remains, "bench-operations");
-    const tenant = await deploy(cloud, packaged.reference);
+    const tenant = await deploy(cloud, packaged);
     const held = await tenant.createVm(vmTemplate, true);
     const addVms = async (count: number) => {
       // The copies take no IDs from oned's counter, so they need a range of their own.

@@ -1,27 +1,28 @@
 import { UserCloud } from "../long/engine/hosts/userCloud";
-import { compileCommit, releaseWithoutAddressWait } from "../support/image/release";
+import { compileCommit, previousRelease } from "../support/image/release";
 import { buildImageOfCommit, getTestImage, type TestImage } from "../support/image/testImage";
-import { kubectl } from "../support/kubernetes/kubectl";
 import { Cleanup } from "../support/mocha/cleanup";
 import { projectRoot } from "../support/projectFiles";
-import { formatFigure, measureRounds, measureSeconds } from "./figure";
+import { formatFigure, measureRounds } from "./figure";
 import type { Benchmark } from "./run";
 
-/** A VM's start with `tproxy`, and a restart of the idle front-end, beside those of an earlier release. */
-export const part: Benchmark = { runs: 5, measure };
+/** A tenant's VM from creation to running, with `tproxy`, beside the previous release and its packaged scheduler. */
+export const part: Benchmark = { runs: 7, measure };
 
 // Polls in the pod, because a command for each poll would take longer than the difference.
 const startVm = `
 require "/usr/local/lib/opennebula-kubernetes/runtime/cloud"
 cloud = Cloud.new(Oned.new(port: 2633), patience: 60)
-template = "CPU=0.1 MEMORY=32 DISK=[IMAGE=guest] NIC=[NETWORK=private] CONTEXT=[TOKEN=YES,REPORT_READY=YES]"
-id = Integer(cloud.call("vm.allocate", template, true))
-await = ->(state) { sleep 0.05 until cloud.show("vm", id).at_xpath("LCM_STATE").text == state }
+tenant = Cloud.new(Oned.new(port: 2633).as("alice"))
+template = "CPU=0.1 MEMORY=32 DISK=[IMAGE_ID=0] NIC=[NETWORK_ID=0] CONTEXT=[TOKEN=YES,REPORT_READY=YES]"
+by_hand = ARGV[0] == "deploy"
 start = Time.now
-cloud.call("vm.deploy", id, 0, false, -1, "")
+id = Integer(tenant.call("vm.allocate", template, by_hand))
+await = ->(state) { sleep 0.05 until tenant.show("vm", id).at_xpath("LCM_STATE").text == state }
+cloud.call("vm.deploy", id, 0, false, -1, "") if by_hand
 await.call("3")
 puts Time.now - start
-cloud.call("vm.action", "terminate-hard", id)
+tenant.call("vm.action", "terminate-hard", id)
 await.call("0")`;
 
 async function measure(runs: number): Promise<readonly string[]> {
@@ -31,21 +32,22 @@ async function measure(runs: number): Promise<readonly string[]> {
   }
   const remains = new Cleanup();
   try {
-    const release = releaseWithoutAddressWait;
     const [checkout, earlierImage] = [
-      await compileCommit(release),
-      await buildImageOfCommit(release),
+      await compileCommit(previousRelease),
+      await buildImageOfCommit(),
     ];
     const current = await deploy(remains, "bench-current", projectRoot, image);
     const earlier = await deploy(remains, "bench-earlier", checkout, earlierImage);
-    const compare = async (name: string, time: (cloud: UserCloud) => Promise<number>) => {
-      const seconds = await measureRounds(runs, {
-        current: () => time(current),
-        earlier: () => time(earlier),
-      });
-      return formatFigure("s", [name, seconds.current], [`release ${release}`, seconds.earlier]);
-    };
-    return [await compare("Start of a VM", timeStart), await compare("Idle restart", timeRestart)];
+    const { scheduled, packaged, deployed } = await measureRounds(runs, {
+      scheduled: () => timeStart(current),
+      packaged: () => timeStart(earlier),
+      deployed: () => timeStart(current, "deploy"),
+    });
+    const start = ["Start of a VM", scheduled] as const;
+    return [
+      formatFigure("s", start, [`release ${previousRelease}`, packaged]),
+      formatFigure("s", start, ["`onevm deploy`", deployed]),
+    ];
   } finally {
     await remains.run();
   }
@@ -61,21 +63,15 @@ async function deploy(
   await cloud.project.install(checkout);
   await cloud.up({ image: { reference } });
   await cloud.guests.prepare(cloud.server);
+  await cloud.run("oneuser create alice Password-of-alice && oneacl create '* IMAGE+NET/* USE'");
   // The first start also connects to the host.
-  await timeStart(cloud);
+  await timeStart(cloud, "deploy");
   return cloud;
 }
 
-async function timeStart(cloud: UserCloud): Promise<number> {
-  return Number(await cloud.run(`timeout 300 ruby -e '${startVm}'`));
-}
-
-/** Returns the time from the pod's deletion until its successor is ready. */
-function timeRestart({ namespace }: UserCloud): Promise<number> {
-  const pod = ["-n", namespace, "pod/one-0"];
-  return measureSeconds(async () => {
-    await kubectl(["delete", ...pod], { seconds: 600 });
-    await kubectl(["wait", ...pod, "--for=create"]);
-    await kubectl(["wait", ...pod, "--for=condition=Ready", "--timeout=300s"], { seconds: 310 });
-  });
+async function timeStart(
+  cloud: UserCloud,
+  method: "schedule" | "deploy" = "schedule",
+): Promise<number> {
+  return Number(await cloud.run(`timeout 300 ruby -e '${startVm}' ${method}`));
 }

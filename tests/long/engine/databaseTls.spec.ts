@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { captureFailure } from "../../support/engine/engineProject";
 import { UpgradedCloud } from "../../support/engine/upgradedCloud";
 import { pushDatabaseImage } from "../../support/image/auxiliaryImages";
-import { releaseWithoutTls } from "../../support/image/release";
+import { previousRelease } from "../../support/image/release";
 import { execInPod, kubectl, readJsonPath } from "../../support/kubernetes/kubectl";
 import { TestCa } from "../../support/util/testCa";
 import { startExternalDatabase } from "../cluster/faults/externalDatabase";
@@ -15,12 +15,12 @@ async function query(name: string, statements: string): Promise<string> {
   return (await execInPod(container, client, statements)).trim();
 }
 
-describe("TLS to an external database of a cloud of a release without TLS", function () {
+describe("TLS to an external database", function () {
   this.timeout(1_200_000);
   const name = "external-tls";
   const ca = new TestCa();
   const host = `mariadb.${name}.svc`;
-  const cloud = UpgradedCloud.forSuite(name, releaseWithoutTls, async () => {
+  const cloud = UpgradedCloud.forSuite(name, previousRelease, async () => {
     await kubectl(["create", "namespace", name]);
     await startExternalDatabase(name, await ca.issue([host]));
     await kubectl(["label", "-n", name, "pod/mariadb", "app=mariadb"]);
@@ -37,13 +37,7 @@ describe("TLS to an external database of a cloud of a release without TLS", func
     cloud.project.configText = configText;
   }
 
-  it("rejects the input for the previous image", async () => {
-    await cloud.useCurrentRelease();
-    await cloud.usePreviousImage();
-    const values = { "database.caCertificate": ca.certificate };
-    await expectRejection(values, "would ignore database.caCertificate");
-    await cloud.useCurrentRelease();
-  });
+  before(() => cloud.useCurrentRelease());
 
   it("names a wrong CA before any pod stops", async () => {
     const other = await new TestCa("other").issue([host]);
@@ -65,10 +59,10 @@ describe("TLS to an external database of a cloud of a release without TLS", func
   });
 });
 
-describe("TLS to the bundled database of three replicas of a release without TLS", function () {
+describe("TLS to the bundled database of three replicas", function () {
   this.timeout(1_200_000);
   const name = "bundled-tls";
-  const cloud = UpgradedCloud.forSuite(name, releaseWithoutTls, async () => ({
+  const cloud = UpgradedCloud.forSuite(name, previousRelease, async () => ({
     replicas: "3",
     "database.bundled.reference": await pushDatabaseImage(),
   }));
@@ -84,7 +78,7 @@ describe("TLS to the bundled database of three replicas of a release without TLS
     expect(handshakes).to.be.at.least(connections);
   }
 
-  it("is enabled by one update", async () => {
+  it("stays enabled in an update from the previous release", async () => {
     await cloud.useCurrentRelease();
     await cloud.updateWhileWriting();
     await expectEncrypted();
@@ -103,10 +97,5 @@ describe("TLS to the bundled database of three replicas of a release without TLS
     }
     expect(await readCa()).not.to.contain(before);
     await expectEncrypted();
-  });
-
-  it("lets the previous image connect, with a warning", async () => {
-    await cloud.usePreviousImage();
-    expect((await cloud.updateWhileWriting()).output).to.contain("bundled database");
   });
 });

@@ -181,7 +181,7 @@ describe("disaster recovery with the commands from the manual", function () {
       /Namespace one is gone.* Its volume still exists\. .*\n {2}kubectl patch pv pvc-/,
     );
     await runAsUser(
-      readManualCommands("backup/lost-cluster.md", "Recover from a deleted namespace"),
+      readManualCommands("backup/disaster-recovery.md", "Recover from a deleted namespace"),
     );
     expect(await execAsOneadmin(name, "oneuser show kept")).to.contain("kept");
   });

@@ -92,7 +92,7 @@ describe("lifecycle of a front-end with several replicas", function () {
   it("scales from one replica to three", async () => {
     await project.configure({ replicas: "3" });
     await update("1 -> 3");
-    await traffic.waitUntilEncrypted();
+    await traffic.waitUntilConsistent();
   });
 
   it("stores no log record as federated, which would keep oned from purging it", async () => {
@@ -118,7 +118,7 @@ describe("lifecycle of a front-end with several replicas", function () {
         ),
       );
     }
-    await traffic.waitUntilEncrypted();
+    await traffic.waitUntilConsistent();
   });
 
   it("upgrades to a newer version", async function () {
@@ -127,7 +127,7 @@ describe("lifecycle of a front-end with several replicas", function () {
     }
     await project.configure(await getVersionConfig(newest));
     await update(`${previousVersion} -> ${newest}`);
-    await traffic.waitUntilEncrypted();
+    await traffic.waitUntilConsistent();
   });
 
   it("stays encrypted through a rotation of the SSH host key", async () => {
@@ -135,7 +135,7 @@ describe("lifecycle of a front-end with several replicas", function () {
       project.setInput("keyRotation", { hostKeyGenerations });
       await update(`host keys ${hostKeyGenerations.join()}`);
     }
-    await traffic.waitUntilEncrypted();
+    await traffic.waitUntilConsistent();
   });
 
   it("scales up to five replicas", async () => {
@@ -143,7 +143,7 @@ describe("lifecycle of a front-end with several replicas", function () {
     interval = 3000;
     await project.configure({ replicas: "5" });
     await update("3 -> 5");
-    await traffic.waitUntilEncrypted();
+    await traffic.waitUntilConsistent();
   });
 
   // The leader and the first pod are the last to stop, and two of five replicas can't commit.

@@ -29,7 +29,7 @@ export const exposedServices = { ...lowCpuServices, hem: off, guacd: off };
 /** Enables only the externally reachable services, without FireEdge. */
 export const exposedServicesWithoutUi = { ...exposedServices, fireedge: off };
 
-/** For images of earlier releases, whose drivers have a low priority and would miss oned's start deadline on a busy node. */
+/** For the oldest release's image, whose drivers have a low priority and would miss oned's start deadline on a busy node. */
 export const quickStart = [{ file: "/etc/one/defaultrc", path: "PRIORITY", value: "0" }];
 
 /** Without /dev/kvm, hosts use the `qemu` driver, which by default runs only one action per host at a time. */

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { callAsOneadmin } from "../../image/support/xmlRpc";
-import { execInPod, kubectl, readJsonPath, tryExecInPod } from "../kubernetes/kubectl";
+import { execInPod, kubectl, readJsonPath } from "../kubernetes/kubectl";
 import { eventually } from "../util/eventually";
 import { runCommand } from "../util/runCommand";
 import { RaftCluster } from "./leaderFailover";
@@ -14,31 +14,19 @@ export class ReplicationTraffic {
     this.pods = [0, 1, 2].map((ordinal) => `${name}-${ordinal}`);
   }
 
-  /** Lists the pods that accept connections on the plaintext port. */
-  async listPlaintextPods(): Promise<string[]> {
-    const source = this.getContainer(`${this.name}-0`);
-    const results = this.pods.map(async (pod) => {
-      const probe = `nc -z -w 3 ${pod}.${this.name}-headless 2635`;
-      return (await tryExecInPod(source, probe)).code === 0 ? [pod] : [];
-    });
-    return (await Promise.all(results)).flat();
-  }
-
-  /** Waits until the plaintext ports are closed and the replicas have the same users. */
-  async waitUntilEncrypted(): Promise<void> {
-    await eventually("the plaintext ports are closed", async () => {
-      return (await this.listPlaintextPods()).length === 0;
-    });
+  /** Waits until the replicas have the same users. */
+  async waitUntilConsistent(): Promise<void> {
     const zone = new RaftCluster({ namespace: this.name, name: this.name });
     await eventually("the replicas have the same users", async () => {
       return new Set(await zone.readUserChecksums(3)).size === 1;
     });
   }
 
-  /** Returns the logs of the containers that replicate. */
-  async readLogs(since: Date): Promise<string> {
-    const options = ["-n", this.name, "-c", "raft", `--since-time=${since.toISOString()}`];
-    return (await Promise.all(this.pods.map((pod) => kubectl(["logs", pod, ...options])))).join("");
+  /** Returns the logs of the running containers that replicate, once their pods have stopped. */
+  async followLogs(): Promise<string> {
+    const follow = (pod: string) =>
+      kubectl(["logs", "-f", "-n", this.name, "-c", "raft", pod], { seconds: 1200 });
+    return (await Promise.all(this.pods.map(follow))).join("");
   }
 
   /** Returns some seconds of the traffic, which includes each kind of call. Needs tcpdump, and nodes on this machine. */

@@ -23,7 +23,6 @@ export class UpgradedCloud {
   private constructor(
     private readonly name: string,
     private readonly release: string,
-    private readonly services: object,
   ) {}
 
   /** Deploys the cloud for a suite, in the namespace `name`. */
@@ -31,9 +30,8 @@ export class UpgradedCloud {
     name: string,
     release: string,
     config: Config | (() => Promise<Config>),
-    services: object = coreServices,
   ): UpgradedCloud {
-    const cloud = new UpgradedCloud(name, release, services);
+    const cloud = new UpgradedCloud(name, release);
     before(async function () {
       if (getConfiguredRepository() === undefined) {
         skipBecause(this, "the stub oned neither replicates nor uses a database client library");
@@ -91,7 +89,7 @@ export class UpgradedCloud {
     project.installSources(await compileCommit(this.release));
     await project.configureSecret("credentials.oneadminPassword", this.password);
     await project.configure({ "storage.datastores.accessMode": "ReadWriteMany", ...config });
-    project.setInput("services", { ...lowCpuServices, ...this.services });
+    project.setInput("services", { ...lowCpuServices, ...coreServices });
     project.setInput("settings", [...quickStart, ...slowProbes(60, "STATE_VM", "EXEC_VM")]);
     await project.stack.up();
   }

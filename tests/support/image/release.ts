@@ -8,25 +8,10 @@ import { runCommand, runForOutput } from "../util/runCommand";
 import { createTempDir } from "../util/tempDir";
 
 /** The commit of the previous release. Upgrade tests start from it, and benchmarks compare with it. */
-export const previousRelease = "7ddab446";
+export const previousRelease = "60ba8b1b";
 
 /** The oldest release whose Pulumi state, data volume and backups every later release must open. */
 export const oldestRelease = "76ec1bd1";
-
-/** The last release that authenticates no monitoring, and encrypts neither replication nor database connections. */
-export const releaseWithoutTls = "efa39d4c";
-
-/** The last release that tests the network paths only on request. */
-export const releaseWithoutPathTest = "b64d0577";
-
-/** The last release whose `up` accepts any address of the load balancer. */
-export const releaseWithoutAddressWait = "8f4f6595";
-
-/** The last release whose pods stop without waiting for running operations. */
-export const releaseWithoutDrain = "31d5adb1";
-
-/** The last release that leaves placement to oned's plans, with the packaged scheduler settings. */
-export const releaseWithPackagedScheduler = "60ba8b1b";
 
 /** Skips the current test or suite if the clone lacks a commit, as a shallow clone does. */
 export async function requireCommit(context: Context, commit: string): Promise<void> {

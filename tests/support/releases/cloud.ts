@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import type { KubeApi } from "../../../cli/lib/kubernetes/client";
 import { isFrontEnd } from "../../../cli/lib/kubernetes/frontEnd";
 import { getName } from "../../../cli/lib/kubernetes/objects";
@@ -57,6 +58,7 @@ function buildAnswers(health: Health, input: JsonObject): Record<string, object>
       vms: [
         {
           ...vm,
+          ...{ differences: [], missing: [], accepted: false, optedOut: false },
           bytes: 0,
           backupAgeSeconds: 0,
           start: true,
@@ -77,7 +79,8 @@ function buildAnswers(health: Health, input: JsonObject): Record<string, object>
 
 /** Creates a replacement for `KubeApi.run` that answers as the front-end's pod. */
 export function createPodStub(health: Health): KubeApi["run"] {
-  return (_pod, _container, [program, command = "", action], { stdin, stdout }) => {
+  return (_pod, _container, [program, command = "", action], { stdin, stdout, stderr }) => {
+    if (action === "file") stderr.write(`sending 0 bytes with the SHA-256 ${hash("sha256", "")}\n`);
     const input = command === "failover" ? (JSON.parse(String(stdin?.read())) as JsonObject) : {};
     const hosts = ["kvm1", "kvm2", "kvm7"].map((name, id) => ({ id, name, state: "MONITORED" }));
     const key = action === "cleanup" ? action : command;

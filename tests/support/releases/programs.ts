@@ -12,13 +12,10 @@ import {
   type JsonObject,
   tryParseJson,
 } from "../../../cli/lib/util/json";
-import { addressesKey, addressesSuffix, fromConfigMap } from "../../../components/pod";
 import { componentType, packageName } from "../../../components/util";
 import { type RecordedResource, runWithMocks } from "../mocks";
-import { projectRoot } from "../projectFiles";
 import { resolveOutput } from "../pulumi/sdkInternals";
 import { minimal } from "../scenarios";
-import { sampleKeys } from "../util/sampleKeys";
 import { toSet } from "./differences";
 import { listFiles, readManual, type Release } from "./release";
 
@@ -28,7 +25,7 @@ export interface Program {
   readonly source: string;
 }
 
-/** Returns a release's examples that need no other provider or secret, and a program for each stack configuration that it shows. */
+/** Returns a release's examples that need no other provider or secret, and a program for each stack file and each literal input that it shows. */
 export function listPrograms(release: Release): Program[] {
   const { directory } = release;
   const examples = listFiles(join(directory, "examples"), /^[^/]+\/index\.ts$/)
@@ -38,35 +35,40 @@ export function listPrograms(release: Release): Program[] {
       title,
       source: transformSync(text, { loader: "ts", format: "cjs" }).code,
     }));
-  const stacks = [
-    ...["cloud", "hypervisors"].map((name) =>
-      readFileSync(join(directory, `Pulumi.${name}.yaml`), "utf8"),
-    ),
-    ...(readManual(release).match(/(?<=```yaml\n) *config:\n[^]*?(?=```)/g) ?? []),
-  ];
-  return [...examples, ...stacks.map(toProgram)];
+  const stacks = ["cloud", "hypervisors"].map((name) =>
+    readStackInputs(readFileSync(join(directory, `Pulumi.${name}.yaml`), "utf8")),
+  );
+  const fragments = [...readManual(release).matchAll(/```ts\n( *\w+:[^]*?)```/g)]
+    .map(([, fragment = ""]) => fragment)
+    .filter((fragment) => !/\bconfig\.|\w\(|directory:/.test(fragment))
+    .map((fragment) => `...${JSON.stringify(readmeInputs)},\n${fragment}`);
+  return [...examples, ...[...stacks, ...fragments].map(toProgram)];
 }
 
-/** Converts a stack configuration file to a program. */
-export function toProgram(stack: string): Program {
-  // The user's project would have the directory, and `pulumi config set` would add the key.
-  const directory = JSON.stringify(join(projectRoot, "docker", "sqlite"));
-  const text = stack
-    .replaceAll(`${packageName}:`, "")
-    .replaceAll(/directory: [\w/]+/g, `directory: ${directory}`);
+/** The inputs of the README's program, to which the manual adds its own. */
+const readmeInputs = {
+  expose: { type: "LoadBalancer" },
+  hostname: "one.example.net",
+  monitorAddress: "192.0.2.50",
+  tproxy: { enabled: true },
+  hypervisors: [{ name: "kvm1.example.net" }],
+};
+
+function readStackInputs(stack: string): string {
+  const text = stack.replaceAll(`${packageName}:`, "");
   const { name: _name, protect: _protect, ...args } = getObject(load(text) as JsonObject, "config");
-  Object.assign(getObject(args, "enrolment", "login"), {
-    privateKey: sampleKeys.openssh.privateKey,
-  });
-  const inputs = JSON.stringify({ ...minimal, ...args });
+  return `...${JSON.stringify(args)}`;
+}
+
+function toProgram(inputs: string): Program {
   return {
-    title: Object.keys(args).join(", "),
-    source: `module.exports = new (require("${packageName}").OpenNebula)("one", ${inputs});`,
+    title: /^ *(\w+):/m.exec(inputs)?.[1] ?? "a stack file",
+    source: `module.exports = new (require("${packageName}").OpenNebula)("one", {...${JSON.stringify(minimal)}, ${inputs}});`,
   };
 }
 
 /** Deploys a program against the mocks. Throws if it fails. */
-export async function deployProgram(release: Release, { source }: Program) {
+async function deployProgram(release: Release, { source }: Program) {
   const module = { exports: {} };
   const importModule = (name: string): unknown =>
     name === packageName || name.startsWith("..")
@@ -87,7 +89,7 @@ export async function observeProgram(release: Release, program: Program): Promis
     .filter(({ type, name }) => type.startsWith("kubernetes:") && !name.endsWith("-settings"))
     .map(({ type, name, revealedInputs }) => {
       const key = `${type.replace(/.*:/, "")} ${name}`;
-      return [key, observeObject(revealedInputs, readAddressVariables(resources))] as const;
+      return [key, observeObject(revealedInputs)] as const;
     });
   return {
     outputs: await resolveOutput(Object.fromEntries(outputs)),
@@ -96,7 +98,7 @@ export async function observeProgram(release: Release, program: Program): Promis
   };
 }
 
-/** Lists the values that onecfg gets, whether from the ConfigMap or the Secret. The shard `image` compares what it writes. */
+/** Lists the values that onecfg gets, whether from the ConfigMap or the Secret. */
 function listSettings({ revealedInputs }: RecordedResource): [string, unknown][] {
   const text = ["data", "stringData"].map((key) => getString(revealedInputs, key, "settings"));
   const lines = text.join("\n").matchAll(/^(\S+ \S+ (?:".*?"|\S)+) ?(.*)$/gm);
@@ -110,18 +112,7 @@ function listSettings({ revealedInputs }: RecordedResource): [string, unknown][]
 /** Changes with every field of the pod. */
 const rolloutChecksum = "OPENNEBULA_ROLLOUT";
 
-/** Returns the values that a pod takes from the addresses' ConfigMap, by the variables that they replace. */
-function readAddressVariables(resources: readonly RecordedResource[]): JsonObject {
-  const configMap = resources.find(({ name }) => name.endsWith(addressesSuffix.current));
-  const addresses = tryParseJson(getString(configMap?.revealedInputs, "data", addressesKey) ?? "");
-  const entries = getObjects(addresses, "tproxy");
-  return {
-    OPENNEBULA_MONITOR_ADDRESS: getString(addresses, "monitorAddress") ?? "",
-    OPENNEBULA_TPROXY: entries.length === 0 ? "" : JSON.stringify(entries),
-  };
-}
-
-function observeObject(object: JsonObject, addresses: JsonObject): object {
+function observeObject(object: JsonObject): object {
   const spec = getObject(object, "spec");
   const workload = "jobTemplate" in spec ? getObject(spec, "jobTemplate", "spec") : spec;
   const containers = ["initContainers", "containers"].flatMap((key) =>
@@ -136,9 +127,7 @@ function observeObject(object: JsonObject, addresses: JsonObject): object {
     env: keyByName(containers, (container) =>
       keyByName(
         getObjects(container, "env"),
-        ({ name, value }) =>
-          name === rolloutChecksum ||
-          (value === fromConfigMap ? addresses[getString(name) ?? ""] : value),
+        ({ name, value }) => name === rolloutChecksum || value,
       ),
     ),
     ports: keyByName(getObjects(spec, "ports"), ({ targetPort: _, ...port }) => port),

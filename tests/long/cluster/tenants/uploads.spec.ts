@@ -10,7 +10,7 @@ import { requireRealHosts } from "../faults/realCloud";
 const mebibyte = 2 ** 20;
 const file = "/etc/one/fireedge/sunstone/sunstone-server.conf";
 
-describe("An upload that is too large for the volume, with a tmpdir of an earlier release", function () {
+describe("An upload that is too large for the volume, with the user's own tmpdir", function () {
   this.timeout(600_000);
   const remains = new Cleanup();
   let frontEnd: TestFrontEnd;

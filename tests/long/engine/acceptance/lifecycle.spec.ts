@@ -3,7 +3,7 @@ import { expect } from "chai";
 import { callAsOneadmin } from "../../../image/support/xmlRpc";
 import { waitForLeaderPod } from "../../../support/cluster/replicaSettings";
 import { selectProviderSdks } from "../../../support/engine/plugins";
-import { compileCommit, releaseWithoutAddressWait } from "../../../support/image/release";
+import { compileCommit, previousRelease } from "../../../support/image/release";
 import { kubectl, readJsonPath } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { skipAfterFailure } from "../../../support/mocha/skip";
@@ -58,7 +58,7 @@ describe("The life of a cloud with a busy tenant", function () {
 
   before(async function () {
     await requireRealHosts(this);
-    cloud = await ReadmeCloud.create(remains, await compileCommit(releaseWithoutAddressWait));
+    cloud = await ReadmeCloud.create(remains, await compileCommit(previousRelease));
   });
 
   after(() => {

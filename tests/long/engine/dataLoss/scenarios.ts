@@ -85,17 +85,14 @@ export function describeDataLoss(route: Route): void {
 }
 
 function describeReleaseUpdate(cloud: DeployedCloud): void {
-  it("replaces only Jobs and pods in updates from the previous release", async () => {
+  it("replaces only Jobs and pods in an update from the previous release", async () => {
     const { reference: image } = await buildImageOfCommit();
     await cloud.deploy({ checkout: await compileCommit(previousRelease), image });
     const objects = await cloud.listObjects();
-    // The first update keeps the previous image, as for a user who pins `image.reference`.
-    for (const update of ["package", "image"]) {
-      if (update === "image") cloud.declare();
-      const output = await cloud.succeed(up);
-      expect(await cloud.listObjects(), `${update}: ${output}`).to.include.members(objects);
-      await cloud.expectData();
-    }
+    cloud.declare();
+    const output = await cloud.succeed(up);
+    expect(await cloud.listObjects(), output).to.include.members(objects);
+    await cloud.expectData();
     // The provider sometimes records a Service as it was before its update.
     await cloud.succeed(["refresh", "--yes", "--skip-preview"]);
     await cloud.succeed(["preview", "--expect-no-changes"]);

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { RestoredTier, RestoredVm } from "../../../../cli/lib/siteRestore/protocol";
+import type { RestoredVm, SiteRestoreResult } from "../../../../cli/lib/siteRestore/protocol";
 import { forceDeletePod, kubectl, readJsonPath } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { requireInitialized } from "../../../support/mocha/requireInitialized";
@@ -18,7 +18,7 @@ import { getMarker, listVms, readMarkers, readStartTimes, type Vm, writeMarkers 
 
 interface Report {
   readonly frontEnd: { readonly rpoSeconds: number; readonly rtoSeconds: number };
-  readonly tiers: readonly RestoredTier[];
+  readonly tiers: SiteRestoreResult["tiers"];
   readonly vms: readonly RestoredVm[];
 }
 

@@ -11,8 +11,7 @@ import {
   waitForLeaderPod,
 } from "../../../support/cluster/replicaSettings";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
-import { compileCommit, releaseWithoutPathTest } from "../../../support/image/release";
-import { buildImageOfCommit, getTestImage } from "../../../support/image/testImage";
+import { getTestImage } from "../../../support/image/testImage";
 import { execInPod, kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { closeServer } from "../../../support/servers/fakeHttpServer";
@@ -117,9 +116,7 @@ describe("Changing `tproxy` and `monitorAddress` without a restart", function ()
     for (const { host } of hosts) {
       for (const other of hosts) host.addHostsEntry(other.host.name, other.host.address);
     }
-    await cloud.project.install(await compileCommit(releaseWithoutPathTest));
     await up({
-      image: { reference: (await buildImageOfCommit(releaseWithoutPathTest)).reference },
       hypervisors: hosts.map((server) => server.toHypervisorArgs()),
       services: { ...lowCpuServices, ...coreServices },
       settings: [...slowProbes(30, "STATE_VM", "EXEC_VM"), parallelActions],
@@ -130,22 +127,12 @@ describe("Changing `tproxy` and `monitorAddress` without a restart", function ()
     await cloud.run(`oneuser create tenant ${Tenant.password}
       onetemplate create <<<'NAME=guest CPU=0.05 MEMORY=32 DISK=[IMAGE_ID=0] NIC=[NETWORK_ID=0]'
       oneacl create '@1 TEMPLATE+IMAGE+NET/* USE' && oneacl create '@1 VM/@1 ADMIN'`);
-    await cloud.project.install();
   });
 
   after(() => remains.run());
 
-  it("takes effect with the image of an earlier release, by a restart", async () => {
-    await up(buildInputs("first"));
-    await expectEverywhere("first");
-    const containers = await readContainerIds();
-    await up(buildInputs("second", hostname));
-    await expectEverywhere("second", hostname);
-    expect(await readContainerIds()).not.to.equal(containers);
-  });
-
   it("adds an entry, changes it, moves `monitorAddress` and removes the entry on a busy cloud", async () => {
-    await up({ ...buildInputs(""), image: { reference: (await getTestImage()).reference } });
+    await up(buildInputs(""));
     const initial = await readFiles("one-0");
     await expectHarmless(["first"], ["second"], ["second", hostname], [""]);
     expect(await readFiles("one-0"), "the files of a pod that starts").to.equal(initial);

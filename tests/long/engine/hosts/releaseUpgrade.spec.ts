@@ -1,15 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { callAsOneadmin } from "../../../image/support/xmlRpc";
-import { encodeMonitorMessage } from "../../../outside-host/monitorMessages";
 import { waitForLeaderPod } from "../../../support/cluster/replicaSettings";
 import { ReplicationTraffic } from "../../../support/cluster/replicationTraffic";
-import { readLoadBalancerIp } from "../../../support/engine/planEffects";
+import { captureFailure } from "../../../support/engine/engineProject";
 import { UpgradedCloud } from "../../../support/engine/upgradedCloud";
 import { MonitoringProxy } from "../../../support/hosts/monitoringProxy";
 import { getWorkstationAddress } from "../../../support/hosts/testbed";
-import { releaseWithoutTls } from "../../../support/image/release";
-import { execInPod, forceDeletePod, kubectl } from "../../../support/kubernetes/kubectl";
+import { previousRelease } from "../../../support/image/release";
+import { execInPod, forceDeletePod, readJsonPath } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { useTools } from "../../../support/mocha/tools";
 import { eventually } from "../../../support/util/eventually";
@@ -27,7 +26,7 @@ const name = "release-upgrade";
 const maxPauseSeconds = 15;
 
 // The tests share one deployment and run in order.
-describe("An upgrade of three replicas and their hosts from a release without TLS", function () {
+describe("An upgrade of three replicas and their hosts from the previous release", function () {
   this.timeout(1_800_000);
   useTools("tcpdump");
   const traffic = new ReplicationTraffic(name);
@@ -39,23 +38,22 @@ describe("An upgrade of three replicas and their hosts from a release without TL
   });
   const run = async (script: string) => execInPod(await findLeader(), script);
   const guests = new Guests(run, "NETWORK=YES");
-  let [declared, undeclared, absent]: KvmHost[] = [];
-  const listServers = () => [declared, undeclared, absent].filter((server) => server !== undefined);
+  let [declared, undeclared]: KvmHost[] = [];
+  const listServers = () => [declared, undeclared].filter((server) => server !== undefined);
 
   before(async function () {
     await requireRealHosts(this);
     declared = await addServer(remains, 0, createDatastoreDirectory());
     undeclared = await addServer(remains, 1, createDatastoreDirectory());
-    absent = await addServer(remains, 2, createDatastoreDirectory());
   });
 
-  const cloud = UpgradedCloud.forSuite(name, releaseWithoutTls, {
+  const cloud = UpgradedCloud.forSuite(name, previousRelease, {
     replicas: "3",
     encryptMonitoring: "true",
   });
 
   before(async () => {
-    const [first, second, third] = listServers() as [KvmHost, KvmHost, KvmHost];
+    const [first, second] = listServers() as [KvmHost, KvmHost];
     const enrolCommand: unknown = (await cloud.project.stack.outputs())["enrolCommand"]?.value;
     for (const server of listServers()) await server.runAsRoot(String(enrolCommand));
     const bmc = new FakeBmc(new Map([[first.host.name, first]]));
@@ -64,7 +62,7 @@ describe("An upgrade of three replicas and their hosts from a release without TL
       redfish: await bmc.listen(getWorkstationAddress()),
       system: first.host.name,
     };
-    const hypervisors = [{ ...first.toHypervisorArgs(), powerControl }, third.toHypervisorArgs()];
+    const hypervisors = [{ ...first.toHypervisorArgs(), powerControl }];
     cloud.project.setInput("hypervisors", hypervisors);
     cloud.project.setInput("recovery", {});
     await cloud.project.stack.up();
@@ -93,7 +91,7 @@ describe("An upgrade of three replicas and their hosts from a release without TL
   }
 
   /** Runs an update while a client writes, and asserts that quorum holds and the VMs stay RUNNING throughout. */
-  async function updateWhileWatching(): Promise<string> {
+  async function updateWhileWatching(): Promise<void> {
     const states = new Set<string>();
     const access = { ...(await cloud.getAccess()), seconds: 5 };
     const update = { isRunning: true };
@@ -107,10 +105,9 @@ describe("An upgrade of three replicas and their hosts from a release without TL
     };
     const watching = watch();
     try {
-      const { output, pauseSeconds } = await cloud.updateWhileWriting();
+      const { pauseSeconds } = await cloud.updateWhileWriting();
       expect(pauseSeconds).to.be.below(maxPauseSeconds);
       await expectReportingHosts();
-      return output;
     } finally {
       update.isRunning = false;
       await watching;
@@ -118,72 +115,34 @@ describe("An upgrade of three replicas and their hosts from a release without TL
     }
   }
 
-  const readDeclaredHost = (path: string) =>
-    run(`onehost show ${declared?.host.name} -x | xmllint --xpath 'string(/HOST/${path})' -`);
-  const readForgedValue = () => readDeclaredHost("TEMPLATE/EMULATOR_CPUS");
-
-  async function forge(): Promise<void> {
-    // Hosts are created in parallel, so their IDs don't follow the order of the list.
-    const id = Number(await readDeclaredHost("ID"));
-    const message = encodeMonitorMessage("SYSTEM_HOST", id, `EMULATOR_CPUS=${Date.now()}`);
-    await undeclared?.host.send(await readLoadBalancerIp(name), 4124, message, "tcp");
-  }
-
-  it("starts with a port that accepts forged reports", async () => {
-    await forge();
-    await eventually("the forged value is stored", async () => (await readForgedValue()) !== "");
-  });
-
-  it("starts with oneadmin's password on the network", async () => {
-    expect(await traffic.listPlaintextPods()).to.deep.equal(traffic.pods);
-    expect(await traffic.capture(cloud.password)).to.contain(cloud.password);
-  });
-
-  it("migrates declared and undeclared hosts in one update, while another host is down", async () => {
-    await absent?.loseNetwork();
+  it("refuses that release's image before any pod stops", async () => {
+    const readPods = () =>
+      readJsonPath("{.items[*].metadata.uid}", "pod", "-n", name, ...traffic.pods);
+    const pods = await readPods();
     await cloud.useCurrentRelease();
+    await cloud.usePreviousImage();
+    expect(await captureFailure(() => cloud.project.stack.up()))
+      .to.contain("wasn't built from this version")
+      .and.contain("docker build");
+    expect(await readPods()).to.equal(pods);
+  });
+
+  it("loses no write, and opens no plaintext port meanwhile", async () => {
+    await cloud.useCurrentRelease();
+    const logs = traffic.followLogs();
     await updateWhileWatching();
-    const proxy = new MonitoringProxy(await findLeader());
-    const [{ dropped }, stored] = [await proxy.readStatus(), await readForgedValue()];
-    await forge();
-    await eventually(
-      "the forged report is dropped",
-      async () =>
-        ((await proxy.readStatus()).dropped["unsealed"] ?? 0) > (dropped["unsealed"] ?? 0),
-    );
-    expect(await readForgedValue()).to.equal(stored);
-    const check = await execInPod(
-      { ...(await findLeader()), container: "sshd" },
-      "entrypoint check",
-    );
-    expect(check).to.contain(`"host-attributes-${declared?.host.name}"`);
+    expect(await logs).not.to.contain("unencrypted");
   });
 
   it("sends no call in plaintext, including forwarded calls and `onezone show`", async () => {
-    await traffic.waitUntilEncrypted();
+    await traffic.waitUntilConsistent();
     const packets = await traffic.capture(cloud.password);
     expect(packets).to.contain(".2636: ");
     expect(packets).not.to.match(new RegExp(`${cloud.password}|methodCall|\\.2635: `));
   });
 
-  it("migrates the other host when it returns", async () => {
-    await absent?.restore();
-    const isSealing = async () =>
-      (
-        await absent?.runAsRoot("cat /proc/$(pgrep -of '[m]onitord-client.rb')/environ || true")
-      )?.includes("ONE_MONITOR_KEY") === true;
-    await eventually("its agent has a key", isSealing, 300, 3000);
-    await eventually(
-      "all hosts are monitored",
-      async () => !/init|err/.test(await run("onehost list")),
-      120,
-      2000,
-    );
-  });
-
-  it("accepts the same keys on a new leader, and doesn't reopen the plaintext port for the new pod", async () => {
-    const [leader, since] = [await findLeader(), new Date()];
-    await forceDeletePod(leader);
+  it("accepts the same keys on a new leader", async () => {
+    await forceDeletePod(await findLeader());
     await eventually(
       "a leader answers",
       () =>
@@ -197,18 +156,5 @@ describe("An upgrade of three replicas and their hosts from a release without TL
     await expectReportingHosts();
     const { dropped } = await new MonitoringProxy(await findLeader()).readStatus();
     expect(dropped["invalid_seal"]).to.equal(0);
-    const ready = ["--for=condition=Ready", "--timeout=300s", `pod/${leader.pod}`];
-    await kubectl(["wait", "-n", name, ...ready], { seconds: 330 });
-    expect(await traffic.readLogs(since)).not.to.contain("unencrypted");
-  });
-
-  it("rolls back to the previous image, with warnings, and forward again", async () => {
-    await cloud.usePreviousImage();
-    expect(await updateWhileWatching())
-      .to.contain("doesn't authenticate monitoring data")
-      .and.contain("doesn't encrypt replication");
-    await cloud.useCurrentRelease();
-    await updateWhileWatching();
-    await traffic.waitUntilEncrypted();
   });
 });
