@@ -53,7 +53,7 @@ hosts/maintenance.md:
 operations/consistency-check.md:
   Consistency check and orphaned disks: *cluster
   Run a health check and smoke test: *cluster
-backup/lost-cluster.md:
+backup/disaster-recovery.md:
   Recover from a lost cluster: *asks
 backup/virtual-machines.md:
   Configure VM backups and retention: *hosts

@@ -83,11 +83,6 @@ describe("links in the documentation", () => {
     expect([...listed, "docs/README.md", "docs/_index.md"]).to.have.members(guides);
   });
 
-  it("redirect earlier page names to pages that exist", () => {
-    const redirects = JSON.parse(readText("docs/site/redirects.json")) as Record<string, string>;
-    expect(guides).to.include.members(Object.values(redirects).map((page) => `docs/${page}.md`));
-  });
-
   it("lead from each alert's runbook_url to its heading", () => {
     for (const { alert, annotations } of listAllAlertRules()) {
       expect(annotations.runbook_url).to.contain(repository).and.contain(`#${alert.toLowerCase()}`);

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import process from "node:process";
 import { defineConfig } from "vitepress";
@@ -41,15 +41,6 @@ function linkRepositoryFiles(markdown) {
   };
 }
 
-/** Writes a redirect for each earlier page name, because existing images still print those names. */
-function writeRedirects({ outDir }) {
-  for (const [from, to] of Object.entries(readJson(join(site, "redirects.json")))) {
-    const url = `${base}${to}.html`;
-    const html = `<!doctype html><meta http-equiv="refresh" content="0; url=${url}"><a href="${url}">This page has moved.</a>\n`;
-    writeFileSync(join(outDir, `${from}.html`), html);
-  }
-}
-
 export default defineConfig({
   title: "OpenNebula on Kubernetes",
   description: "A Pulumi component that runs the OpenNebula front-end on Kubernetes",
@@ -64,7 +55,6 @@ export default defineConfig({
     // The Registry's "package" layout doesn't exist here.
     delete page.frontmatter.layout;
   },
-  buildEnd: writeRedirects,
   // The pages are outside this package, so their imports of Vue don't resolve by themselves.
   vite: { resolve: { alias: { vue: join(site, "node_modules", "vue") } } },
   themeConfig: {

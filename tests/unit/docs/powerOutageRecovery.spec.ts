@@ -20,7 +20,7 @@ describe("The manual's command for recovering from a power outage", () => {
 
   async function runCommandFromManual(vms: object | readonly object[]): Promise<string> {
     scratch.write("pool.json", JSON.stringify({ VM_POOL: { VM: vms } }));
-    const command = readManualCommands("operations/power-outage.md", "Recover from a power outage");
+    const command = readManualCommands("operations/runbook.md", "Recover from a power outage");
     // A shell function stubs `onevm`.
     const onevm = `onevm() { if [[ $1 == list ]]; then cat ${scratch.resolve("pool.json")}; else echo "$*"; fi; }`;
     const script = command.replace("npx opennebula-kubernetes one bash", "bash");
