@@ -5,6 +5,7 @@ require_relative '../runtime/reality'
 require_relative 'addresses'
 require_relative 'disks'
 require_relative 'duplicates'
+require_relative 'foreign_files'
 require_relative 'forgeries'
 require_relative 'hypervisors'
 require_relative 'images'
@@ -32,7 +33,7 @@ module Check
 
     # Seconds between the looks.
     PAUSE = 3
-    RULES = [Running, Writers, Mounts, Disks, NextStart, Volumes, Overlays, Images, Leases, Unused, Addresses, Interruptions].freeze
+    RULES = [Running, Writers, Mounts, Disks, NextStart, Volumes, Overlays, Images, ForeignFiles, Leases, Unused, Addresses, Interruptions].freeze
 
     # RESTORED is the reason why the database may lack what there is; nil after a comparison with all hypervisors.
     attr_reader :findings, :seconds, :picture, :restored, :stores

@@ -1,3 +1,5 @@
+require 'fileutils'
+require_relative '../imports/download'
 require_relative '../runtime/private_server'
 
 module VmBackup
@@ -6,8 +8,12 @@ module VmBackup
     # Runs the block with the server, while it serves the file.
     def self.offer(file)
       server = new(file)
+      offer = Imports::Download.locate_offer(server.address)
+      FileUtils.mkdir_p(File.dirname(offer))
+      FileUtils.touch(offer)
       yield server
     ensure
+      FileUtils.rm_f(offer) if offer
       server&.stop
     end
 

@@ -35,6 +35,7 @@ const toolsByFile: Readonly<Record<string, string>> = {
   findings: "qemu-img",
   histories: "qemu-img",
   images: "jq restic sqlite3",
+  imports: "curl gem:rexml/document gem:webrick qemu-img",
   large_packets: "ip nsenter ping unshare",
   leaving: "pkill",
   leftovers: "qemu-img",

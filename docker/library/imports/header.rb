@@ -1,0 +1,39 @@
+module Imports
+  # Finds the references to other files in a disk's header. `qemu-img` and QEMU follow them with oneadmin's rights, so this must come first.
+  module Header
+    # Covers the part of a VMDK's embedded descriptor that QEMU reads.
+    BYTES = 16_384
+    # The incompatible qcow2 features that need no other file: dirty, corrupt, compression type and extended L2 entries.
+    SELF_CONTAINED_FEATURES = 0b11011
+    # QEMU's test for a VMDK that is only a list of files.
+    VMDK_DESCRIPTOR = /\A(?:#[^\n]*\n|\s)*version=[123]\r?\n/n
+
+    class << self
+      # @param head [String] the first BYTES of a disk, or all of a smaller one
+      # @return [Symbol, nil] the kind of reference, or nil if the disk is self-contained
+      def find_reference(head)
+        head = head.b.ljust(BYTES, "\0")
+        case head[0, 4]
+        when "QFI\xFB".b then find_qcow_reference(head)
+        when "QED\0" then :backing_file if head.unpack1('@16Q<').odd?
+        when 'KDMV' then :extent_file if head.unpack1('@12Q<').zero? || head.include?('parentFileNameHint')
+        when 'COWD' then :extent_file
+        else :extent_file if VMDK_DESCRIPTOR.match?(head)
+        end
+      end
+
+      # @param reference [Symbol] a result of find_reference
+      # @return [String]
+      def describe(reference) = "an external #{reference.to_s.tr('_', ' ')}"
+
+      private
+
+      def find_qcow_reference(head)
+        version, backing_offset, features = head.unpack('@4L>Q>@72Q>')
+        return :data_file if version >= 3 && features.anybits?(~SELF_CONTAINED_FEATURES)
+
+        :backing_file if backing_offset.positive?
+      end
+    end
+  end
+end

@@ -1,0 +1,100 @@
+require 'rexml/document'
+require_relative '../runtime/oned'
+require_relative 'refusal'
+
+module Imports
+  # A message from oned to the datastore driver. The driver's scripts put a user's attributes into shell commands, and read any source that
+  # the user names with oneadmin's rights.
+  class Request
+    ACTIONS = %i[stat cp mkfs].freeze
+    # Characters that mean nothing to a shell.
+    PLAIN = %r{\A[[:alnum:]_./+@%:=,-]*\z}
+    PLAIN_ATTRIBUTES = %w[FORMAT FS TEMPLATE/MD5 TEMPLATE/SHA1].freeze
+    # The scripts put a URL in single quotes, and print it with `echo -e`.
+    UNSAFE_IN_URL = /[^!-~]|['"`\\]/n
+    BACKUP_URL = %r{\A(?:restic|rsync)(?:\+rbd)?://(?<datastore>\d+)/\d*/(?<chain>[^/]+)/}
+    # With these drivers, PATH names something on a host.
+    HOST_DRIVERS = %w[dev dummy iscsi_libvirt virtiofs].freeze
+    # The number of the user oneadmin and of its group.
+    ONEADMIN = '0'.freeze
+
+    # @param action [Symbol]
+    # @param message [String] in Base64
+    # @return [String] the message for the action's script
+    # @yieldparam reason [String] why the action is refused
+    def self.check(action, message)
+      ACTIONS.include?(action) ? new(message).check(action) : message
+    rescue Refusal, Oned::Silent => e
+      yield e.message
+    end
+
+    # @param message [String] in Base64
+    def initialize(message)
+      @message = message
+      @root = REXML::Document.new(message.unpack1('m')).root
+      @path = read('IMAGE/PATH')
+    end
+
+    # @param action [Symbol]
+    # @return [String] the message for the action's script
+    # @raise [Refusal]
+    def check(action)
+      PLAIN_ATTRIBUTES.each { |name| require_plain(name) }
+      check_path unless @path.empty? || url?
+      # oned doesn't tell `stat` who asks, and that action returns only a size.
+      authorize if action == :cp && !administrator?
+      url? && UNSAFE_IN_URL.match?(@path.b) ? encode_url : @message
+    end
+
+    private
+
+    def read(path, parent = @root) = list(path, parent).first.to_s
+    def list(path, parent = @root) = parent.get_elements(path).map { |element| REXML::XPath.match(element, './/text()').map(&:value).join }
+    def url? = @path.match?(%r{\Ahttps?://})
+    def administrator? = [read('IMAGE/UID'), read('IMAGE/GID')].include?(ONEADMIN)
+    def owner = Oned.new(port: 2633, timeout: 60).as(read('IMAGE/UNAME'))
+
+    def encode_url
+      element = @root.elements['IMAGE/PATH']
+      element.children.each(&:remove)
+      element.add_text(@path.b.gsub(UNSAFE_IN_URL) { |byte| format('%%%02X', byte.ord) })
+      [@root.to_s].pack('m0')
+    end
+
+    def check_path
+      require_plain('PATH')
+      require_safe_directory unless @path.include?('://') || HOST_DRIVERS.include?(read('DATASTORE/DS_MAD'))
+    end
+
+    def require_plain(name)
+      return if list("IMAGE/#{name}").all?(PLAIN)
+
+      raise Refusal, "The image is refused, because its #{File.basename(name)} has special characters. Use only letters, digits and _./+@%:=,-"
+    end
+
+    # Only some of the drivers make this test, and none of them for `stat`.
+    def require_safe_directory
+      script = '. /var/lib/one/remotes/datastore/libfs.sh && set_up_datastore "" "$1" "$2" && check_restricted "$3"'
+      directories = %w[RESTRICTED_DIRS SAFE_DIRS].map { |name| read("DATASTORE/TEMPLATE/#{name}") }
+      return if IO.popen(['bash', '-c', script, 'bash', *directories, File.expand_path(@path)], &:read) == "0\n"
+
+      raise Refusal, "The image is refused, because #{@path} is in the datastore's RESTRICTED_DIRS. Upload the file, or use a URL."
+    end
+
+    # With a marketplace in the message, oned has replaced PATH with the app's source.
+    def authorize
+      return owner.call('one.marketapp.info', Integer(read('IMAGE/TEMPLATE/FROM_APP'), 10)) if @root.elements['MARKETPLACE']
+      return if !@path.include?('://') || url? || own_backup?
+
+      raise Refusal, "The image is refused, because its PATH isn't an HTTP URL, a file or a backup that its owner may use. Correct PATH."
+    end
+
+    def own_backup?
+      url = BACKUP_URL.match(@path) or return false
+      snapshots = url[:chain].split(',').map { |link| link.split(':').last }
+      owner.document('one.imagepool.info', -2, -1, -1).xpath("/IMAGE_POOL/IMAGE[TYPE=6 and DATASTORE_ID=#{url[:datastore]}]").any? do |backup|
+        snapshots.any? && (snapshots - backup.xpath('SOURCE | BACKUP_INCREMENTS/INCREMENT/SOURCE').map(&:text)).empty?
+      end
+    end
+  end
+end

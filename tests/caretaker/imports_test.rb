@@ -1,0 +1,143 @@
+require 'open3'
+require 'webrick'
+require_relative 'support'
+
+Image.load('imports/download', 'imports/header', 'imports/request')
+
+# QEMU's own tool writes the disks, and says which of them need another file.
+class ImportedDiskTest < Minitest::Test
+  SELF_CONTAINED = ['raw', 'qcow', 'qcow2', 'qcow2 -o compat=0.10', 'qcow2 -o extended_l2=on,lazy_refcounts=on', 'qed', 'vdi', 'vpc', 'vmdk',
+                    'vmdk -o subformat=streamOptimized'].freeze
+  REFERRING = {
+    'qcow -b base -F raw' => :backing_file, 'qcow2 -b base -F raw' => :backing_file, 'qed -b base -F raw' => :backing_file,
+    'qcow2 -o data_file=canary' => :data_file, 'vmdk -b base.vmdk -F vmdk' => :extent_file,
+    'vmdk -o subformat=monolithicFlat' => :extent_file, 'vmdk -o subformat=twoGbMaxExtentSparse' => :extent_file
+  }.freeze
+
+  def setup
+    @folder = Dir.mktmpdir('disks-', Image::ROOT)
+    create('raw', 'base')
+    create('vmdk', 'base.vmdk')
+  end
+
+  def create(options, name = 'disk')
+    system("qemu-img create -q -f #{options} #{name} 1M", chdir: @folder, exception: true, err: File::NULL)
+    File.binread("#{@folder}/#{name}")
+  end
+
+  def filter(bytes) = Open3.capture3('ruby', '--disable=gems', "#{ENV.fetch('LIBRARY')}/imports/filter.rb", stdin_data: bytes, binmode: true)
+
+  def test_finds_the_reference_of_each_format
+    SELF_CONTAINED.each { |options| assert_nil Imports::Header.find_reference(create(options)[0, 16_384]), options }
+    REFERRING.each { |options, kind| assert_equal kind, Imports::Header.find_reference(create(options)[0, 16_384]), options }
+  end
+
+  def test_a_sparse_vmdk_without_capacity_is_a_list_of_files
+    disk = create('vmdk')
+    disk[12, 8] = "\0" * 8
+    assert_equal :extent_file, Imports::Header.find_reference(disk)
+  end
+
+  def test_the_filter_copies_every_byte_or_none
+    ['', 'version=10', Random.new(1).bytes(100_000), create('qcow2')].each { |bytes| assert_equal bytes, filter(bytes).first }
+    output, error, status = filter(create('qcow2 -b base -F raw'))
+    assert_equal ['', 1], [output, status.exitstatus]
+    assert_includes error, 'an external backing file'
+  end
+end
+
+# Nothing is sent to any of these addresses.
+class DownloadDestinationTest < Minitest::Test
+  NAMES = { '10.96.0.1' => 'kubernetes.default.svc.cluster.local', '10.97.1.1' => 'db.shop.svc.example', '10.244.7.7' => 'db-0.db.shop.svc.example',
+            '192.0.2.5' => '192-0-2-5.kubernetes.default.svc.cluster.local', '192.0.2.6' => 'files.example.net' }.freeze
+  Dns = Struct.new(:names, :timeouts) do
+    def getnames(address) = Array(names[address])
+  end
+
+  def allowed?(address, names = NAMES)
+    Imports::Destination.new(own: %w[10.244.1.2 fe80::1%eth0], api: '10.96.0.1', dns: Dns.new(names)).check('host', address)
+    true
+  rescue Imports::Refusal
+    false
+  end
+
+  def test_refuses_the_pod_its_cluster_and_link_local_addresses
+    addresses = %w[127.0.0.2 0.0.0.0 ::1 :: ::ffff:127.0.0.1 10.244.1.2 169.254.0.9 ::ffff:169.254.0.9 fe80::9%eth0 10.96.0.1 10.97.1.1 10.244.7.7]
+    assert_empty(addresses.select { |address| allowed?(address) })
+  end
+
+  def test_allows_the_lan_including_the_nodes
+    assert_empty(%w[192.0.2.5 192.0.2.6 10.0.0.7 10.97.1.2 2001:db8::1].reject { |address| allowed?(address) })
+  end
+
+  def test_refuses_the_range_of_services_without_their_reverse_zone
+    refute allowed?('10.97.1.2', {})
+    assert allowed?('10.0.0.7', {})
+  end
+end
+
+class DownloadTest < Minitest::Test
+  # The test's server stands for the LAN at 127.0.0.1, and for a forbidden address at 127.0.0.2.
+  module OnlyFirst
+    def self.check(_host, address) = address == '127.0.0.1' || raise(Imports::Refusal, "refused #{address}")
+  end
+
+  def setup
+    @paths = []
+    @server = WEBrick::HTTPServer.new(BindAddress: '127.0.0.1', Port: 0, Logger: WEBrick::Log.new(File::NULL), AccessLog: [])
+    @server.listen('127.0.0.2', @server.config[:Port])
+    @server.mount_proc('/') do |request, response|
+      @paths << request.path
+      response.set_redirect(WEBrick::HTTPStatus::Found, request.query.fetch('to', '/loop')) unless request.path == '/disk'
+      response.body = 'disk'
+    end
+    @thread = Thread.new { @server.start }
+  end
+
+  def teardown
+    @server.shutdown
+    @thread.join
+  end
+
+  def locate(path, host = '127.0.0.1') = "http://#{host}:#{@server.config[:Port]}#{path}"
+  def download(url, destination = OnlyFirst) = capture_subprocess_io { assert_equal 0, Imports::Download.new([], destination).run(url) }.first
+
+  def test_follows_redirects_and_prints_only_the_file
+    assert_equal 'disk', download(locate('/moved?to=/disk'))
+  end
+
+  def test_checks_each_redirect_before_it_connects
+    [locate('/disk', '127.0.0.2'), 'file:///dev/null', '/loop'].each do |target|
+      assert_raises(Imports::Refusal) { download(locate("/moved?to=#{target}")) }
+    end
+    refute_includes @paths, '/disk'
+  end
+
+  def test_reaches_the_loopback_only_for_a_disk_that_the_pod_offers
+    Image.load('vm-backup/disk_server')
+    assert_raises(Imports::Refusal) { download(locate('/disk'), Imports::Destination.new(api: nil)) }
+    File.write(file = "#{Image::ROOT}/tmp/offered", 'restored')
+    address = VmBackup::DiskServer.offer(file) do |server|
+      assert_equal 'restored', download(server.address, Imports::Destination.new(api: nil))
+      server.address
+    end
+    assert_raises(Imports::Refusal) { download(address, Imports::Destination.new(api: nil)) }
+  end
+end
+
+class ImportRequestTest < Minitest::Test
+  def check(image)
+    message = ["<DS_DRIVER_ACTION_DATA><IMAGE>#{image}</IMAGE></DS_DRIVER_ACTION_DATA>"].pack('m0')
+    Imports::Request.check(:stat, message) { |reason| return reason }.unpack1('m')
+  end
+
+  def test_a_url_stays_text
+    assert_includes check("<PATH><![CDATA[http://a.example.net/Bob's dïsk?a=1&b=%20]]></PATH>"), '<PATH>http://a.example.net/Bob%27s%20d%C3%AFsk?a=1&amp;b=%20</PATH>'
+  end
+
+  def test_other_attributes_must_be_plain
+    ['<PATH>restic://1/a b</PATH>', '<FS>a b</FS>', '<TEMPLATE><MD5>0</MD5><MD5>a b</MD5></TEMPLATE>', "<TEMPLATE><SHA1>a\nb</SHA1></TEMPLATE>"].each do |image|
+      assert_includes check(image), 'has special characters'
+    end
+  end
+end
