@@ -49,7 +49,7 @@ end
 # Nothing is sent to any of these addresses.
 class DownloadDestinationTest < Minitest::Test
   NAMES = { '10.96.0.1' => 'kubernetes.default.svc.cluster.local', '10.97.1.1' => 'db.shop.svc.example', '10.244.7.7' => 'db-0.db.shop.svc.example',
-            '192.0.2.5' => '192-0-2-5.kubernetes.default.svc.cluster.local', '192.0.2.6' => 'files.example.net' }.freeze
+            '192.0.2.5' => %w[192-0-2-5.exporter.metrics.svc.example 192-0-2-5.kubernetes.default.svc.example], '192.0.2.6' => 'files.example.net' }.freeze
   Dns = Struct.new(:names, :timeouts) do
     def getnames(address) = Array(names[address])
   end
@@ -66,7 +66,7 @@ class DownloadDestinationTest < Minitest::Test
     assert_empty(addresses.select { |address| allowed?(address) })
   end
 
-  def test_allows_the_lan_including_the_nodes
+  def test_allows_the_lan_including_the_control_plane
     assert_empty(%w[192.0.2.5 192.0.2.6 10.0.0.7 10.97.1.2 2001:db8::1].reject { |address| allowed?(address) })
   end
 

@@ -11,6 +11,7 @@ module Imports
     # Kubernetes names a Service's address NAME.NAMESPACE.svc.DOMAIN, and puts one more label before that for an endpoint.
     SERVICE = /\A[^.]+\.[^.]+\.svc\./
     ENDPOINT = /\A[^.]+\.[^.]+\.[^.]+\.svc\./
+    CONTROL_PLANE = /\A[^.]+\.kubernetes\.default\.svc\./
     # The cluster's DNS server answers for its own addresses at once. It forwards other queries, which may get no answer.
     DNS_SECONDS = [0.5, 1].freeze
 
@@ -29,7 +30,7 @@ module Imports
     # @raise [Refusal]
     def check(host, address)
       address = parse(address)
-      place = if [*LOCAL, *@own].any? { |range| range.family == address.family && range.include?(address) }
+      place = if [*LOCAL, *@own].any? { |range| contains?(range, address) }
                 'the front-end itself or a link-local address'
               elsif @api && in_cluster?(address)
                 'a Service of the Kubernetes cluster'
@@ -41,18 +42,18 @@ module Imports
 
     def parse(address) = IPAddr.new(address.sub(/%.*/, '')).native
 
-    # A node's address is an endpoint too if a pod uses the node's network, so only endpoints in the pods' network count.
+    # The control plane's endpoints are servers on the LAN. In a single-node cluster, that may be the only server.
     def in_cluster?(address)
       names = find_names(address)
       return true if names.any?(SERVICE)
-      return true if names.any?(ENDPOINT) && @own.any? { |own| near?(address, own, 16) }
+      return true if names.any?(ENDPOINT) && names.none?(CONTROL_PLANE)
 
       # Without the cluster's reverse zone, any address in the widest range of Services may be one.
       api = parse(Addrinfo.ip(@api).ip_address)
-      near?(address, api, 12) && find_names(api).none?(SERVICE)
+      contains?(api.mask(api.ipv4? ? 12 : 108), address) && find_names(api).none?(SERVICE)
     end
 
     def find_names(address) = @dns.getnames(address.to_s).map(&:to_s)
-    def near?(address, other, ipv4_bits) = address.family == other.family && other.mask(other.ipv4? ? ipv4_bits : 48).include?(address)
+    def contains?(range, address) = range.family == address.family && range.include?(address)
   end
 end
