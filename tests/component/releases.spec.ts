@@ -19,7 +19,7 @@ import { minimal } from "../support/scenarios";
 /** The only differences that pass, with the reason. */
 const intended: readonly (readonly [path: RegExp, reason: string])[] = [
   [
-    / > prepareCommand$| > login > script$/,
+    / > (hostScript|prepareCommand|login > script)$/,
     "The host setup script no longer undoes old AppArmor settings.",
   ],
   [/^types > .* > (plain|language)$/, "More inputs accept Outputs in the SDKs."],
