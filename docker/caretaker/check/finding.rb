@@ -40,9 +40,9 @@ module Check
     'running-twice' => 'danger', 'one-disk-twice' => 'danger', 'running-elsewhere' => 'danger', 'another-machine' => 'danger',
     'lost-by-libvirt' => 'danger', 'deleted-disk' => 'danger', 'unmerged-overlay' => 'danger', 'disk-elsewhere' => 'danger',
     'other-datastore' => 'danger', 'older-next-time' => 'danger', 'two-copies' => 'danger', 'missing-base' => 'danger', 'missing-disk' => 'danger', 'image-twice' => 'danger',
-    'invalid-deploy-id' => 'danger', 'foreign-file' => 'danger', 'broken-path' => 'wrong', 'host-attributes' => 'wrong', 'stale-proxy' => 'wrong', 'stale-onegate-url' => 'wrong', 'duplicate-host' => 'wrong',
+    'invalid-deploy-id' => 'danger', 'broken-path' => 'wrong', 'host-attributes' => 'wrong', 'stale-proxy' => 'wrong', 'stale-onegate-url' => 'wrong', 'duplicate-host' => 'wrong',
     'halted' => 'wrong', 'other-storage' => 'wrong', 'running-though-off' => 'wrong', 'not-running' => 'wrong', 'missing-snapshot' => 'wrong', 'address-twice' => 'wrong', 'free-address' => 'wrong',
-    'missing-image' => 'wrong', 'free-image' => 'wrong', 'used-image' => 'wrong', 'interrupted' => 'wrong', 'placement-stopped' => 'wrong',
+    'foreign-file' => 'wrong', 'missing-image' => 'wrong', 'free-image' => 'wrong', 'used-image' => 'wrong', 'interrupted' => 'wrong', 'placement-stopped' => 'wrong',
     'left-off' => 'lost', 'unknown-machine' => 'lost', 'unknown-disks' => 'lost', 'unknown-volumes' => 'lost', 'former-writes' => 'lost',
     'unused-disks' => 'waste', 'unused-volumes' => 'waste', 'unused-address' => 'waste'
   }.freeze

@@ -6,6 +6,9 @@ module Check
   class ForeignFiles < Rule
     # @return [Array<Finding>]
     def findings
+      # Without the probe's answer, the storage may hang.
+      return [] unless @picture.answers[Hypervisors::FRONT_END]
+
       @stores.images.select { |image| image.made && image.file && @stores.files.include?(image.datastore) }.filter_map { |image| check(image) }
     end
 
@@ -17,8 +20,7 @@ module Check
       users = @picture.machines.values_at(*image.machines).compact
       exposure = users.empty? ? '' : ", and so do the disks of #{list(users.map(&:name))}"
       find('foreign-file', nil, [], "Image #{image.name} refers to #{Imports::Header.describe(reference)}#{exposure}.",
-           "That file may be another user's. Ask the owner of image #{image.id} where it came from, and delete it with its VMs.",
-           object: image.id, involved: users)
+           "That file may be another user's. Ask the owner of image #{image.id} for its origin, and delete it with its VMs.", object: image.id)
     end
 
     # Each snapshot of an image is based on another one.
