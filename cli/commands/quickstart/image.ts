@@ -1,3 +1,5 @@
+import { getPackagedBuildContext, planImage, resolveImage } from "../../../components/image";
+import { Problems } from "../../../components/validation";
 import { hasImage, loadImage, pinImage, planDelivery } from "../../lib/images/delivery";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import type { RecordedInputs } from "../../lib/pulumi/componentValues";
@@ -11,12 +13,25 @@ export function isLocalBuild(reference: string | undefined): reference is string
   return /^opennebula:[\d.]+-[0-9a-f]{12}$/.test(reference ?? "");
 }
 
+/** Returns the name of a local build from this version of the package. */
+export function nameLocalBuild(version: string, platform = "linux/amd64"): string | undefined {
+  const { build } = resolveImage(new Problems(), { build: { platform, skipPush: true } });
+  const name = build && planImage(version, build, getPackagedBuildContext()).imageName;
+  return typeof name === "string" ? name : undefined;
+}
+
+/** Returns true for a local build that `up` accepts. */
+function isCurrentBuild(reference: string | undefined): reference is string {
+  const version = /:([\d.]+)-/.exec(reference ?? "")?.[1] ?? "";
+  return [nameLocalBuild(version), nameLocalBuild(version, "linux/arm64")].includes(reference);
+}
+
 /** Selects this host's node as the only recipient of a locally built image, because the front-end runs on it. */
 export function selectRecipient({ login, node }: LocalCluster, registry?: string): ImageTarget {
   return { login, nodes: [node], registry };
 }
 
-/** Returns true if the stack has no image yet, or if its locally built image is no longer on the node. */
+/** Returns true if the stack has no image yet, or if its locally built image is outdated or no longer on the node. */
 export async function needsImage(
   { image }: RecordedInputs,
   cluster: Pick<LocalCluster, "node"> | undefined,
@@ -25,6 +40,7 @@ export async function needsImage(
   if (image === undefined) return true;
   const reference = getPlainString(getKnownObject(image)?.reference);
   if (cluster === undefined || !isLocalBuild(reference)) return false;
+  if (!isCurrentBuild(reference)) return true;
   const { kubeletVersion = "", containerRuntimeVersion = "" } = cluster.node.status?.nodeInfo ?? {};
   if (!kubeletVersion.includes("+k3s")) return false;
   if (containerRuntimeVersion.startsWith("docker://")) return false;
@@ -50,7 +66,11 @@ export async function ensureFrontEndImage(
   host: Host,
   context: CommandContext,
 ): Promise<string> {
-  if (to.registry === undefined && isLocalBuild(current) && (await hasImage(current, host.shell))) {
+  if (
+    to.registry === undefined &&
+    isCurrentBuild(current) &&
+    (await hasImage(current, host.shell))
+  ) {
     const delivery = planDelivery(current, to.login, to.nodes);
     if (delivery !== undefined) {
       await loadImage(current, delivery, host.shell, context.log);

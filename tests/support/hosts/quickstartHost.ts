@@ -1,5 +1,6 @@
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { nameLocalBuild } from "../../../cli/commands/quickstart/image";
 import { alpineAppliances } from "../cli/marketplaceCatalog";
 import { buildImage, docker, tryDocker } from "../image/docker";
 import { projectRoot } from "../projectFiles";
@@ -22,7 +23,7 @@ const projectFiles =
   "package.json tsconfig.json schema.json Pulumi.yaml index.ts bin components stack docker";
 
 /** The front-end's image on the test host. The name is that of a local build. */
-export const frontEndImage = "opennebula:7.4.0-000000000000";
+export const frontEndImage = nameLocalBuild("7.4.0") ?? "";
 
 /** A disposable server for `quickstart`, in a container. See tests/quickstart-host/README.md. */
 export class QuickstartHost {

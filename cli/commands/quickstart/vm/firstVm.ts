@@ -40,7 +40,7 @@ export async function ensureFirstVm(client: OneClient, options: VmOptions): Prom
   const existing = await client.find("vm", vmName);
   if (existing === undefined) await createVm(client, options);
   const id = (existing ?? (await client.find("vm", vmName)))?.text("ID") ?? vmName;
-  const needsRestart = await secureVm(
+  const needsRestart = await completeVm(
     client,
     await waitUntilRunning(client, id),
     options.publicKeys,
@@ -163,7 +163,7 @@ async function secureTemplates(client: OneClient): Promise<void> {
 }
 
 /** Adds the keys and autostart to a VM that lacks them. Returns true if the VM needs a restart for that. */
-async function secureVm(
+async function completeVm(
   client: OneClient,
   vm: XmlElement,
   keys: readonly string[],

@@ -19,7 +19,7 @@ import {
   readHostNetwork,
 } from "../../../../../../cli/commands/quickstart/host/requirements";
 import { inspectSshServer } from "../../../../../../cli/commands/quickstart/host/ssh";
-import { needsImage } from "../../../../../../cli/commands/quickstart/image";
+import { nameLocalBuild, needsImage } from "../../../../../../cli/commands/quickstart/image";
 import { createPlan } from "../../../../../../cli/commands/quickstart/plan";
 import { findDockerProblem } from "../../../../../../cli/lib/images/docker";
 import { normalizeProxyVariables, readProxy } from "../../../../../../cli/lib/images/proxy";
@@ -186,13 +186,18 @@ describe("the preflight checks of quickstart", () => {
   });
 
   it("detect that k3s has garbage-collected a locally built image", async () => {
-    const reference = "opennebula:7.4.0-0123456789ab";
+    const reference = nameLocalBuild("7.4.0") ?? "";
     const status = { nodeInfo: { kubeletVersion: "v1.34.1+k3s1" } };
     const cluster = { node: { status } };
     const inputs = { image: { reference } };
     expect(await needsImage(inputs, cluster, host)).to.equal(true);
     host.answers["k3s ctr"] = `sha256:1\ndocker.io/library/${reference}`;
     expect(await needsImage(inputs, cluster, host)).to.equal(false);
+  });
+
+  it("include a new local build after an upgrade of the package", async () => {
+    const inputs = { image: { reference: "opennebula:7.4.0-0123456789ab" } };
+    expect(await needsImage(inputs, { node: {} }, host)).to.equal(true);
   });
 
   describe("of the SSH server", () => {
