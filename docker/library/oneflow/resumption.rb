@@ -1,6 +1,10 @@
 module Oneflow
-  # OneFlow looks for services to resume and to watch only at its start, and takes a failed listing for an empty one.
+  # OneFlow looks for services to resume and to watch only at its start, and takes a failed listing for an empty one. It also drops a
+  # service's next step if oned restarts meanwhile.
   module Resumption
+    # Changes before each start of oned: see operations/watch.sh.
+    ONED_RUN = '/run/one/oned-run'.freeze
+
     # Lists all services, once oned answers.
     # @param pool [OpenNebula::ServicePool]
     def self.load_services(pool)
@@ -27,7 +31,18 @@ module Oneflow
 
     private
 
+    # OneFlow runs this in a thread of its own.
     def catch_up
+      loop do
+        run = read_oned_run
+        resume_services
+        sleep 2 while read_oned_run == run
+      end
+    end
+
+    def read_oned_run = File.exist?(ONED_RUN) && File.read(ONED_RUN)
+
+    def resume_services
       started = Time.now.to_i
       Resumption.load_services(OpenNebula::ServicePool.new(@cloud_auth, nil)).each do |service|
         if service.transient_state?

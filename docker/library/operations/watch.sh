@@ -10,6 +10,8 @@ readonly RECONCILE_PERIOD=120
 # watch_operations: call it before oned starts
 watch_operations() {
   rm -rf "$ACTIONS" "$DRAIN_MARKER" "$REPORT" "$LEDGER"
+  # OneFlow resumes its services when this file changes.
+  cat /proc/sys/kernel/random/uuid >/run/one/public/oned-run
   keep_reconciling &
   watch_guests &
   if [[ -n ${OPENNEBULA_DB_DRAIN_LOCK:-} ]]; then

@@ -2,6 +2,7 @@ import { expect } from "chai";
 import { pushDatabaseImage } from "../../../support/image/auxiliaryImages";
 import { skipAfterFailure } from "../../../support/mocha/skip";
 import { expectSettlementAfterDroppedWrites } from "./droppedWrites";
+import { expectResumedService } from "./lostStep";
 import { expectLateSettlement } from "./moments";
 import {
   expectDrain,
@@ -21,6 +22,9 @@ describe("Running operations with one replica and the bundled database", functio
   const getCloud = useBusyCloud("operations-single", async () => ({
     database: { bundled: { reference: await pushDatabaseImage(), size: "1Gi" } },
   }));
+
+  it("resume a service whose step OneFlow has lost, when only oned restarts", () =>
+    expectResumedService(getCloud()));
 
   it("start a VM while the last other VM leaves its bridge", () =>
     expectStartBesideLastStop(getCloud()));
