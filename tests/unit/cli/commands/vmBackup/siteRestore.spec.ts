@@ -14,7 +14,8 @@ const frontEnd = {
   namespace,
   pod: { apiVersion: "v1", kind: "Pod", name: "one-0", namespace },
 };
-const notes = { differences: [], missing: [], accepted: false, optedOut: false };
+const none: string[] = [];
+const notes = { differences: none, missing: none, accepted: false, optedOut: false };
 const vm = {
   ...notes,
   id: 7,
