@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { Scope } from "../kubernetes";
@@ -13,6 +12,7 @@ import {
 } from "../validation";
 import { type BuildContext, getPackagedBuildContext, stageBuildContext } from "./buildContext";
 import { explainBuildFailure } from "./buildFailure";
+import { buildDefaults, nameImage, officialPackages } from "./imageName";
 import {
   buildLoginArgument,
   checkPackageUrl,
@@ -86,12 +86,6 @@ export interface ImageSettings extends WithDefaults<Image, "pullPolicy" | "pullS
   readonly build?: ImageBuildSettings;
 }
 
-/** OpenNebula's official package repository and signing key. */
-export const officialPackages = {
-  packageRepository: "https://downloads.opennebula.io/repo",
-  packageKey: "https://downloads.opennebula.io/repo/repo2.key",
-};
-
 export function resolveImage(
   problems: Problems,
   { reference: userReference, build, ...pullSettings }: Image = {},
@@ -121,26 +115,14 @@ export function resolveImage(
   };
 }
 
-/** Returns the image name, tagged with a hash of all build inputs, and the build arguments for the optional `roles`. */
+/** Returns the image name in its registry, and the build arguments for the optional `roles`. */
 export function planImage(
   version: string,
   build: ImageBuildSettings,
   context: BuildContext,
   roles: readonly string[] = [],
 ) {
-  const waived = build.waivedPatches?.join(" ") ?? "";
-  const buildArgs = {
-    BASE_IMAGE: build.baseImage,
-    OPENNEBULA_VERSION: version,
-    OPENNEBULA_REPOSITORY: build.packageRepository,
-    OPENNEBULA_KEY: build.packageKey,
-    ...(roles.length > 0 && { OPENNEBULA_ROLES: roles.join(" ") }),
-    ...(waived !== "" && { OPENNEBULA_WAIVED_PATCHES: waived }),
-  };
-  const hash = createHash("sha256")
-    .update(context.digest)
-    .update(JSON.stringify([buildArgs, build.platform]));
-  const name = `opennebula:${version}-${hash.digest("hex").slice(0, 12)}`;
+  const { name, buildArgs } = nameImage(version, build, context, roles);
   const { registry } = build;
   const imageName =
     registry === undefined ? name : mapInput(registry, (registryPath) => `${registryPath}/${name}`);
@@ -192,13 +174,7 @@ export function createImage(
 
 function resolveBuild(problems: Problems, build: ImageBuild): ImageBuildSettings {
   const path = "image.build";
-  const settings = {
-    baseImage: "debian:12-slim",
-    ...officialPackages,
-    platform: "linux/amd64",
-    skipPush: false,
-    ...build,
-  };
+  const settings = { ...buildDefaults, skipPush: false, ...build };
   checkPackageUrl(problems, `${path}.packageRepository`, settings.packageRepository);
   checkPackageUrl(problems, `${path}.packageKey`, settings.packageKey);
   if (settings.registry === undefined && !settings.skipPush) {

@@ -1,6 +1,7 @@
 // The front-end's container image: published, supplied by the user, or built from docker/.
 export { getPackagedBuildContext, getPackagedBuildDirectory } from "./buildContext";
 export * from "./image";
+export * from "./imageName";
 export * from "./packageLogin";
 export { findPublishedImage } from "./publishedImages";
 export { imageReferenceRule, splitNameAndTag } from "./reference";

@@ -1,5 +1,4 @@
-import { getPackagedBuildContext, planImage, resolveImage } from "../../../components/image";
-import { Problems } from "../../../components/validation";
+import { buildDefaults, getPackagedBuildContext, nameImage } from "../../../components/image";
 import { hasImage, loadImage, pinImage, planDelivery } from "../../lib/images/delivery";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import type { RecordedInputs } from "../../lib/pulumi/componentValues";
@@ -14,16 +13,16 @@ export function isLocalBuild(reference: string | undefined): reference is string
 }
 
 /** Returns the name of a local build from this version of the package. */
-export function nameLocalBuild(version: string, platform = "linux/amd64"): string | undefined {
-  const { build } = resolveImage(new Problems(), { build: { platform, skipPush: true } });
-  const name = build && planImage(version, build, getPackagedBuildContext()).imageName;
-  return typeof name === "string" ? name : undefined;
+export function nameLocalBuild(version: string, platform = buildDefaults.platform): string {
+  return nameImage(version, { ...buildDefaults, platform }, getPackagedBuildContext()).name;
 }
 
 /** Returns true for a local build that `up` accepts. */
 function isCurrentBuild(reference: string | undefined): reference is string {
   const version = /:([\d.]+)-/.exec(reference ?? "")?.[1] ?? "";
-  return [nameLocalBuild(version), nameLocalBuild(version, "linux/arm64")].includes(reference);
+  return [nameLocalBuild(version), nameLocalBuild(version, "linux/arm64")].includes(
+    reference ?? "",
+  );
 }
 
 /** Selects this host's node as the only recipient of a locally built image, because the front-end runs on it. */

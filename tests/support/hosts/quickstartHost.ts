@@ -23,7 +23,7 @@ const projectFiles =
   "package.json tsconfig.json schema.json Pulumi.yaml index.ts bin components stack docker";
 
 /** The front-end's image on the test host. The name is that of a local build. */
-export const frontEndImage = nameLocalBuild("7.4.0") ?? "";
+export const frontEndImage = nameLocalBuild("7.4.0");
 
 /** A disposable server for `quickstart`, in a container. See tests/quickstart-host/README.md. */
 export class QuickstartHost {

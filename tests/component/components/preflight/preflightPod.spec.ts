@@ -10,6 +10,7 @@ import {
   findContainerFailure,
   listReportedWarnings,
 } from "../../../../components/preflight/outcome";
+import { shell } from "../../../../components/util";
 import { itDeploys } from "../../../support/pulumi/deploymentCases";
 import { minimal } from "../../../support/scenarios";
 
@@ -142,7 +143,7 @@ describe("the preflight pod", () => {
     expect(findFailure({ terminated }))
       .to.contain(`image.reference: "${image}" wasn't built from this version`)
       .and.contain(
-        `docker build --build-arg OPENNEBULA_VERSION=7.4.1 --build-arg OPENNEBULA_ROLES="oneform oneks" -t NAME "${process.cwd()}/docker"`,
+        `docker build --build-arg OPENNEBULA_VERSION=7.4.1 --build-arg 'OPENNEBULA_ROLES=oneform oneks' -t NAME ${shell`${process.cwd()}/docker`}`,
       );
   });
 

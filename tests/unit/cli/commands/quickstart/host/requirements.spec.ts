@@ -186,7 +186,7 @@ describe("the preflight checks of quickstart", () => {
   });
 
   it("detect that k3s has garbage-collected a locally built image", async () => {
-    const reference = nameLocalBuild("7.4.0") ?? "";
+    const reference = nameLocalBuild("7.4.0");
     const status = { nodeInfo: { kubeletVersion: "v1.34.1+k3s1" } };
     const cluster = { node: { status } };
     const inputs = { image: { reference } };
