@@ -31,7 +31,7 @@ module Oneflow
 
     private
 
-    # OneFlow runs this in a thread of its own.
+    # OneFlow runs this method in a separate thread, so it can block.
     def catch_up
       loop do
         run = read_oned_run
