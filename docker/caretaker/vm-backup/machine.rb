@@ -184,10 +184,8 @@ module VmBackup
       text('HISTORY_RECORDS/HISTORY[last()]/TM_MAD') == 'ceph'
     end
 
-    # Advice after a failed backup, if OpenNebula leaves something dangerous behind or truncates the likely cause.
+    # Advice after a failed backup, if OpenNebula truncates the likely cause.
     def advice
-      return 'its disks are on LVM, so read docs/hosts/shared-storage.md before you migrate it to another host' if lvm?
-
       "FS_FREEZE is AGENT, so check that it runs QEMU's guest agent" if running? && text('BACKUPS/BACKUP_CONFIG/FS_FREEZE').to_s.casecmp?('AGENT')
     end
 

@@ -1,0 +1,5 @@
+# Stand-in with the lines that the image patches.
+PATCHED = <<~'TEXT'.freeze
+  @doc = REXML::Document.new(action).root
+  img_bj ||= @doc.elements['IMAGE/BACKUP_JOB_ID']
+TEXT

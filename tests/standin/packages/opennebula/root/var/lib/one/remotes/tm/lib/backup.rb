@@ -1,0 +1,5 @@
+# Stand-in with the lines that the image patches.
+PATCHED = <<~'TEXT'.freeze
+  @ds_id = opts[:ds_id]
+  to_template(template)
+TEXT
