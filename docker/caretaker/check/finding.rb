@@ -43,7 +43,7 @@ module Check
     'invalid-deploy-id' => 'danger', 'broken-path' => 'wrong', 'host-attributes' => 'wrong', 'stale-proxy' => 'wrong', 'stale-onegate-url' => 'wrong', 'duplicate-host' => 'wrong',
     'halted' => 'wrong', 'other-storage' => 'wrong', 'running-though-off' => 'wrong', 'not-running' => 'wrong', 'missing-snapshot' => 'wrong', 'address-twice' => 'wrong', 'free-address' => 'wrong',
     'foreign-file' => 'wrong', 'missing-image' => 'wrong', 'free-image' => 'wrong', 'used-image' => 'wrong', 'interrupted' => 'wrong', 'placement-stopped' => 'wrong',
-    'left-off' => 'lost', 'unknown-machine' => 'lost', 'unknown-disks' => 'lost', 'unknown-volumes' => 'lost', 'former-writes' => 'lost',
+    'refused-attribute' => 'wrong', 'left-off' => 'lost', 'unknown-machine' => 'lost', 'unknown-disks' => 'lost', 'unknown-volumes' => 'lost', 'former-writes' => 'lost',
     'unused-disks' => 'waste', 'unused-volumes' => 'waste', 'unused-address' => 'waste'
   }.freeze
 end

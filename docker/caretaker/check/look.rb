@@ -17,6 +17,7 @@ require_relative 'next_start'
 require_relative 'overlays'
 require_relative 'owners'
 require_relative 'picture'
+require_relative 'refusals'
 require_relative 'running'
 require_relative 'stalled_placement'
 require_relative 'stores'
@@ -85,7 +86,8 @@ module Check
       duplicates = Duplicates.new(answers)
       silent = @hypervisors.silent.merge(duplicates.reasons)
       @picture = Picture.new(before, answers.except(*silent.keys), silent, settled, (after.keys - before.keys).to_set)
-      [*RULES.map { |rule| rule.new(@picture, @stores) }, Forgeries.new(@picture, @cloud), duplicates, StalledPlacement.new(@cloud)].flat_map(&:findings)
+      [*RULES.map { |rule| rule.new(@picture, @stores) }, Forgeries.new(@picture, @cloud), Refusals.new(@picture, @cloud), duplicates,
+       StalledPlacement.new(@cloud)].flat_map(&:findings)
     end
 
     def records

@@ -1,12 +1,13 @@
 require 'rexml/document'
 require_relative '../runtime/oned'
+require_relative 'header'
 require_relative 'refusal'
 
 module Imports
   # A message from oned to the datastore driver. The driver's scripts put a user's attributes into shell commands, and read any source that
   # the user names with oneadmin's rights.
   class Request
-    ACTIONS = %i[stat cp mkfs].freeze
+    ACTIONS = %i[stat cp mkfs clone export].freeze
     # Characters that mean nothing to a shell.
     PLAIN = %r{\A[[:alnum:]_./+@%:=,-]*\z}
     PLAIN_ATTRIBUTES = %w[FORMAT FS TEMPLATE/MD5 TEMPLATE/SHA1].freeze
@@ -39,10 +40,12 @@ module Imports
     # @return [String] the message for the action's script
     # @raise [Refusal]
     def check(action)
+      return check_stored_disk(action) if %i[clone export].include?(action)
+
       PLAIN_ATTRIBUTES.each { |name| require_plain(name) }
       check_path unless @path.empty? || url?
       # oned doesn't tell `stat` who asks, and that action returns only a size.
-      authorize if action == :cp && !administrator?
+      authorize(action) unless action == :stat || administrator?
       url? && UNSAFE_IN_URL.match?(@path.b) ? encode_url : @message
     end
 
@@ -53,6 +56,16 @@ module Imports
     def url? = @path.match?(%r{\Ahttps?://})
     def administrator? = [read('IMAGE/UID'), read('IMAGE/GID')].include?(ONEADMIN)
     def owner = Oned.new(port: 2633, timeout: 60).as(read('IMAGE/UNAME'))
+
+    def host_device? = (HOST_DRIVERS - ['dummy']).include?(read('DATASTORE/DS_MAD'))
+
+    # These scripts let `qemu-img` guess the format, and a guest decides what the first bytes of a saved raw disk are.
+    def check_stored_disk(action)
+      original = Oned.new(port: 2633, timeout: 60).document('one.image.info', Integer(read(action == :clone ? 'IMAGE/CLONING_ID' : 'IMAGE/ID'), 10)).root
+      format, file = %w[FORMAT SOURCE].map { |name| original.at_xpath(name).text }
+      reference = Header.find_reference(File.binread(file, Header::BYTES).to_s) if format == 'raw' && File.file?(file)
+      reference ? raise(Refusal, "The copy is refused, because the raw image begins with a disk image that refers to #{Header.describe(reference)}.") : @message
+    end
 
     def encode_url
       element = @root.elements['IMAGE/PATH']
@@ -82,7 +95,9 @@ module Imports
     end
 
     # With a marketplace in the message, oned has replaced PATH with the app's source.
-    def authorize
+    def authorize(action)
+      raise Refusal, 'The image is refused, because its datastore uses devices of the hosts. Ask an administrator to create it.' if host_device?
+      return if action == :mkfs
       return owner.call('one.marketapp.info', Integer(read('IMAGE/TEMPLATE/FROM_APP'), 10)) if @root.elements['MARKETPLACE']
       return if !@path.include?('://') || url? || own_backup?
 

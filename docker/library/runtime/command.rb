@@ -1,9 +1,7 @@
 require_relative 'advice'
 require_relative 'attended'
 require_relative 'cause'
-
-# Ends a task with a sentence instead of a trace.
-class Problem < StandardError; end
+require_relative 'problem'
 
 # A command that has ended.
 class Command

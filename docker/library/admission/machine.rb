@@ -1,0 +1,137 @@
+require_relative '../runtime/cloud'
+require_relative 'approvals'
+require_relative 'disk'
+require_relative 'nic'
+require_relative 'syntax'
+
+module Admission
+  # An action must not run. The message is for the VM's owner.
+  class Refusal < Problem; end
+  # A VM has an image or an address that oned hasn't given to it.
+  class Unassigned < Refusal; end
+
+  # Decides whether a VM's attributes may reach a host. README.md explains why oned's restricted attributes aren't enough.
+  class Machine
+    # These name a file or a program on the host or the front-end, or are part of the domain's XML.
+    PRIVILEGED = %w[CONTEXT/FILES EMULATOR HYPERV_OPTIONS HYPERV_TIMERS OS/BOOTLOADER OS/INITRD OS/KERNEL RAW/DATA SPICE_OPTIONS].freeze
+
+    # @param object [Nokogiri::XML::Element] of any kind
+    # @return [Boolean] true if it belongs to oneadmin or to oneadmin's group
+    def self.administrators?(object) = !object.at_xpath('UID[. = 0] | GID[. = 0]').nil?
+
+    # @param attribute [Nokogiri::XML::Element]
+    # @return [String] such as "OS/KERNEL"
+    def self.name_attribute(attribute) = [attribute.parent.name, attribute.name].join('/').delete_prefix('TEMPLATE/')
+
+    # @return [Nokogiri::XML::Element]
+    attr_reader :element
+
+    # @param cloud [Cloud]
+    # @param element [Nokogiri::XML::Element]
+    # @param cache [Hash] for the objects that several VMs refer to
+    def initialize(cloud, element, cache = {})
+      @cloud = cloud
+      @element = element
+      @cache = cache
+    end
+
+    # @return [Integer]
+    def id = Integer(read('ID'), 10)
+
+    # @return [Boolean]
+    def administrators? = Machine.administrators?(@element)
+
+    # @return [Boolean] true until its disks have been created
+    def new? = read('HISTORY_RECORDS/HISTORY/SEQ').to_i.zero? && read('HISTORY_RECORDS/HISTORY/RSTIME').to_i.zero?
+
+    # @param path [String]
+    # @return [String]
+    def read(path) = @element.at_xpath(path)&.text.to_s
+
+    # @return [Approvals]
+    def approvals = @approvals ||= Approvals.new(self)
+
+    # @param kind [String]
+    # @param id [String]
+    # @return [Nokogiri::XML::Element, nil]
+    def look_up(kind, id)
+      @cache.fetch([kind, id]) { @cache[[kind, id]] = (@cloud.show(kind, id.to_i) if id.match?(/\A\d{1,9}\z/)) }
+    rescue Cloud::Refusal => e
+      raise unless e.missing?
+    end
+
+    # @return [Array<Nokogiri::XML::Element>] the VM templates of administrators
+    def list_templates = @cache[:templates] ||= @cloud.everybodys('template').select { |template| Machine.administrators?(template) }
+
+    # Makes the checks for a VM that gets a device.
+    # @raise [Refusal]
+    def check
+      check_syntax
+      check_disks
+      check_nics
+    end
+
+    # @param paths [Array<String>] some of PRIVILEGED
+    # @raise [Refusal]
+    def check_privileges(paths = PRIVILEGED)
+      attributes = paths.flat_map { |path| @element.xpath("TEMPLATE/#{path}[normalize-space()]").to_a }
+      require_approval(attributes.reject { |attribute| own_kernel?(attribute) })
+    end
+
+    # @param parts [Array<String>] keys of Syntax::PARTS
+    # @raise [Refusal]
+    def check_syntax(parts = Syntax::PARTS.keys)
+      refuse(Syntax.find_invalid(@element, parts), 'has special characters. Use only letters, digits and _./+@%:=,-')
+    end
+
+    # @param search [Symbol] a method of Disk
+    # @raise [Refusal]
+    def check_disks(search = :find_foreign)
+      return if administrators?
+
+      foreign = @element.xpath('TEMPLATE/DISK').flat_map { |disk| Disk.new(self, disk).public_send(search) }
+      refuse(foreign, "doesn't match its image or datastore. Define the disk without such attributes")
+    end
+
+    # @param name [String] a host that a driver is about to contact
+    # @raise [Refusal]
+    def check_host(name)
+      return if administrators? || (Syntax::WORD.match?(name) && @cloud.select_ids("host_pool WHERE name = '#{name}'").any?)
+
+      raise Refusal, "The VM is refused, because its host isn't one of the cloud's hosts. Ask an administrator to delete the VM."
+    end
+
+    # @param device [Nokogiri::XML::Element] a disk or a NIC
+    # @param source [String]
+    # @raise [Unassigned]
+    def report_unassigned(device, source)
+      raise Unassigned, "The VM is refused, because its #{device.name} isn't recorded in its #{source}. Detach it, or ask an administrator to run `check`."
+    end
+
+    # Stores the approvals that the checks have found.
+    def store_approvals
+      update = approvals.build_update
+      @cloud.update('vm', id, update) if update && !@element.at_xpath('LOCK')
+    end
+
+    private
+
+    def check_nics
+      nics = @element.xpath('TEMPLATE/NIC | TEMPLATE/NIC_ALIAS | TEMPLATE/PCI').map { |nic| Nic.new(self, nic) }
+      nics.flat_map(&:list_inherited_options).each { |option| approvals.add(option) }
+      require_approval(nics.flat_map(&:find_foreign))
+    end
+
+    def require_approval(attributes)
+      refuse(attributes.reject { |attribute| approvals.approve?(attribute) },
+             'needs an administrator. Remove it, or ask an administrator to put the same value into a VM template')
+    end
+
+    # oned copies KERNEL_DS and INITRD_DS into the VM's directory.
+    def own_kernel?(attribute) = attribute.parent.name == 'OS' && attribute.text.match?(%r{\A/[\w/-]+/\d+/#{id}/(?:kernel|initrd)\z})
+
+    def refuse(attributes, reason)
+      raise Refusal, "The VM is refused, because its #{Machine.name_attribute(attributes.first)} #{reason}." if attributes.any?
+    end
+  end
+end

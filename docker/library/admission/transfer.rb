@@ -1,0 +1,74 @@
+require_relative '../imports/header'
+require_relative '../runtime/clock'
+require_relative 'machine'
+
+module Admission
+  # A script from oned to the transfer driver. The drivers read the VM's attributes from oned themselves.
+  class Transfer
+    include Clock
+
+    CREATION = /^(?:CLONE|LN|MKIMAGE|MKSWAP)\b/
+    # These steps let `qemu-img` guess the format of their first file.
+    GUESS = %r{^(?<step>CLONE|CPDS|MVDS|RESIZE)\S* \S+ (?<host>[^\s:]+):(?<file>/\S+)}
+    DISK = %r{/disk\.(\d+)\s}
+    SIMULATION = '/var/lib/one/remotes/simulation'.freeze
+
+    # @param cloud [Cloud]
+    # @param id [Integer] a VM
+    # @param file [String] the script
+    def initialize(cloud, id, file)
+      @cloud = cloud
+      @id = id
+      @file = file
+    end
+
+    # @return [String] the message for the action
+    # @raise [Refusal]
+    def check
+      @script = File.read(@file, encoding: 'UTF-8').scrub
+      @machine = read_machine
+      check_disks
+      @machine.element.xpath('HISTORY_RECORDS/HISTORY/HOSTNAME').each { |host| @machine.check_host(host.text) if @script.include?(" #{host.text}:") }
+      @script.each_line { |line| check_raw_disk(line) } unless @machine.administrators? || File.exist?(SIMULATION)
+      @file
+    end
+
+    # @param reason [String]
+    # @return [String]
+    def format_failure(reason) = reason
+
+    private
+
+    # oned stores a disk that it attaches only after it has sent the script.
+    def read_machine
+      created = CREATION.match?(@script) ? @script.scan(DISK).flatten : []
+      machine = within(10, every: 0.05) do
+        element = @cloud.document('vmpool.infoset', @id.to_s, true).at_xpath('VM')
+        element if element && (created - element.xpath('TEMPLATE/DISK/DISK_ID | TEMPLATE/CONTEXT/DISK_ID').map(&:text)).empty?
+      end
+      Machine.new(@cloud, machine || raise(Problem, "oned hasn't stored the VM's disks"))
+    end
+
+    # oned may release a VM's images before their copies are deleted.
+    def check_disks
+      @machine.check_syntax(['TEMPLATE/DISK', 'HISTORY_RECORDS/HISTORY', *('TEMPLATE/OS' if CREATION.match?(@script))])
+      @machine.check_disks(@script.lines.all?(/\A(?:DELETE\b|\s*\z)/) ? :find_foreign_connection : :find_foreign)
+    end
+
+    # A guest decides what a raw disk's first bytes are.
+    def check_raw_disk(line)
+      guess = GUESS.match(line)
+      return unless guess && @machine.read("TEMPLATE/DISK[DISK_ID='#{line[DISK, 1]}']/DRIVER") == 'raw'
+
+      reference = Imports::Header.find_reference(read_head(guess)) or return
+      raise Refusal, "The operation is refused, because raw disk #{line[DISK, 1]} begins with a disk image that refers to " \
+                     "#{Imports::Header.describe(reference)}. Overwrite the start of that disk."
+    end
+
+    def read_head(guess)
+      command = "[ ! -e '#{guess[:file]}' ] || head -c #{Imports::Header::BYTES} '#{guess[:file]}' | base64"
+      result = guess[:step] == 'CLONE' ? Command.run('sh', '-c', command) : Command.ssh(guess[:host], command)
+      result.success? ? result.out.unpack1('m') : raise(Problem, "#{guess[:file]} can't be read: #{result.reason}")
+    end
+  end
+end
