@@ -84,9 +84,18 @@ async function runAsCaller(caller, zone, command, args) {
   }
 }
 
+function buildBrokerArguments(request, vmId) {
+  return [...brokerOptions, "oneadmin@127.0.0.1", request, String(vmId)];
+}
+
 /** Starts a request to the broker, which has the SSH key and the files that this container lacks. */
 function askBroker(request, vmId, stdio) {
-  return spawn("ssh", [...brokerOptions, "oneadmin@127.0.0.1", request, String(vmId)], { stdio });
+  return spawn("ssh", buildBrokerArguments(request, vmId), { stdio });
+}
+
+/** Returns the broker's answer to a request. */
+async function readFromBroker(request, vmId) {
+  return (await execFile("ssh", buildBrokerArguments(request, vmId))).stdout;
 }
 
 /** Starts OpenNebula's downloader, which unpacks the file at an HTTP URL to its output. */
@@ -102,4 +111,4 @@ function startDownload(url) {
   return spawn(downloader, [url, "-"], { stdio: ["ignore", "pipe", "inherit"] });
 }
 
-module.exports = { UserLimit, askBroker, denyCommands, runAsCaller, startDownload };
+module.exports = { UserLimit, askBroker, denyCommands, readFromBroker, runAsCaller, startDownload };

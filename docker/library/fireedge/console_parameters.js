@@ -40,7 +40,7 @@ function findNic({ NIC = [], NIC_ALIAS = [] }, protocol) {
 }
 
 const builders = {
-  // The console server adds the address of a tunnel.
+  // The console server adds the address of a tunnel, and the password of a VM without its own.
   vnc: ({ GRAPHICS }) => ({ password: GRAPHICS?.PASSWD }),
 
   ssh(template, user) {

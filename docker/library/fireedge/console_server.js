@@ -4,9 +4,11 @@
 const { once } = require("node:events");
 const { connect, createServer } = require("node:net");
 const { createInterface } = require("node:readline");
-const { UserLimit, askBroker } = require("./commands");
+const { setTimeout: sleep } = require("node:timers/promises");
+const { UserLimit, askBroker, readFromBroker } = require("./commands");
 const { pickDisplayParameters } = require("./console_parameters");
-const { redeemConsoleToken } = require("./console_token");
+const { checkAccess, redeemConsoleToken } = require("./console_token");
+const { isLoginCurrent, loadLogins } = require("./logins");
 const { patchModule } = require("./modules");
 const { Refusal } = require("./oned");
 
@@ -15,6 +17,7 @@ const consoles = new UserLimit(16, "open consoles");
 const maxMessageBytes = 1024 * 1024;
 // Both sides send a keep-alive instruction every few seconds.
 const idleTimeoutMs = 30_000;
+const accessCheckIntervalMs = 10_000;
 
 /** Statuses of the Guacamole protocol. */
 const [clientForbidden, serverError] = [0x0303, 0x0200];
@@ -100,19 +103,38 @@ async function relay(socket, type, parameters, signal) {
   }
 }
 
+async function checkSession(claims) {
+  if (claims.login !== undefined && !((await loadLogins()) && isLoginCurrent(claims.login))) {
+    throw new Refusal(401, "Your session has ended. Log in again.");
+  }
+  return checkAccess(claims);
+}
+
+/** Rejects when the user has logged out, has a new password, or may no longer use the VM. */
+async function watchAccess(claims, password, signal) {
+  for (;;) {
+    await sleep(accessCheckIntervalMs, undefined, { signal });
+    const { user } = await checkSession(claims);
+    if (user.PASSWORD !== password) throw new Refusal(401, "Your password has changed.");
+  }
+}
+
 async function serveConsole(socket, signal) {
   const { url, headers } = socket.upgradeReq;
   const query = new URL(url, "http://localhost").searchParams;
-  const { userId, vmId, type, parameters } = await redeemConsoleToken(query.get("token"), headers);
+  const claims = redeemConsoleToken(query.get("token"), headers);
+  const { userId, vmId, type } = claims;
+  const { user, parameters } = await checkSession(claims);
   signal.throwIfAborted();
   await consoles.run(userId, async () => {
-    const tunnel = type === "vnc" ? await openTunnel(vmId, signal) : {};
-    await relay(
-      socket,
-      type,
-      { ...pickDisplayParameters(query), ...parameters, ...tunnel },
-      signal,
-    );
+    if (type === "vnc") {
+      parameters.password ||= await readFromBroker("password", vmId);
+      Object.assign(parameters, await openTunnel(vmId, signal));
+    }
+    await Promise.race([
+      relay(socket, type, { ...pickDisplayParameters(query), ...parameters }, signal),
+      watchAccess(claims, user.PASSWORD, signal),
+    ]);
   });
 }
 

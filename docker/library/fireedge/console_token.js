@@ -35,6 +35,8 @@ async function issueConsoleToken(request, caller, response) {
   if (needsCookie) setReconnectCookie(request, caller, response);
   return seal("console", {
     needsCookie,
+    // Another zone doesn't know this zone's logins.
+    login: zone === ownZone ? caller.login.name : undefined,
     userId: Number(user.ID),
     name: user.NAME,
     vmId,
@@ -59,21 +61,27 @@ function isBrowserOf({ userId, needsCookie }, headers) {
   return browser.userId === userId && browser.expiry > Date.now();
 }
 
-/** Asks oned whether a token's user still has access, and returns the user's ID, the VM's ID and guacd's settings. */
-async function redeemConsoleToken(token, headers) {
-  const claims = readToken("console", token);
-  const { userId, name, vmId, zone, type, expiry } = claims;
-  // Sunstone's Reconnect button sends the old token. The user's session could get a new one anyway.
-  if (Date.now() > expiry && !isBrowserOf(claims, headers)) {
-    throw new Refusal(401, "The console token has expired. Open the console again.");
-  }
-  if (zone !== ownZone) throw new Refusal(403, `The console token is for zone ${zone}.`);
+/** Asks oned whether a token's user still has access, and returns that user and guacd's settings. */
+async function checkAccess({ userId, name, vmId, zone, type }) {
   const { user, parameters } = await readConnection(impersonate(name), zone, vmId, type);
   // oned lets serveradmin act as a disabled user, and another user may have taken the name.
   if (Number(user.ID) !== userId || user.ENABLED !== "1") {
     throw new Refusal(403, `User ${userId} is deleted or disabled.`);
   }
-  return { userId, vmId, type, parameters };
+  return { user, parameters };
 }
 
-module.exports = { issueConsoleToken, reconnectCookie, redeemConsoleToken };
+/** Returns a token's claims, with the login that the console belongs to. */
+function redeemConsoleToken(token, headers) {
+  const claims = readToken("console", token);
+  const { userId, zone, expiry } = claims;
+  // Sunstone's Reconnect button sends the old token. The user's session could get a new one anyway.
+  if (Date.now() > expiry && !isBrowserOf(claims, headers)) {
+    throw new Refusal(401, "The console token has expired. Open the console again.");
+  }
+  if (zone !== ownZone) throw new Refusal(403, `The console token is for zone ${zone}.`);
+  const caller = findCaller(headers);
+  return caller?.id === userId ? { ...claims, login: caller.login.name } : claims;
+}
+
+module.exports = { checkAccess, issueConsoleToken, reconnectCookie, redeemConsoleToken };

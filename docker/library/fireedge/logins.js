@@ -11,7 +11,7 @@ const maxLoginsPerUser = 100;
 const defaultLifetimeSeconds = 3 * 3600;
 const sweepIntervalMs = 10_000;
 
-/** `{ claims, expiry }` by name, oldest first. An ended login has the expiry 0 until its document is deleted. */
+/** `{ name, claims, expiry, password }` by name, oldest first. An ended login has the expiry 0 until its document is deleted. */
 const logins = new Map();
 let loading;
 let lastWrite = Promise.resolve();
@@ -65,32 +65,40 @@ function deleteEndedLogins() {
   });
 }
 
-/** oned lets serveradmin act as a disabled user, and as a new user with a deleted user's name. */
-async function endLoginsOfDisabledUsers() {
-  const userIds = [...logins.values()].filter(isCurrent).map(({ claims }) => claims.iss);
+/** oned lets serveradmin act as a disabled user, as one with a new password, and as a new user with a deleted user's name. */
+async function endOutdatedLogins(userIds) {
   for (const userId of new Set(userIds)) {
+    const current = listLoginsOf(userId);
+    let user = {};
     try {
-      if (parseXml(await callAsServer("user.info", Number(userId))).ENABLED === "1") continue;
+      user = parseXml(await callAsServer("user.info", Number(userId)));
     } catch (error) {
       if (error.status !== 404) throw error;
     }
-    for (const login of listLoginsOf(userId)) endLogin(login);
+    for (const login of current) {
+      login.password ??= user.PASSWORD;
+      if (user.ENABLED !== "1" || login.password !== user.PASSWORD) endLogin(login);
+    }
   }
+}
+
+function listUserIds() {
+  return [...logins.values()].filter(isCurrent).map(({ claims }) => claims.iss);
 }
 
 async function sweep() {
   try {
-    await endLoginsOfDisabledUsers();
+    await endOutdatedLogins(listUserIds());
   } catch (error) {
-    process.stdout.write(`failed to check for disabled users: ${error.message}\n`);
+    process.stdout.write(`failed to check for changed users: ${error.message}\n`);
   }
   await deleteEndedLogins();
   setTimeout(() => void sweep(), sweepIntervalMs).unref();
 }
 
 async function restoreLogins() {
-  for (const [name, login] of await readLogins()) logins.set(name, login);
-  await endLoginsOfDisabledUsers();
+  for (const [name, login] of await readLogins()) logins.set(name, { ...login, name });
+  await endOutdatedLogins(listUserIds());
   if ([...logins.values()].some(isCurrent)) await loadZones();
   setTimeout(() => void sweep(), sweepIntervalMs).unref();
 }
@@ -115,12 +123,16 @@ function startLogin(claims, sign) {
   const { expires, time } = findToken(claims) ?? {
     time: Date.now() / 1000 + defaultLifetimeSeconds,
   };
-  const [name, login] = [computeName(jwt), { claims, expiry: expires ?? time }];
+  const name = computeName(jwt);
+  const login = { name, claims, expiry: expires ?? time };
   logins.set(name, login);
   for (const oldest of listLoginsOf(claims.iss).slice(0, -maxLoginsPerUser)) endLogin(oldest);
   void deleteEndedLogins();
   // A failure doesn't reject the login, because users must be able to log in to a disabled zone.
-  void queueWrite("save a login, which ends at the next restart", () => saveLogin(name, login));
+  void queueWrite("save a login, which ends at the next restart", async () => {
+    await endOutdatedLogins([claims.iss]);
+    await saveLogin(name, login);
+  });
   return jwt;
 }
 
@@ -133,6 +145,10 @@ function resumeLogin(jwt) {
     getRecord(claims).tokens.push({ token: claims.jti, expires: expiry, time: expiry });
   }
   return login;
+}
+
+function isLoginCurrent(name) {
+  return isCurrent(logins.get(name) ?? { expiry: 0 });
 }
 
 /** Delays a login's response until the login is stored. */
@@ -152,4 +168,4 @@ async function logOut(_request, { login }, response) {
   throw new Refusal(503, "You are logged out, but OpenNebula hasn't stored the logout yet.");
 }
 
-module.exports = { delayResponse, loadLogins, logOut, resumeLogin, startLogin };
+module.exports = { delayResponse, isLoginCurrent, loadLogins, logOut, resumeLogin, startLogin };

@@ -26,12 +26,12 @@ export async function logIn(...args: Parameters<typeof submitPassword>): Promise
   return page;
 }
 
-/** Builds a script for FireEdge's container that opens a console at a path below /fireedge, and prints the first message. */
-export function buildConsoleScript(path: string): string {
+/** Builds a script for FireEdge's container that opens a console at a path below /fireedge, and prints the first message that begins with `start`. */
+export function buildConsoleScript(path: string, start = ""): string {
   return `cd /usr/lib/one/fireedge && node -e '
     const WebSocket = require(require.resolve("ws", { paths: [require.resolve("opennebula-guacamole")] }));
     new WebSocket("ws://127.0.0.1:2616/fireedge/${path}", "guacamole")
-      .on("message", (message) => process.stdout.write(String(message), () => process.exit()));'`;
+      .on("message", (message) => String(message).startsWith("${start}") && process.stdout.write(String(message), () => process.exit()));'`;
 }
 
 const clickButton = (page: Page, name: string) => page.getByRole("button", { name }).click();

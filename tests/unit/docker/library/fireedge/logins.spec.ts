@@ -9,7 +9,7 @@ const fakeClient = `
 const methods = {
   "one.userquota.info": () => ({}),
   "one.zonepool.info": () => ({ ZONE: { ID: "100", NAME: "b", TEMPLATE: { ENDPOINT: "http://b.invalid/RPC2" } } }),
-  "one.user.info": (id) => state.users[id] && { ENABLED: state.users[id] },
+  "one.user.info": (id) => state.users[id] && { ENABLED: state.users[id], PASSWORD: state.password ?? "first" },
   "one.documentpool.info": () => ({ DOCUMENT: Object.values(state.documents).reverse() }),
   "one.document.delete": (id) => delete state.documents[id],
   "one.document.allocate": (template) => {
@@ -90,6 +90,13 @@ describe("Sunstone's logins", () => {
       expect(await run(check, options)).to.deep.equal(["c", 1, "tcp://b.invalid:2101"]);
     });
   }
+
+  it("end when the password changes, also during a restart", async () => {
+    const change = 'await logIn("a"); state.password = "second"; await logIn("b"); await sweep();';
+    expect(await run(`${change} return listValid();`)).to.equal("b");
+    await run('state.password = "third";');
+    expect(await run("return listValid();")).to.equal("");
+  });
 
   it("show serveradmin's token neither in the JWT nor in the database", async () => {
     expect(await run('await logIn("a"); return JSON.stringify(state);')).not.to.contain("token-");

@@ -93,7 +93,7 @@ describe("The guard in FireEdge", () => {
         const [token, start] = [await issue(2), Date.now(), await issue(3)];
         const redeem = (minutes, cookie) => {
           Date.now = () => start + minutes * 60_000;
-          return redeemConsoleToken(token, { cookie }).then(({ vmId }) => vmId, ({ status }) => status);
+          try { return redeemConsoleToken(token, { cookie }).vmId; } catch ({ status }) { return status; }
         };
         return Promise.all([redeem(0), redeem(2, cookies[2]), redeem(2), redeem(2, cookies[3]),
           redeem(2, "ConsoleReconnect=" + token), redeem(61, cookies[2])]);`),
