@@ -37,7 +37,7 @@ const timeoutHours = 23;
 
 /**
  * Creates the Job that sets up the datastore and backup job in OpenNebula, and the CronJobs that run backups and
- * restore tests. Returns the repository password, which is that of the front-end's backups if they are enabled.
+ * restore tests. Returns the backup password, from which the image derives that of the VMs' repositories.
  */
 export function createVmBackup(
   scope: Scope,

@@ -103,7 +103,6 @@ export interface VmBackupSettings extends WithDefaults<
 interface RelatedSettings {
   readonly version: string;
   readonly replicas?: number;
-  readonly backup?: { readonly password?: pulumi.Input<string> };
 }
 
 /** Validates `vmBackup` and applies its defaults. Without `vmBackup`, VMs are not backed up. */
@@ -113,7 +112,6 @@ export function resolveVmBackup(
   related: RelatedSettings,
 ): VmBackupSettings | undefined {
   if (vmBackup === undefined) return undefined;
-  checkPassword(problems, related.backup?.password);
   const { repository = { volume: {} }, trial = {} } = vmBackup;
   return {
     schedule: "H 1 * * *",
@@ -138,14 +136,6 @@ export function resolveVmBackup(
       }),
     },
   };
-}
-
-// Checks that the backup password is safe for the shell command into which OpenNebula inserts it.
-function checkPassword(problems: Problems, password: pulumi.Input<string> | undefined): void {
-  if (typeof password !== "string" || !password.includes("'")) return;
-  const violation =
-    "contains a single quote ('), which OpenNebula does not support for `vmBackup`. Use a password without one.";
-  problems.addWithoutValue("backup.password", violation);
 }
 
 function resolveVmRepository(

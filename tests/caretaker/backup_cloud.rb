@@ -133,5 +133,7 @@ module BackupRounds
 
   def template(kind, id) = @oned.objects[kind][id].template
 
+  def datastore(id) = template('datastore', id).transform_values { |value| Seal.open(value.to_s) }
+
   def changes = @oned.calls.map(&:first)
 end

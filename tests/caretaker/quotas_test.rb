@@ -24,7 +24,7 @@ class QuotasTest < Minitest::Test
     run_machine(8, 'orphan', owner: 60)
     @oned.objects['user'].delete(60)
     said = run_round
-    assert_equal [true, '1,2,3,4,5'], [@answer, template('backupjob', 100)['BACKUP_VMS']], said
+    assert_equal [true, '1,2,3,4,5'], [@answer, template('backupjob', 100)['RELEASED_VMS']], said
     ["eight of eight (6) can't be backed up: it would exceed the quota of group group56, which allows 8 IMAGES in datastore 101: raise it with `onegroup quota group56`",
      "too little space (7) can't be backed up: it would exceed the quota of user user57",
      "orphan (8) can't be backed up: it belongs to the deleted user 60"].each { |text| assert_includes said, text }
@@ -36,6 +36,6 @@ class QuotasTest < Minitest::Test
     run_machine(4, 'increment', more: CHAIN)
     run_machine(5, 'ours', owner: 0)
     run_round
-    assert_equal '2,3,4,5', template('backupjob', 100)['BACKUP_VMS']
+    assert_equal '2,3,4,5', template('backupjob', 100)['RELEASED_VMS']
   end
 end

@@ -46,7 +46,7 @@ class RepositoriesTest < Minitest::Test
     command('restic', "[[ $AWS_ACCESS_KEY_ID == new ]] || { echo 'Fatal: denied' >&2; exit 1; }\n[[ $* != *' key list '* ]] || echo '#{keys}'")
     said = type('settings', settings: { **SETTINGS, password: 'another-password', s3: { **SETTINGS[:s3], accessKeyId: 'new' } })
     assert_match(/RESTIC_PASSWORD.*of datastore 101 changed/, said)
-    assert_equal 'another-password', template('datastore', 101)['RESTIC_PASSWORD']
+    assert_equal VmBackup::Plan.derive_password('another-password'), datastore(101)['RESTIC_PASSWORD']
   end
 
   def test_a_chain_of_increments_goes_once_the_next_one_has_enough_backups
@@ -98,6 +98,6 @@ class RepositoriesTest < Minitest::Test
       @oned.objects['vm'][id].template['DISK'] = "<TYPE>#{type}</TYPE>"
     end
     assert_match(/filesystem \(2\) can't be backed up: it has a disk of type FILESYSTEM/, round)
-    assert_equal '1', template('backupjob', 100)['BACKUP_VMS']
+    assert_equal '1', template('backupjob', 100)['RELEASED_VMS']
   end
 end

@@ -7,12 +7,15 @@ class RoundsTest < Minitest::Test
   # What a machine has that is in somebody's own job.
   IN_JOB = '<BACKUPS><BACKUP_CONFIG><BACKUP_JOB_ID>7</BACKUP_JOB_ID></BACKUP_CONFIG></BACKUPS>'.freeze
 
+  # From the manual's `openssl kdf`. Stored repositories need exactly this password.
+  DERIVED = '8DA350607CEE7E5B27705EF111040069DFDD7417'.freeze
+
   def in_s3(**changes) = { **SETTINGS, s3: { **SETTINGS[:s3], **changes } }
 
   def test_datastore_and_job_are_made_once_and_then_left_alone
     type('settings')
     assert_equal %w[datastore.allocate backupjob.allocate], changes
-    assert_equal ['restic', 'S3', 'vms', SETTINGS[:password]], template('datastore', 101).values_at('DS_MAD', 'RESTIC_BACKEND', 'RESTIC_S3_BUCKET', 'RESTIC_PASSWORD')
+    assert_equal ['restic', 'S3', 'vms', DERIVED], datastore(101).values_at('DS_MAD', 'RESTIC_BACKEND', 'RESTIC_S3_BUCKET', 'RESTIC_PASSWORD')
     assert_equal %w[0 101], template('backupjob', 100).values_at('KEEP_LAST', 'DATASTORE_ID')
     type('settings')
     assert_equal 2, changes.size
@@ -33,16 +36,34 @@ class RoundsTest < Minitest::Test
       assert_operator @oned.objects[kind].size, :>, 1, kind
     end
     assert_match(/<NETWORK_ID>9</, @oned.calls.find { |method, *| method == 'vm.allocate' }[1])
-    assert_equal %w[1 1], template('backupjob', 100).values_at('BACKUP_VMS', 'TRIAL_VM')
+    assert_equal %w[1 1], template('backupjob', 100).values_at('RELEASED_VMS', 'TRIAL_VM')
   end
 
-  def test_opennebula_encrypts_the_key_that_an_earlier_release_left_in_clear
-    use({ **state, encrypted: %w[RESTIC_PASSWORD] })
+  def test_the_secrets_that_an_earlier_release_has_stored_are_sealed
     type('settings')
-    @oned.to_h['encrypted'] << 'RESTIC_S3_SECRET_ACCESS_KEY'
-    @oned.objects['datastore'][101].encrypted = %w[RESTIC_PASSWORD]
-    assert_match(/RESTIC_S3_SECRET_ACCESS_KEY of datastore 101 changed/, type('settings'))
+    template('datastore', 101).update('RESTIC_PASSWORD' => SETTINGS[:password], 'RESTIC_S3_SECRET_ACCESS_KEY' => 'key')
+    command('restic', %([[ $* != *' key list '* ]] || echo '[{"id": "0", "current": true}]'))
+    assert_match(/RESTIC_PASSWORD.* of datastore 101 changed/, type('settings'))
+    assert(template('datastore', 101).values_at(*Seal::ATTRIBUTES).all?(/\Asealed:/))
+    assert_equal [DERIVED, 'key'], datastore(101).values_at(*Seal::ATTRIBUTES)
     refute_match(/changed/, type('settings'))
+  end
+
+  def test_machines_leave_the_job_after_a_round_unless_it_makes_increments
+    run_machine(1, 'web')
+    run_round
+    assert_equal ['', '1'], template('backupjob', 100).values_at('BACKUP_VMS', 'RELEASED_VMS')
+    @oned.objects['backupjob'][100].template['MODE'] = 'INCREMENT'
+    run_round(Time.now.to_i + 86_400)
+    assert_equal '1', template('backupjob', 100)['BACKUP_VMS']
+  end
+
+  def test_a_job_that_reconnects_after_the_end_of_a_round_learns_of_its_failures
+    run_machine(1, 'web')
+    run_round
+    @oned.objects['backupjob'][100].template['FAILED_TWICE_VMS'] = '1'
+    assert_match(/failed: web \(1\)/, run_round)
+    assert_equal [false, 1], [@answer, changes.count('backupjob.backup')]
   end
 
   def test_backups_of_the_last_place_stay_when_another_one_is_declared
@@ -55,7 +76,7 @@ class RoundsTest < Minitest::Test
   def test_a_bucket_is_followed_to_another_address_with_other_keys
     type('settings')
     type('settings', settings: in_s3(endpoint: 'https://new.example.net', secretAccessKey: 'new'))
-    assert_equal %w[https://new.example.net new], template('datastore', 101).values_at('RESTIC_S3_ENDPOINT', 'RESTIC_S3_SECRET_ACCESS_KEY')
+    assert_equal %w[https://new.example.net new], datastore(101).values_at('RESTIC_S3_ENDPOINT', 'RESTIC_S3_SECRET_ACCESS_KEY')
     assert_equal [1, 101], @oned.objects['datastore'].keys
   end
 
@@ -76,7 +97,7 @@ class RoundsTest < Minitest::Test
     run_machine(6, 'held', more: '<LOCK><LOCKED>1</LOCKED><OWNER>2</OWNER></LOCK>')
     run_machine(7, 'novel', more: "<USER_TEMPLATE><NOTE>#{'a' * (2**20)}</NOTE></USER_TEMPLATE>")
     said = run_round
-    assert_equal [true, '1,2'], [@answer, template('backupjob', 100)['BACKUP_VMS']]
+    assert_equal [true, '1,2'], [@answer, template('backupjob', 100)['RELEASED_VMS']]
     ['novel (7) can\'t be backed up: it has more than 1 MiB of attributes', 'asleep (4) can\'t be backed up: it is suspended',
      'held (6) can\'t be backed up: it is locked by user 2'].each { |text| assert_includes said, text }
   end
@@ -88,11 +109,11 @@ class RoundsTest < Minitest::Test
     host = { **EMPTY_HOST, processes: [{ machine: 2, uuid: '', arriving: false, files: [] }] }
     command('ssh', "[[ $* != *' ruby '* ]] || exec echo '#{JSON.generate(host)}'")
     assert_match(/^failed: db \(2\): it is already running on kvm1, unknown to OpenNebula/, run_round)
-    assert_equal '1', template('backupjob', 100)['BACKUP_VMS']
+    assert_equal '1', template('backupjob', 100)['RELEASED_VMS']
     command('ssh', "[[ $* != *' ruby '* ]] || exec echo '#{JSON.generate(EMPTY_HOST)}'")
     template('cluster', 0)[Reality::MARK] = MONDAY.to_s
     assert_match(/^db \(2\) can't be backed up: it may be running on another host, because the database was restored to its state of/, run_round(Time.now.to_i + 100))
-    assert_equal '1', template('backupjob', 100)['BACKUP_VMS']
+    assert_equal '1', template('backupjob', 100)['RELEASED_VMS']
   end
 
   def test_jobs_without_machines_get_no_repository_however_many_a_user_has
@@ -118,7 +139,7 @@ class RoundsTest < Minitest::Test
     text = "Unable to add VM 2 to Backup Job 100. It's already in Backup Job 7"
     @oned.to_h['refusals'] << { 'method' => 'backupjob.update', 'values' => '<BACKUP_VMS>[^<]*2', 'text' => text }
     assert_match(/already in Backup Job 7/, run_round)
-    assert_equal '1', template('backupjob', 100)['BACKUP_VMS']
+    assert_equal '1', template('backupjob', 100)['RELEASED_VMS']
   end
 
   def test_a_machine_is_named_once_that_somebody_has_taken_out_of_the_backups
@@ -134,7 +155,7 @@ class RoundsTest < Minitest::Test
     run_machine(1, 'web')
     run_machine(2, 'db', wish: 'YES')
     run_round(machines: 'marked')
-    assert_equal '2', template('backupjob', 100)['BACKUP_VMS']
+    assert_equal '2', template('backupjob', 100)['RELEASED_VMS']
   end
 
   # An error of the machine that is older than its backup says nothing.
@@ -208,7 +229,7 @@ class RoundsTest < Minitest::Test
   end
 
   def test_what_cannot_be_done_is_refused_with_a_sentence
-    { ['settings', { **SETTINGS, password: "it's-a-password" }] => "contains a '", ['settings', { password: 'x' }] => "failed to read the settings from stdin: key not found",
+    { ['settings', { password: 'x' }] => "failed to read the settings from stdin: key not found",
       ['list', SETTINGS] => 'VM backups are not configured' }.each do |(word, settings), text|
       assert_includes type(word, settings: settings), text
       assert_equal false, @answer

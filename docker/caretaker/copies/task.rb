@@ -1,4 +1,5 @@
 require_relative '../runtime/commands'
+require_relative '../vm-backup/plan'
 require_relative 'front_end_copies'
 require_relative 'machine_copies'
 require_relative 'object_lock'
@@ -29,7 +30,7 @@ module Copies
       site = ENV.fetch('OPENNEBULA_SECOND_SITE', '')[/\h+/]
       @copy = Copy.new(repository, (ObjectLock.new(store.bucket, @days) if @settings.fetch('locked')), @days, @cloud, site: site)
       @copy.open(former, (@last['time'] || @last['pruned'] if @last['place'] == @place))
-      bring_up_to_date(password) unless ENV['OPENNEBULA_TASK'] == 'check'
+      bring_up_to_date(@backups ? VmBackup::Plan.derive_password(password) : password) unless ENV['OPENNEBULA_TASK'] == 'check'
     end
 
     private

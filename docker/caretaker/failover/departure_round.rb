@@ -17,6 +17,9 @@ module Failover
 
     private
 
+    # The failover returns the VMs to their jobs itself.
+    def release; end
+
     def wanted
       Site.new(@cloud).list_ready
     end

@@ -6,6 +6,9 @@ module Failover
   class NightlyRound < VmBackup::Round
     private
 
+    # The failover returns the VMs to their jobs itself.
+    def release; end
+
     def wanted
       site = Site.new(@cloud)
       site.list_ready + super(site.record.moving)

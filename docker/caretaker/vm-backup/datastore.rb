@@ -1,5 +1,6 @@
 require 'fileutils'
 require_relative '../runtime/cloud'
+require_relative '../runtime/seal'
 require_relative 'names'
 require_relative 'plan'
 require_relative 'repositories'
@@ -12,7 +13,6 @@ module VmBackup
 
     NAME = 'vm-backup'.freeze
     FOLDERS = '/var/lib/one/datastores'.freeze
-    SECRETS = %w[RESTIC_PASSWORD RESTIC_S3_SECRET_ACCESS_KEY].freeze
     CERTIFICATE = 'RESTIC_S3_CACERT'.freeze
     # OpenNebula may make the folder again in between, so try several times.
     TRIES = 20
@@ -29,10 +29,10 @@ module VmBackup
       id
     end
 
-    # All its attributes: secrets in clear, or as users see them.
-    def self.show(cloud, id, decrypt: true)
-      element = cloud.show('datastore', id, decrypt)
-      element.xpath('TEMPLATE/*').to_h { |attribute| [attribute.name, attribute.text] }.merge('ID' => id, 'NAME' => element.at_xpath('NAME').text)
+    # All its attributes, with the secrets in clear.
+    def self.show(cloud, id)
+      element = cloud.show('datastore', id, true)
+      element.xpath('TEMPLATE/*').to_h { |attribute| [attribute.name, Seal.open(attribute.text)] }.merge('ID' => id, 'NAME' => element.at_xpath('NAME').text)
     end
 
     # A repository of restic in it.
@@ -72,7 +72,7 @@ module VmBackup
       name = Names.free(NAME, Names.taken(@cloud, 'datastore'))
       attributes = { 'NAME' => name, 'TYPE' => 'BACKUP_DS', 'DS_MAD' => 'restic', 'TM_MAD' => '-', 'MANAGED_BY' => Cloud::MARK,
                      'BACKUP_PLACE' => @plan.place, 'RESTIC_PASSWORD' => @plan.password, **@plan.attributes }
-      id = Integer(@cloud.call('datastore.allocate', Cloud.template(attributes), Cloud::ALL))
+      id = Integer(@cloud.call('datastore.allocate', Cloud.template(Seal.close_all(attributes)), Cloud::ALL))
       puts "created datastore #{id} (#{name})"
       id
     end
@@ -88,12 +88,11 @@ module VmBackup
         Repositories.of(@cloud, { **now, **attributes }).open_with(@plan.password)
         wanted[Repositories::CHANGED] = Time.now.to_i
       end
-      # A datastore of an earlier release has the key of S3 in clear, where every user can read it. An update encrypts it.
-      seen = Datastore.show(@cloud, id, decrypt: false)
-      changed = wanted.reject { |name, value| now[name] == value.to_s && !(SECRETS.include?(name) && seen[name] == value) }
+      Seal.protect(@cloud, id)
+      changed = wanted.reject { |name, value| now[name] == value.to_s }
       return if changed.empty?
 
-      @cloud.update('datastore', id, changed)
+      @cloud.update('datastore', id, Seal.close_all(changed))
       puts "#{changed.keys.join(', ')} of datastore #{id} changed"
     end
 

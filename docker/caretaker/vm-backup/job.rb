@@ -10,6 +10,9 @@ module VmBackup
     # Attributes: "YES" if a round has set RESET, and not an administrator; and the machines whose backup failed twice in the last round.
     OWN_RESET, FAILED_TWICE = 'RESET_BY_ROUND', 'FAILED_TWICE_VMS'
 
+    # The machines of the last round, after they have left the job.
+    RELEASED = 'RELEASED_VMS'.freeze
+
     attr_reader :id
 
     # The job, which is made if there is none. MODE, FS_FREEZE and the like are the user's.
@@ -62,6 +65,16 @@ module VmBackup
     # Numbers of the machines that it had last.
     def listed
       info.at_xpath('TEMPLATE/BACKUP_VMS')&.text.to_s.split(',').map(&:to_i)
+    end
+
+    # Numbers of the machines that it has, or had in the last round.
+    def members
+      listed | info.at_xpath("TEMPLATE/#{RELEASED}")&.text.to_s.split(',').map(&:to_i)
+    end
+
+    # OpenNebula refuses any other backup of a machine that is in a job.
+    def release
+      update('BACKUP_VMS' => '', RELEASED => listed.join(',')) unless listed.empty?
     end
 
     def start

@@ -17,10 +17,11 @@ module VmBackup
       "#{name.byteslice(0, LONGEST - ending.bytesize).scrub('')}#{ending}"
     end
 
-    # Names of all objects of a kind of all users.
-    def self.taken(cloud, kind)
+    # Names of the objects of a kind that a user owns, or that anybody owns.
+    def self.taken(cloud, kind, user = nil)
       # Without machines that have ended.
-      cloud.everybodys(kind, *(Cloud::ALL if kind == 'vm')).map { |one| one.at_xpath('NAME').text }
+      objects = cloud.everybodys(kind, *(Cloud::ALL if kind == 'vm'))
+      objects.select { |one| user.nil? || one.at_xpath('UID').text == user.to_s }.map { |one| one.at_xpath('NAME').text }
     end
   end
 end

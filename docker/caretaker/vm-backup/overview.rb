@@ -46,7 +46,7 @@ module VmBackup
     end
 
     def machines
-      failed = @job.xpath('ERROR_VMS/ID').map { |id| id.text.to_i }
+      failed = @job.xpath("ERROR_VMS/ID | TEMPLATE/#{Job::FAILED_TWICE}").flat_map { |ids| ids.text.split(',') }.map(&:to_i)
       Machine.living(@cloud).map do |machine|
         newest = @newest[machine.id]
         { id: machine.id, name: machine.name, state: machine.state_name, created: machine.created, backup: newest&.time,

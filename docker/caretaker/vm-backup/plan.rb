@@ -1,3 +1,4 @@
+require 'openssl'
 require 'socket'
 require_relative '../runtime/declared'
 
@@ -10,8 +11,6 @@ module VmBackup
     VOLUME = '/var/lib/one/vm-backup'.freeze
     # Room for disks on their way back from a backup, beside the images.
     SCRATCH = '/var/lib/one/datastores/vm-backup'.freeze
-    # OpenNebula's driver writes these between single quotes into a script.
-    QUOTED = /\A[^'\r\n]+\z/.freeze
     # More than any bucket has: OpenNebula counts the room of a bucket only by this number.
     BUCKET_MB = 1 << 40
     # Seconds for the backup of a machine, if the component doesn't say.
@@ -19,12 +18,18 @@ module VmBackup
 
     attr_reader :password, :keep_last, :timeout, :terminated_days
 
+    # Hosts get the password of VM backups, so it must not reveal the one that also opens the front-end's backups. This derivation is part of
+    # the stored format.
+    def self.derive_password(secret)
+      OpenSSL::KDF.scrypt(secret, salt: 'vm-backup', N: 16_384, r: 8, p: 1, length: 20).unpack1('H*').upcase
+    end
+
     def initialize(given)
-      @password, @keep_last, @selection = given.fetch_values('password', 'keepLast', 'machines')
+      secret, @keep_last, @selection = given.fetch_values('password', 'keepLast', 'machines')
+      @password = Plan.derive_password(secret)
       @s3, @server, @terminated_days = given.values_at('s3', 'server', 'terminatedVmRetentionDays')
       @trial = given.fetch('trial', true)
       @timeout = given['timeoutSeconds'] || TIMEOUT
-      raise Problem, "the repository password contains a ', which OpenNebula's driver doesn't support: choose another backup.password" unless QUOTED.match?(@password)
     end
 
     def marked_only?

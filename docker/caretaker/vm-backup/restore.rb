@@ -89,7 +89,7 @@ module VmBackup
     def create(backup, original)
       name = original&.name || "vm-#{backup.machine}"
       gone = (original.nil? || original.done?) && !runs?(backup, name)
-      living = Machine.all(@cloud).map(&:name)
+      living = Names.taken(@cloud, 'vm', original&.owner&.first)
       free = living.include?(name) ? Names.free("#{name}-restored", living) : name
       @sightings = nil
       made = Restorer.new(@cloud, @listener).restore(backup, free, original) do |template|

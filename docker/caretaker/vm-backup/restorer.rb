@@ -142,7 +142,7 @@ module VmBackup
       made.element.xpath('CONTEXT/TOKEN').each(&:remove) if owner.nil?
       yield made.element, made.notes if block_given?
       # Another user may have restored it meanwhile.
-      free = Names.free(name, Names.taken(@cloud, 'vm'))
+      free = Names.free(name, Names.taken(@cloud, 'vm', owner&.first))
       add(made.element, 'NAME' => free, **attempt.mark)
       made.notes.xpath(OURS).each(&:remove)
       add(made.notes, STATE => Nvram.files(made.nvram, free, saved.tpm), **attempt.mark)

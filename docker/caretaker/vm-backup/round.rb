@@ -45,12 +45,24 @@ module VmBackup
         # One from the future is from a time when the clock was wrong.
         began = @job.started.between?(since, Time.now.to_i + Backups::SKEW)
         @watch.await(lost(began))
-        failures = (began || back_up ? finish : {}).merge(@unsafe)
+        failures = recall_failures if began && @job.listed.empty?
+        failures ||= (began || back_up ? finish : {}).merge(@unsafe)
+        release
         failures.merge(old_backups(failures.any?))
       end
     end
 
     private
+
+    # A machine that leaves the job would lose its chain.
+    def release
+      @job.release unless @job.increments?
+    end
+
+    # The process that began this round has finished it.
+    def recall_failures
+      Machine.find_all(@cloud, @job.failed_twice).to_h { |machine| [machine.to_s, "search the oned log for [VM #{machine.id}]"] }
+    end
 
     # True if there was anything to do.
     def back_up
@@ -75,7 +87,7 @@ module VmBackup
       chains = new_chains(machines)
       Checkpoints.remove(spoiled | failed_before_new_chain(machines, chains['RESET'] == 'YES')) if @job.increments?
       @job.list(machines + @resting - spoiled) unless spoiled.empty?
-      @job.list(machines + @resting, 'ERROR' => '', **chains)
+      @job.list(machines + @resting, 'ERROR' => '', Job::RELEASED => '', **chains)
       @job.start
       File.write(STARTED, @job.started)
     end
@@ -106,7 +118,7 @@ module VmBackup
 
     # The VMs that haven't opted out, except those with these IDs.
     def wanted(skipped = [])
-      former = @job.listed
+      former = @job.members
       deploy_restored(ForeignJobs.new(@cloud).release(Machine.living(@cloud))).reject do |machine|
         next true if skipped.include?(machine.id)
 
@@ -167,7 +179,7 @@ module VmBackup
     # Failures in spite of a second try.
     def finish
       try_again unless failed.empty?
-      @job.failed_twice = failed if @job.increments?
+      @job.failed_twice = failed
       safe(Machine.living(@cloud).select { |machine| machine.job == @job.id && machine.running? })
       result
     end

@@ -1,6 +1,7 @@
 require 'json'
 require 'open3'
 require_relative '../runtime/oned'
+require_relative '../runtime/seal'
 require_relative '../runtime/states'
 
 module Status
@@ -81,8 +82,10 @@ module Status
     end
 
     def convert(element)
-      element.elements.empty? ? element.text : convert_all(element.elements)
+      element.elements.empty? ? read_text(element) : convert_all(element.elements)
     end
+
+    def read_text(element) = Seal::ATTRIBUTES.include?(element.name) ? Seal.open(element.text) : element.text
 
     def convert_all(elements)
       elements.group_by(&:name).transform_values { |same| same.one? ? convert(same.first) : same.map { |element| convert(element) } }

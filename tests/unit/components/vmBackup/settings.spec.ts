@@ -27,10 +27,5 @@ describeValidation("vmBackup with related settings", (args) => args, {
       "Conflict",
       "vmBackup.repository.volume.accessMode",
     ],
-    [
-      { backup: { password: "it's-a-password" }, vmBackup: { keepLast: 1 } },
-      "Invalid",
-      "backup.password",
-    ],
   ],
 });

@@ -25,7 +25,7 @@ describe("Leftovers of earlier VM backups", () => {
     expect(stdout + stderr)
       .to.contain("web (1)")
       .and.contain("kvm1 can't merge its overlays");
-    expect(role.cloud.jobs.get("100")?.template).to.include({ BACKUP_VMS: "2" });
+    expect(role.cloud.jobs.get("100")?.template).to.include({ RELEASED_VMS: "2" });
   });
 
   it("are removed from Ceph before a failed backup is retried", async () => {

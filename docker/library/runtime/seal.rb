@@ -1,0 +1,64 @@
+require_relative 'key'
+require_relative 'problem'
+
+# Protects the secrets in a restic datastore's template. Every user may read that template, and oned's own encryption doesn't keep a value
+# from users.
+module Seal
+  ATTRIBUTES = %w[RESTIC_PASSWORD RESTIC_S3_SECRET_ACCESS_KEY].freeze
+  PREFIX = 'sealed:'.freeze
+
+  class << self
+    # @param attributes [Hash{String => Object}] of a datastore
+    # @return [Hash{String => Object}] the same, with its secrets sealed
+    def close_all(attributes) = attributes.to_h { |name, value| [name, exposed?(name, value) ? close(value) : value] }
+
+    # Seals the secrets that an administrator or an earlier release has stored.
+    # @param cloud [Cloud]
+    # @param id [Integer] a datastore
+    def protect(cloud, id)
+      exposed = cloud.show('datastore', id, true).xpath('TEMPLATE/*').select { |element| exposed?(element.name, element.text) }
+      cloud.update('datastore', id, close_all(exposed.to_h { |element| [element.name, element.text] })) if exposed.any?
+    end
+
+    # @param id [String] the datastore that the driver is about to monitor
+    # @yieldparam reason [String] why its secrets can't be sealed, in Base64 as oned expects it
+    def protect_monitored(id)
+      # OpenNebula's scripts load this file too, and have a `Command` of their own.
+      require_relative 'cloud'
+      protect(Cloud.new(Oned.new(port: 2633, timeout: 60), patience: 60), Integer(id))
+    rescue Problem => e
+      yield ["The datastore's secrets can't be sealed: #{e.message}"].pack('m0')
+    end
+
+    # @param text [String] an attribute's value
+    # @return [String] the secret if the value is sealed, and otherwise the value
+    def open(text)
+      return text unless text.start_with?(PREFIX)
+
+      nonce, tag, data = [text.delete_prefix(PREFIX)].pack('H*').unpack('a12a16a*')
+      cipher = create_cipher(:decrypt, nonce)
+      cipher.auth_tag = tag
+      (cipher.update(data) + cipher.final).force_encoding('UTF-8')
+    rescue OpenSSL::Cipher::CipherError, ArgumentError
+      raise Problem, "a secret of the backup datastore was sealed by another cloud. Set #{ATTRIBUTES.join(' or ')} again with `onedatastore update`"
+    end
+
+    private
+
+    def exposed?(name, value) = ATTRIBUTES.include?(name) && !value.empty? && !value.start_with?(PREFIX)
+
+    def close(text)
+      nonce = OpenSSL::Random.random_bytes(12)
+      cipher = create_cipher(:encrypt, nonce)
+      data = cipher.update(text) + cipher.final
+      PREFIX + (nonce + cipher.auth_tag + data).unpack1('H*')
+    end
+
+    def create_cipher(direction, nonce)
+      OpenSSL::Cipher.new('aes-256-gcm').public_send(direction).tap do |cipher|
+        cipher.key = Key.derive('datastore secrets')
+        cipher.iv = nonce
+      end
+    end
+  end
+end
