@@ -47,8 +47,7 @@ module Operations
 
     def trigger_action(name, id, *arguments)
       return @scheduler.request if name == :PLACE && @scheduler
-      # oned doesn't wait for the scheduler's answer, and asks again later.
-      return if %i[PLACE OPTIMIZE].include?(name) && Activity.draining?
+      return if ignored?(name, id)
 
       Activity.record_event if placement_event?(name, arguments.last)
       tracked = @triggers && !UNTRACKED.match?(name)
@@ -98,6 +97,17 @@ module Operations
       program = File.join(@local_scripts_path, @placer, 'place')
       @scheduler = Scheduler::Service.new(@config, program) { |id, error| send_message('LOG', 'E', id, [error].pack('m0')) }
       Thread.new { @scheduler.run }.abort_on_exception = true
+    end
+
+    # oned doesn't wait for the scheduler's answer, and asks again later.
+    def ignored?(name, id) = (%i[PLACE OPTIMIZE].include?(name) && Activity.draining?) || (name == :OPTIMIZE && !optimized?(id))
+
+    # oned lets any user request and apply a plan, so only a cluster for which an administrator has set up OneDRS gets one.
+    def optimized?(id)
+      Oned.new(port: Integer(@config.fetch('PORT'))).document('one.cluster.info', id).at_xpath('/CLUSTER/TEMPLATE/ONE_DRS')
+    rescue Oned::Silent => e
+      send_message('LOG', 'E', -1, ["Cluster #{id} isn't optimized: #{e.message}"].pack('m0'))
+      false
     end
 
     def placement_event?(name, message) = name == :EXECUTE && PLACEMENT_EVENT.match?(message.to_s[0, 200].unpack1('m'))
