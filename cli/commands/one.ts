@@ -70,7 +70,9 @@ async function execAttached(
   const terminal = process.env["TERM"] ?? "xterm";
   const direct = { args: command, stdin, stderr };
   const { args, ...streams } = stdin.isTTY ? direct : wrapPipedInput(direct, marker, canCloseStdin);
-  const argv = ["env", marker, ...(isTerminal ? [`TERM=${terminal}`] : []), ...args];
+  // A command that opens an editor gets piped input as the edited text. `grep` fails without input, so that nothing is erased.
+  const editing = isTerminal ? `TERM=${terminal}` : "EDITOR=grep -a '' >";
+  const argv = ["env", marker, "TMPDIR=/tmp/oned", editing, ...args];
   // With a TTY, Ctrl-C reaches the command as a character. Otherwise signals need a second exec session.
   if (isTerminal) stdin.setRawMode(true);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {

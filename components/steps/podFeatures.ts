@@ -2,6 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { createBackupResult } from "../backup";
 import { createReplicationResult } from "../backupReplication";
+import { type DaemonSettings, listOptInDaemons } from "../daemons";
 import { buildExtrasPart } from "../extras";
 import { createFederation } from "../federation";
 import { createMigratorsLogin } from "../image";
@@ -65,6 +66,7 @@ export function createPodFeatures(
     createLdapCaVolume(scope, settings.login),
     createVmBackupVolume(scope, settings),
     buildTimeZonePart(settings),
+    buildViewsPart(settings),
     buildDrainPart(settings),
     buildStartedMarkerPart(settings),
     migratorsLogin.podPart,
@@ -72,4 +74,14 @@ export function createPodFeatures(
   ];
   const prerequisites = [tls.certificate, migratorsLogin.secret, hostAddresses.staged];
   return { podParts, prerequisites, hostAddresses, remotes, tls, backupResult, copyResult };
+}
+
+/** Names the opt-in services, because Sunstone's views have tabs only for those that run. */
+function buildViewsPart(settings: DaemonSettings): PodPart {
+  const value = listOptInDaemons(settings)
+    .map(({ key }) => key)
+    .join(" ");
+  return value === ""
+    ? {}
+    : { prepare: { env: [{ name: "OPENNEBULA_OPTIONAL_SERVICES", value }] } };
 }

@@ -30,9 +30,13 @@ resources:
     type: opennebula:VirtualNetwork
     properties:
       name: private
-      # The bridge of libvirt's default network.
-      type: dummy
+      # This driver enforces security groups, here on the bridge of libvirt's default network.
+      type: fw
       bridge: virbr0
+      tags:
+        CONF: keep_empty_bridge=true
+        FILTER_IP_SPOOFING: "YES"
+        FILTER_MAC_SPOOFING: "YES"
       networkAddress: 192.168.122.0
       networkMask: 255.255.255.0
       gateway: 192.168.122.1
@@ -73,7 +77,6 @@ resources:
         - networkId: ${networkId}
       graphics:
         type: VNC
-        listen: 0.0.0.0
       context:
         NETWORK: "YES"
         SSH_PUBLIC_KEY: $USER[SSH_PUBLIC_KEY]

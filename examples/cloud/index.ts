@@ -24,9 +24,10 @@ const network = new opennebula.VirtualNetwork(
   "private",
   {
     name: "private",
-    // The bridge of libvirt's default network.
-    type: "dummy",
+    // This driver enforces security groups, here on the bridge of libvirt's default network.
+    type: "fw",
     bridge: "virbr0",
+    tags: { CONF: "keep_empty_bridge=true", FILTER_IP_SPOOFING: "YES", FILTER_MAC_SPOOFING: "YES" },
     networkAddress: "192.168.122.0",
     networkMask: "255.255.255.0",
     gateway: "192.168.122.1",
@@ -63,7 +64,7 @@ const template = new opennebula.Template(
     memory: 1024,
     disks: [{ imageId: getId(image), size: 10240 }],
     nics: [{ networkId: getId(network) }],
-    graphics: { type: "VNC", listen: "0.0.0.0" },
+    graphics: { type: "VNC" },
     context: { NETWORK: "YES", SSH_PUBLIC_KEY: "$USER[SSH_PUBLIC_KEY]" },
   },
   { provider },

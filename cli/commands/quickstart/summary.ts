@@ -66,9 +66,9 @@ export function formatAccess(access: AccessDetails): string {
     formatSunstoneLogin(
       `http://${serviceAddress}:${sunstonePort}${sunstonePath}`,
       access.password,
-    ) + `VM         ${vmName}, ${vm.address}, console password ${vm.consolePassword}`,
+    ) + `VM         ${vmName}, ${vm.address}`,
     vm.needsRestart &&
-      `The VM's new console password or SSH keys apply after \`${restart} poweroff ${vmName}\` and \`${restart} resume ${vmName}\`.`,
+      `The VM's new SSH keys apply after \`${restart} poweroff ${vmName}\` and \`${restart} resume ${vmName}\`.`,
     !vm.isAppliance &&
       "Your disk image accepts the SSH keys only if it has OpenNebula's contextualization package.",
     `\nFrom your workstation${note}:`,

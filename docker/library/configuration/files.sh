@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Writes /etc/one and the remotes directory: the packaged files, then the user's files, then the settings.
 
-load configuration/addresses configuration/onecfg configuration/settings configuration/remotes configuration/patches federation/settings \
-  edge/capacity login/drivers simulation/drivers
+load configuration/addresses configuration/onecfg configuration/settings configuration/remotes configuration/patches configuration/views \
+  federation/settings edge/capacity login/drivers simulation/drivers
 
 readonly STAGED_ROOT=$TMPDIR/copy ORIGINAL=$TMPDIR/original USER_CONFIG_FILES=/etc/opennebula/config-files
 # Input for onecfg: all lines, and only the user's.
@@ -17,6 +17,7 @@ write_configuration() {
   cp -a "$PRISTINE/remotes/etc/." "$STAGED_ROOT/var/lib/one/remotes/etc/"
   # At the packaged CPU priority, the drivers miss oned's start deadline on a busy node.
   [[ ! -e $STAGED_ROOT/etc/one/defaultrc ]] || sed -i 's/^PRIORITY=19$/PRIORITY=0/' "$STAGED_ROOT/etc/one/defaultrc"
+  add_service_template_tab "$STAGED_ROOT/etc/one"
   copy_user_files configFiles "$USER_CONFIG_FILES" "$STAGED_ROOT/etc/one"
   copy_user_files remotes "$USER_REMOTES" "$STAGED_ROOT/var/lib/one/remotes" -path "$USER_REMOTES/etc/*"
   save_unpatched_address_files "$STAGED_ROOT"
@@ -47,6 +48,7 @@ write_configuration() {
   replace_contents "$STAGED_ROOT/etc/one" /etc/one
   replace_contents "$PRISTINE/remotes" /var/lib/one/remotes
   cp -a "$STAGED_ROOT/var/lib/one/remotes/etc/." /var/lib/one/remotes/etc/
+  remove_unused_tabs /etc/one
   reserve_connections "$ONED_CONF"
   limit_logins /etc/one
   install_auth_drivers /var/lib/one/remotes "$1"

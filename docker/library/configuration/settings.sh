@@ -43,6 +43,13 @@ print_listen_settings() {
 print_sunstone_settings() {
   local file=fireedge/sunstone/sunstone-server.conf views=fireedge/sunstone/views
   [[ ! -e $PRISTINE/etc/$file ]] || print_setting "/etc/one/$file" tmpdir text "$UPLOADS"
+  # Owners may back up and restore their VMs.
+  for file in "$views"/{cloud,groupadmin,user}/vm-tab.yaml; do
+    [[ -e $PRISTINE/etc/$file ]] || continue
+    print_setting "/etc/one/$file" actions/backup json true
+    print_setting "/etc/one/$file" actions/restore json true
+    print_setting "/etc/one/$file" info-tabs/backup json '{"enabled":true,"actions":{"backup-configure":true,"backup-create":true,"backup-restore":true}}'
+  done
   # The packages show a VM's Logs tab only to administrators.
   grep -qs '^ *logs:' "$PRISTINE/etc/$views/admin/vm-tab.yaml" || return 0
   for file in "$views"/{cloud,groupadmin,user}/vm-tab.yaml; do
@@ -58,6 +65,17 @@ print_role_settings() {
   done
 }
 
+# print_tenant_settings: owners may back up and restore their VMs, and a new group gets no access to other groups' networks
+print_tenant_settings() {
+  local level operations
+  print_setting "$ONED_CONF" DEFAULT_VDC_CLUSTER_NET_ACL quoted -
+  for level in ADMIN MANAGE; do
+    operations=$(sed -nzE "s/.*\nVM_${level}_OPERATIONS *= *\"([^\"]*)\".*/\1/p" "$PRISTINE/etc/oned.conf" | tr -d ' \n' | sed -E 's/,(backup|restore)\b//g')
+    [[ $level == ADMIN || -z $operations ]] || operations+=,backup,restore
+    print_setting "$ONED_CONF" "VM_${level}_OPERATIONS" quoted "$operations"
+  done
+}
+
 print_pod_settings() {
   print_setting "$ONED_CONF" LOG/SYSTEM quoted std
   # The monitoring proxy starts onemonitord.
@@ -65,6 +83,7 @@ print_pod_settings() {
   print_setting "$ONED_CONF" IM_MAD/ARGUMENTS quoted "$LIBRARY/monitoring/proxy.rb"
   print_role_settings
   print_sunstone_settings
+  print_tenant_settings
   print_listen_settings
   # Released programs may remove this key, which onecfg rejects unless it exists. edge/capacity.sh supplies the default.
   ! grep -qsE "^$ONED_CONF +rm +MAX_CONN\b" "$SETTINGS/settings" || print_setting "$ONED_CONF" MAX_CONN text 400
@@ -132,8 +151,8 @@ print_database_settings() {
   print_setting "$ONED_CONF" DB/PASSWD quoted "$password"
 }
 
-# print_encrypted_attributes: OpenNebula encrypts restic passwords, but shows the S3 secret key to every user. onecfg rejects duplicate
-# values.
+# print_encrypted_attributes: OpenNebula encrypts restic passwords, but would show a new S3 secret key until runtime/seal.rb has sealed it.
+# onecfg rejects duplicate values.
 print_encrypted_attributes() {
   local name=RESTIC_S3_SECRET_ACCESS_KEY
   grep -qs "ENCRYPTED_ATTR.*$name" "$PRISTINE/etc/oned.conf" || is_added DATASTORE_ENCRYPTED_ATTR "$name" ||
@@ -146,7 +165,7 @@ print_restricted_attributes() {
   local name gate=/etc/one/onegate-server.conf
   # The VM's owner can edit a backup image, and this attribute selects its repository.
   is_added IMAGE_RESTRICTED_ATTR BACKUP_JOB_ID || echo "$ONED_CONF ins IMAGE_RESTRICTED_ATTR \"\\\"BACKUP_JOB_ID\\\"\""
-  for name in BACKUP BACKUP_TRIAL RECOVERY RECOVERY_PRIORITY; do
+  for name in APPROVED_VALUES BACKUP BACKUP_TRIAL RECOVERY RECOVERY_PRIORITY; do
     is_added VM_RESTRICTED_ATTR "$name" || echo "$ONED_CONF ins VM_RESTRICTED_ATTR \"\\\"$name\\\"\""
     [[ ! -e $PRISTINE/etc/${gate##*/} ]] || is_added :restricted_attrs "$name" || echo "$gate ins :restricted_attrs \"$name\""
   done

@@ -52,9 +52,8 @@ describe("quickstart on a new server", function () {
     expect(await host.output("cli one oneimage show alpine --xml")).to.match(
       /FROM_APP_NAME><!\[CDATA\[Alpine Linux [\d.]+\]/,
     );
-    const [, password = "missing"] = /console password (\S+)/.exec(output) ?? [];
-    expect(await host.output("sudo virsh dumpxml --security-info one-0")).to.contain(
-      `passwd='${password}'`,
+    expect(await host.output("sudo virsh dumpxml --security-info one-0")).to.match(
+      /listen='127.0.0.1'.* passwd='.{8}'/,
     );
   });
 

@@ -76,9 +76,6 @@ export class FakeOneCommands {
     const TEMPLATE = structuredClone(readFields(this.get("template", template), "TEMPLATE"));
     const image = this.get("image", readText(TEMPLATE, "DISK/IMAGE_ID"));
     merge(TEMPLATE, { DISK: { IMAGE: readText(image, "NAME") }, NIC: { IP: "192.168.122.100" } });
-    if (readText(TEMPLATE, "GRAPHICS/RANDOM_PASSWD")) {
-      merge(TEMPLATE, { GRAPHICS: { PASSWD: "12345678" } });
-    }
     if (readText(TEMPLATE, "CONTEXT/SSH_PUBLIC_KEY")) {
       const SSH_PUBLIC_KEY = readText(this.get("user", "0"), "TEMPLATE/SSH_PUBLIC_KEY");
       merge(TEMPLATE, { CONTEXT: { SSH_PUBLIC_KEY } });

@@ -25,10 +25,9 @@ export interface FirstVm {
   readonly address: string;
   /** UUID of the libvirt domain. It distinguishes this VM from an earlier one with the same address. */
   readonly uuid: string;
-  readonly consolePassword: string;
   /** True for a marketplace appliance, which is known to run an SSH server and to accept the keys. */
   readonly isAppliance: boolean;
-  /** True if the VM was already running when it got its console password or keys. They apply from its next start. */
+  /** True if the VM was already running when it got its keys. They apply from its next start. */
   readonly needsRestart: boolean;
 }
 
@@ -49,7 +48,6 @@ export async function ensureFirstVm(client: OneClient, options: VmOptions): Prom
   return {
     address: vm.text("TEMPLATE/NIC/IP"),
     uuid: vm.text("DEPLOY_ID"),
-    consolePassword: vm.text("TEMPLATE/GRAPHICS/PASSWD"),
     isAppliance: vm.text("TEMPLATE/DISK/IMAGE") === imageNames.marketplace,
     needsRestart,
   };
@@ -92,7 +90,7 @@ async function createVm(client: OneClient, options: VmOptions): Promise<void> {
   if ((await client.find("template", name)) === undefined) {
     await client.runWithTemplate(["onetemplate", "create"], buildTemplate(image, options));
   }
-  await secureTemplates(client);
+  await addKeysToTemplates(client);
   const id = (await client.find("template", name))?.text("ID") ?? name;
   const isArmKvm = options.architecture === "aarch64" && options.driver === "kvm";
   await client.runWithTemplate(["onetemplate", "instantiate", "--name", vmName, id], {
@@ -111,8 +109,12 @@ async function ensureNetwork(
   const prefix = gateway.replace(/\.\d+$/, "");
   await client.runWithTemplate(["onevnet", "create"], {
     NAME: networkName,
-    VN_MAD: "dummy",
+    VN_MAD: "fw",
     BRIDGE: bridge,
+    // The bridge belongs to libvirt.
+    CONF: "keep_empty_bridge=true",
+    FILTER_IP_SPOOFING: "YES",
+    FILTER_MAC_SPOOFING: "YES",
     GATEWAY: gateway,
     DNS: gateway,
     NETWORK_ADDRESS: `${prefix}.0`,
@@ -136,25 +138,18 @@ function buildTemplate(image: XmlElement, { architecture }: VmOptions): Attribut
     OS: { ARCH: architecture, ...(architecture === "aarch64" && armFirmware) },
     DISK: { IMAGE_ID: image.text("ID") },
     CONTEXT: { NETWORK: "YES" },
-    GRAPHICS: { TYPE: "VNC", LISTEN: "0.0.0.0" },
+    GRAPHICS: { TYPE: "VNC" },
   };
 }
 
-/** Gives the VMs of quickstart's templates the user's keys and a console password. The consoles listen on all addresses. */
-async function secureTemplates(client: OneClient): Promise<void> {
+/** Gives the VMs of quickstart's templates the user's keys. */
+async function addKeysToTemplates(client: OneClient): Promise<void> {
   for (const name of Object.values(imageNames)) {
     const template = await client.find("template", name);
     if (template === undefined) continue;
-    const graphics = readVector(template, "TEMPLATE/GRAPHICS");
     const context = readVector(template, "TEMPLATE/CONTEXT");
-    const isOpen = "TYPE" in graphics && !("PASSWD" in graphics || "RANDOM_PASSWD" in graphics);
-    const changes = {
-      ...(isOpen && { GRAPHICS: { ...graphics, RANDOM_PASSWD: "YES" } }),
-      ...(!("SSH_PUBLIC_KEY" in context) && {
-        CONTEXT: { ...context, SSH_PUBLIC_KEY: "$USER[SSH_PUBLIC_KEY]" },
-      }),
-    };
-    if (Object.keys(changes).length === 0) continue;
+    if ("SSH_PUBLIC_KEY" in context) continue;
+    const changes = { CONTEXT: { ...context, SSH_PUBLIC_KEY: "$USER[SSH_PUBLIC_KEY]" } };
     await client.runWithTemplate(
       ["onetemplate", "update", "--append", template.text("ID")],
       changes,

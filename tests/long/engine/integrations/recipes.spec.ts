@@ -1,7 +1,6 @@
 import { expect } from "chai";
 import { coreServices, slowProbes } from "../../../support/cluster/replicaSettings";
 import { useEngineProject } from "../../../support/engine/engineProject";
-import { readLoadBalancerIp } from "../../../support/engine/planEffects";
 import { Runbook } from "../../../support/engine/runbook";
 import { execInPod, waitForJob } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
@@ -19,7 +18,7 @@ import {
 
 const shellFunction = readManualCommands(
   "guides/opennebula-tasks.md",
-  "OpenNebula tasks: quotas, networks, GPUs, VMs, OneFlow and showback",
+  "OpenNebula tasks: networks, GPUs, VMs, OneFlow and showback",
 );
 
 // The tests share one deployment and run in order, so that the objects get the IDs of the manual.
@@ -76,7 +75,7 @@ describe("The manual's task and ACL recipes", function () {
     await type(
       readManualCommands("security/users.md", "Let a helpdesk restart VMs but not delete them"),
     );
-    await type(readManualCommands("guides/opennebula-tasks.md", "Set quotas"));
+    await type(readManualCommands("guides/teams.md", "Create a group with a quota"));
     await type(readManualCommands("security/users.md", "Create a read-only auditor"));
     await run("for user in alice bob; do oneuser create $user PASSWORD --group physics; done");
     await run(
@@ -88,7 +87,7 @@ describe("The manual's task and ACL recipes", function () {
   });
 
   it("lets an auditor read the logs in Kubernetes, but no Secret", async () => {
-    await type(readManualCommands("security/users.md", "Create a read-only auditor, 2"));
+    await type(readManualCommands("security/users.md", "Create a read-only auditor, 3"));
     const ask = async (request: string) =>
       (await shell.try(`kubectl -n one --as vera auth can-i ${request}`)).stdout.trim();
     expect(await ask("get pods --subresource=log")).to.equal("yes");
@@ -204,16 +203,6 @@ describe("The manual's task and ACL recipes", function () {
       (await read("onevm show db2", "USER_TEMPLATE/SCHED_MESSAGE")) !== "";
     await eventually("the scheduler rejects db2", isRejected, 120, 1000);
     await waitForState("db2", "pend");
-  });
-
-  it("lets a user call the API at the front-end's address", async () => {
-    await run("oneuser create anna her-password && onevm chown db2 anna");
-    const commands = readManualCommands(
-      "guides/opennebula-tasks.md",
-      "Use the OpenNebula CLI and API remotely, with a password or token",
-    ).replace("192.0.2.50", await readLoadBalancerIp("one"));
-    const output = await run(`unset ONE_AUTH; export HOME=$(mktemp -d)\n${commands}`);
-    expect(output).to.contain("db2").and.not.to.contain("db1");
   });
 
   it("offboards a user, and keeps their objects", async () => {

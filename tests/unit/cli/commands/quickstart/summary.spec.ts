@@ -45,7 +45,6 @@ describe("the quickstart summary", () => {
   const vm = {
     address: "192.168.122.100",
     uuid: "0123456789",
-    consolePassword: "s3cret",
     isAppliance: true,
     needsRestart: false,
   };
@@ -69,7 +68,7 @@ describe("the quickstart summary", () => {
 
   it("ends with the command that logs in to the VM", () => {
     expect(format({})).to.match(
-      /console password s3cret.*\n {2}ssh -i '\/home\/my user\/.ssh\/id_rsa' root@192.168.122.100\n$/s,
+      /first, 192.168.122.100\n.*\n {2}ssh -i '\/home\/my user\/.ssh\/id_rsa' root@192.168.122.100\n$/s,
     );
     expect(format({ isAddressKnown: true })).to.contain("-o HostKeyAlias=first-01234567 root@");
   });

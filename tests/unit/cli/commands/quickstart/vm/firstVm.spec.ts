@@ -39,12 +39,11 @@ describe("the first VM of quickstart", () => {
     ["x86_64", "Alpine Linux 3.24"],
     ["aarch64", "Alpine Linux 3.24 (aarch64)"],
   ] as const) {
-    it(`is ${name} on ${architecture}, with the user's key, a console password and autostart`, async () => {
+    it(`is ${name} on ${architecture}, with the user's key and autostart`, async () => {
       const one = new FakeOneCommands(architecture);
       const vm = await start(one, { architecture });
       expect(vm).to.include({
         address: "192.168.122.100",
-        consolePassword: "12345678",
         needsRestart: false,
       });
       expect(listAppliances(one)).to.deep.equal([name]);
@@ -139,7 +138,6 @@ describe("the first VM of quickstart", () => {
     await start(one, { upload });
     expect(await start(one, { upload })).to.include({
       isAppliance: false,
-      consolePassword: "12345678",
     });
     expect(paths).to.have.length(1);
     expect(readText(one.all("vm")[1], "TEMPLATE/CONTEXT/SSH_PUBLIC_KEY")).to.equal(key);
