@@ -9,11 +9,12 @@ import type { Benchmark } from "./run";
 /** A tenant's VM from creation to running, with `tproxy`, beside the previous release and its packaged scheduler. */
 export const part: Benchmark = { runs: 7, measure };
 
-// Polls in the pod, because a command for each poll would take longer than the difference.
+// Polls in the pod, because a command for each poll would take longer than the difference. The tenant has a
+// password, because oned starts a process to verify each of serveradmin's tokens.
 const startVm = `
 require "/usr/local/lib/opennebula-kubernetes/runtime/cloud"
 cloud = Cloud.new(Oned.new(port: 2633), patience: 60)
-tenant = Cloud.new(Oned.new(port: 2633).as("alice"))
+tenant = Cloud.new(Oned.new(port: 2633, home: "/tmp/alice"))
 template = "CPU=0.1 MEMORY=32 DISK=[IMAGE_ID=0] NIC=[NETWORK_ID=0] CONTEXT=[TOKEN=YES,REPORT_READY=YES]"
 by_hand = ARGV[0] == "deploy"
 start = Time.now
@@ -64,6 +65,9 @@ async function deploy(
   await cloud.up({ image: { reference } });
   await cloud.guests.prepare(cloud.server);
   await cloud.run("oneuser create alice Password-of-alice && oneacl create '* IMAGE+NET/* USE'");
+  await cloud.run(
+    "mkdir -p /tmp/alice/.one && echo alice:Password-of-alice >/tmp/alice/.one/one_auth",
+  );
   // The first start also connects to the host.
   await timeStart(cloud, "deploy");
   return cloud;

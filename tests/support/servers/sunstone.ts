@@ -31,6 +31,7 @@ export function buildConsoleScript(path: string, start = ""): string {
   return `cd /usr/lib/one/fireedge && node -e '
     const WebSocket = require(require.resolve("ws", { paths: [require.resolve("opennebula-guacamole")] }));
     new WebSocket("ws://127.0.0.1:2616/fireedge/${path}", "guacamole")
+      .on("open", function () { setInterval(() => this.send("3.nop;"), 2000); })
       .on("message", (message) => String(message).startsWith("${start}") && process.stdout.write(String(message), () => process.exit()));'`;
 }
 

@@ -197,7 +197,7 @@ function buildOneGateRoutes({ service, serviceVm }: Objects): Record<string, Rou
     "put /vms/:id": { ...change, body: "A=b" },
     "post /vms/:id/action": {
       ...change,
-      body: { action: { perform: "rename", params: "renamed" } },
+      body: { action: { perform: "reboot", params: true } },
     },
     "put /service/role/:role": { needs: manage("document", service), body: { cardinality: 2 } },
     // The VMs aren't virtual routers.

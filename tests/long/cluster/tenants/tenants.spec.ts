@@ -7,7 +7,7 @@ import { buildConsoleScript } from "../../../support/servers/sunstone";
 import { eventually } from "../../../support/util/eventually";
 import { postXml } from "../../../support/util/httpClient";
 import { requireRealHosts } from "../faults/realCloud";
-import { password, ports, type Server, TenantCloud, type User, userIds } from "./cloud";
+import { ports, type Server, TenantCloud, type User, userIds } from "./cloud";
 import { type LoggedCall, OnedLog } from "./onedLog";
 import { callRoute, createObjects, listRoutes, small } from "./requests";
 import { type Objects, type Route, routeTables } from "./routeTable";
@@ -294,32 +294,6 @@ describe("A front-end with tenants", function () {
       90,
       10_000,
     );
-  });
-
-  it("closes an open console when its user logs out, gets a new password or loses access", async () => {
-    const vm = await startVm("alice");
-    const share = (use: number) =>
-      cloud.create("alice", "vm.chmod", vm, 1, 1, 0, use, 0, 0, 0, 0, 0);
-    const setPassword = (text: string) => cloud.frontEnd.run(`oneuser passwd carol ${text}`);
-    const changes = {
-      "session has ended": () => cloud.send("carol", "fireedge", "post", "/auth/logout"),
-      "Not authorized": () => share(0),
-      "session has ended|password has changed": () => setPassword("Another-password"),
-    };
-    for (const [reason, change] of Object.entries(changes)) {
-      await share(1);
-      await cloud.logIn("carol");
-      const { text } = await cloud.send("carol", "fireedge", "get", `/vm/${vm}/guacamole/vnc`);
-      const path = `guacamole?token=${(JSON.parse(text) as { data: string }).data}`;
-      const countTunnels = () => cloud.runIn("fireedge", "grep -c ' 0A ' /proc/net/tcp");
-      const listening = await countTunnels();
-      const closed = cloud.runIn("fireedge", buildConsoleScript(path, "5.error"));
-      await eventually("the console is open", async () => (await countTunnels()) !== listening);
-      await change();
-      expect(await closed).to.match(new RegExp(reason));
-    }
-    await setPassword(password);
-    await cloud.logIn("carol");
   });
 
   it("passes each of oned's own methods on as the caller", async () => {

@@ -3,6 +3,9 @@ import { expect } from "chai";
 import { execInPod } from "../../../support/kubernetes/kubectl";
 import { eventually } from "../../../support/util/eventually";
 
+export const library = "/usr/local/lib/opennebula-kubernetes";
+export const small = "CPU=0.01 MEMORY=32";
+
 export const run = (script: string, input?: string, container = "oned") =>
   execInPod(
     { namespace: "one", pod: "one-0", container },
@@ -15,7 +18,7 @@ export const read = (object: string, path: string) =>
 /** Runs a script as a user, and returns its output even if it fails. */
 export const runAs = (user: string, script: string, input?: string) =>
   run(
-    `export ONE_AUTH=/tmp/${user}; echo ${user}:PASSWORD >$ONE_AUTH; { ${script}\n} 2>&1 || true`,
+    `[ ${user} = oneadmin ] || { export ONE_AUTH=/tmp/${user}; echo ${user}:PASSWORD >$ONE_AUTH; }; { ${script}\n} 2>&1 || true`,
     input,
   );
 

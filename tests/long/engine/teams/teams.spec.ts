@@ -4,9 +4,10 @@ import { lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { useEngineProject } from "../../../support/engine/engineProject";
 import { readLoadBalancerIp } from "../../../support/engine/planEffects";
 import { Runbook } from "../../../support/engine/runbook";
-import { kubectl, waitForJob } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { useTools } from "../../../support/mocha/tools";
+import { buildConsoleScript } from "../../../support/servers/sunstone";
+import { SunstoneSession } from "../../../support/servers/sunstoneSession";
 import { eventually } from "../../../support/util/eventually";
 import { readManualCommands } from "../../../support/util/manualCommands";
 import { sampleKeys } from "../../../support/util/sampleKeys";
@@ -17,12 +18,20 @@ import {
   requireRealHosts,
 } from "../../cluster/faults/realCloud";
 import { refused, unchecked } from "./attributeTable";
-import { create, read, run, runAs, terminate, waitFor, waitForImages } from "./commands";
+import { backupPassword, testBackups } from "./backups";
+import {
+  create,
+  library,
+  read,
+  run,
+  runAs,
+  small,
+  terminate,
+  waitFor,
+  waitForImages,
+} from "./commands";
 
 const shellFunction = readManualCommands("guides/teams.md", "Set up a team");
-const backupPassword = "the-only-secret-of-the-operator";
-const library = "/usr/local/lib/opennebula-kubernetes";
-const small = "CPU=0.01 MEMORY=32";
 
 // The tests share one deployment and run in order. anna is in the team "physics", and bob is in another.
 describe("Two teams on a real host", function () {
@@ -42,6 +51,7 @@ describe("Two teams on a real host", function () {
 
   before(async () => {
     server = await addServer(cleanup, 0, createDatastoreDirectory());
+    server.host.addHostsEntry("kvm1", server.host.address);
     const { project } = cloud;
     project.setInput("hypervisors", [{ ...server.toHypervisorArgs(), name: "kvm1" }]);
     project.setInput("services", lowCpuServices);
@@ -88,17 +98,42 @@ describe("Two teams on a real host", function () {
     expect(await runAs("bob", "onevnet list --no-header")).to.equal("");
   });
 
-  it("have consoles on the loopback, with the password that Sunstone gets", async () => {
-    const password = await run(
-      "ssh -F none -i /run/broker/key -oStrictHostKeyChecking=no -oUserKnownHostsFile=/dev/null -oLogLevel=ERROR oneadmin@127.0.0.1 password 0",
-      undefined,
-      "fireedge",
-    );
-    expect(password).to.have.length(8);
-    expect(await dumpDomain(0)).to.contain(`listen='127.0.0.1' passwd='${password}'`);
+  /** Opens the console of VM 0, and returns the session and the first message that begins with `start`. */
+  async function openConsole(user: string, start: string) {
+    const session = await SunstoneSession.logIn(`http://${address}:2616`, user, "PASSWORD");
+    const response = await fetch(`http://${address}:2616/fireedge/api/vm/0/guacamole/vnc`, {
+      headers: session.headers,
+    });
+    const { data } = (await response.json()) as { data: string };
+    const script = buildConsoleScript(`guacamole?token=${data}`, start);
+    return { session, message: run(script, undefined, "fireedge") };
+  }
+
+  it("have consoles on the loopback, with a password that only Sunstone knows", async () => {
+    expect(await dumpDomain(0)).to.match(/listen='127.0.0.1' passwd='.{8}'/);
+    expect(await (await openConsole("anna", "4.size")).message).to.contain("4.size,1.0,");
     expect(await server.exec("ss", "-Hltn", "sport >= 5900 and sport < 6000")).to.match(
       /^LISTEN +\d+ +\d+ +127.0.0.1:5900 +\S+$/,
     );
+  });
+
+  it("lose an open console with a logout, a new password or the VM's permission", async () => {
+    await run("oneuser create carol PASSWORD --group physics");
+    const changes = {
+      "session has ended": (session: SunstoneSession) => session.logOut(`http://${address}:2616`),
+      "Not authorized": () => run("onevm chmod 0 600"),
+      "session has ended|password has changed": () => run("oneuser passwd carol Another-password"),
+    };
+    const countTunnels = () => run("pgrep -fc '^ssh .* [v]nc 0$' || true", undefined, "fireedge");
+    for (const [reason, change] of Object.entries(changes)) {
+      await run("onevm chmod 0 640");
+      await eventually("no console is open", async () => (await countTunnels()) === "0");
+      const { session, message } = await openConsole("carol", "5.error");
+      await eventually("the console is open", async () => (await countTunnels()) === "1");
+      await change(session);
+      expect(await message).to.match(new RegExp(reason));
+    }
+    await run("onevm chmod 0 600");
   });
 
   it("can't bring a listed attribute to the host, and can terminate such a VM", async () => {
@@ -187,16 +222,20 @@ describe("Two teams on a real host", function () {
     expect(await read(`onevm show ${vm}`, "TEMPLATE/DISK[2]")).to.equal("");
     await terminate("anna", vm);
 
-    await run(
-      "oneacl create '* VROUTER/* CREATE' && onetemplate create && onetemplate chmod router 644",
+    const routers = await create(
+      "oneadmin",
+      "onetemplate create",
       `NAME=router ${small} VROUTER=YES`,
     );
+    await run(`onetemplate chmod ${routers} 644`);
     const router = await create(
       "anna",
       "onevrouter create",
       "NAME=router NIC=[NETWORK_ID=0,FLOATING_IP=YES]",
     );
-    expect(await runAs("anna", `onevrouter instantiate ${router} router </dev/null`)).to.equal("");
+    expect(await runAs("anna", `onevrouter instantiate ${router} ${routers} </dev/null`)).to.equal(
+      "",
+    );
     await waitFor(await read(`onevrouter show ${router}`, "VMS/ID"), /RUNNING/);
     await runAs("anna", `onevrouter delete ${router}`);
   });
@@ -230,135 +269,22 @@ describe("Two teams on a real host", function () {
     await waitFor(vm, /DONE/);
   });
 
-  it("can't read a backup credential, which differs from the operator's", async () => {
-    const [derive = ""] = readManualCommands(
-      "backup/disaster-recovery.md",
-      "Open a VM repository without a front-end",
-    ).split("\nrestic");
-    const password = (
-      await shell.run(`BACKUP_PASSWORD=${backupPassword}\n${derive}\necho $RESTIC_PASSWORD`)
-    ).trim();
-    const id = await read("onedatastore show vm-backup", "ID");
-    const open = (text: string) =>
-      run(
-        `RESTIC_PASSWORD=${text} restic --no-cache -r ~/datastores/${id}/job_0 cat config >/dev/null 2>&1; echo $?`,
-        undefined,
-        "sshd",
-      );
-    expect([await open(password), await open(backupPassword)]).to.deep.equal(["0", "12"]);
-    // This is the most that a user can learn.
-    const decrypted = () =>
-      read("onedatastore show vm-backup --decrypt", "TEMPLATE/RESTIC_PASSWORD");
-    expect(await decrypted())
-      .to.match(/^sealed:/)
-      .and.not.contain(password);
-
-    await run(
-      "onedatastore create",
-      "NAME=own TYPE=BACKUP_DS DS_MAD=restic TM_MAD=- RESTIC_PASSWORD=canary RESTIC_SFTP_SERVER=localhost",
-    );
-    const isSealed = async () =>
-      (await read("onedatastore show own --decrypt", "TEMPLATE/RESTIC_PASSWORD")).startsWith(
-        "sealed:",
-      );
-    await eventually("an administrator's datastore is sealed", isSealed, 30, 500);
-    await run("onedatastore delete own");
-  });
-
-  it("back up and restore their own VMs, before and after the nightly job", async () => {
-    const [backUp = "", , restoreAsNew = "", restoreInPlace = ""] = readManualCommands(
-      "backup/virtual-machines.md",
-      "Back up and restore your own VM",
-    ).split("\n");
-    const listBackups = async () =>
-      (await run("oneimage list --no-header -l ID -f TYPE=BK")).match(/\d+/g) ?? [];
-    const backUpAsOwner = async () => {
-      const count = (await listBackups()).length;
-      expect(await runAs("anna", backUp)).to.equal("");
-      expect(await waitFor(0, /RUNNING/)).to.equal("");
-      await eventually("the backup is listed", async () => (await listBackups()).length > count);
-    };
-    const isMeasured = async () => (await read("onedatastore show vm-backup", "TOTAL_MB")) !== "0";
-    await eventually("the datastore is monitored", isMeasured, 400);
-    await backUpAsOwner();
-    await kubectl(["-n", "one", "create", "job", "--from=cronjob/one-vm-backup", "night"]);
-    await waitForJob("one", "night");
-    const [nightly = ""] = await listBackups();
-    expect(await read(`oneimage show ${nightly}`, "TEMPLATE/BACKUP_JOB_ID")).to.equal("0");
-    await backUpAsOwner();
-
-    const [image, template] = await Promise.all(
-      ["oneimage", "onetemplate"].map((kind) => runAs("bob", `${kind} list --no-header -l ID`)),
-    );
-    await runAs("bob", restoreAsNew.replace("7", nightly));
-    expect(
-      await runAs("bob", "oneimage list --no-header -l ID; onetemplate list --no-header -l ID"),
-    ).to.equal(`${image}\n${template}`.trim());
-    const restored = await runAs(
+  it("keep a VM's network during a live migration between datastores", async () => {
+    const vm = await create(
       "anna",
-      restoreAsNew.replace("7", nightly).replace("#", "--no_ip #"),
+      "onevm create",
+      `${small} DISK=[IMAGE_ID=0] NIC=[NETWORK_ID=0]`,
     );
-    await waitForImages();
-    const copy = await create(
-      "anna",
-      `onetemplate instantiate ${/Template: (\d+)/.exec(restored)?.[1] ?? restored} --cpu 0.01 </dev/null`,
-      "",
-    );
-    await waitFor(copy, /RUNNING/);
-    await terminate("anna", copy);
-
-    await runAs("anna", "onevm poweroff --hard 0");
-    await waitFor(0, /^POWEROFF/);
-    expect(await runAs("anna", restoreInPlace.replace("7", nightly))).to.equal("");
-    expect(await waitFor(0, /^POWEROFF/)).to.equal("");
-  });
-
-  it("can't back up each other's VMs with a job", async () => {
-    const id = await read("onedatastore show vm-backup", "ID");
-    const job = await create(
-      "bob",
-      "onebackupjob create",
-      `NAME=mine BACKUP_VMS=0 KEEP_LAST=1 DATASTORE_ID=${id}`,
-    );
-    await runAs("bob", `onebackupjob backup ${job}`);
-    const isRefused = async () =>
-      (await read("onevm show 0", "USER_TEMPLATE/ERROR")).includes("may not manage the VM");
-    await eventually("the backup is refused", isRefused, 90, 1000);
-    expect((await run("oneimage list --no-header -f TYPE=BK")).split("\n")).to.have.length(3);
-    await runAs("bob", `onebackupjob delete ${job}`);
-  });
-
-  it("can't make a driver follow what a guest has written into a raw disk", async () => {
-    const template = await create(
-      "anna",
-      "onetemplate create",
-      `NAME=data ${small} DISK=[TYPE=fs,FORMAT=raw,SIZE=1] NIC=[NETWORK_ID=0]`,
-    );
-    const vm = await create("anna", `onetemplate instantiate ${template} </dev/null`, "");
     await waitFor(vm, /RUNNING/);
-    await runAs("anna", `onevm poweroff --hard ${vm}`);
-    await waitFor(vm, /^POWEROFF/);
-    expect(await runAs("anna", `onevm save ${vm} saved`)).to.match(/ID: \d+/);
-    await server.exec(
-      "bash",
-      "-ec",
-      `cd /var/tmp; yes canary | head -c 1M >canary; chmod 644 canary
-      qemu-img create -q -f qcow2 -F raw -b /var/tmp/canary header; dd if=header of=/var/lib/one/datastores/0/${vm}/disk.0 conv=notrunc`,
-    );
-    await runAs("anna", `onevm disk-resize ${vm} 0 2`);
-    expect(await waitFor(vm, /^POWEROFF/)).to.contain("refused, because raw disk 0");
-    await runAs(
-      "anna",
-      `onevm updateconf ${vm} --append <<<'BACKUP_CONFIG=[BACKUP_VOLATILE=YES]'; onevm backup ${vm} -d vm-backup`,
-    );
-    await waitFor(vm, /^POWEROFF/);
-    const id = await read("onedatastore show vm-backup", "ID");
-    const password = `$(ruby -r ${library}/vm-backup/plan -e 'puts VmBackup::Plan.derive_password("${backupPassword}")')`;
-    const dump = `RESTIC_PASSWORD=${password} restic --no-cache -r ~/datastores/${id}/${vm} dump latest / | grep -ac '^canary$' || true`;
-    expect(
-      await run(`test -d ~/datastores/${id}/${vm}/snapshots && { ${dump}; }`, undefined, "sshd"),
-    ).to.equal("0");
+    await run("onedatastore create", "NAME=second TYPE=SYSTEM_DS TM_MAD=local");
+    await run(`onevm migrate --live ${vm} kvm1 second; onedatastore disable second`);
+    expect(await waitFor(vm, /RUNNING/)).to.equal("");
+    const log = await run(`cat ~/datastores/.vm-logs/${vm}.log`);
+    expect(log).to.contain("operation: migrate").and.not.contain("operation: clean");
+    await terminate("anna", vm);
   });
+
+  testBackups(type, () => server);
 
   it("can't make OneDRS plan for a cluster that doesn't use it", async () => {
     await run(
