@@ -51,9 +51,9 @@ class AdmissionTest < Minitest::Test
     e.message
   end
 
-  def pack(&)
+  def pack(&block)
     output = StringIO.new(+''.b)
-    Gem::Package::TarWriter.new(output, &)
+    Gem::Package::TarWriter.new(output, &block)
     [Zlib.gzip(output.string)].pack('m0')
   end
 

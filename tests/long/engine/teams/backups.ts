@@ -1,3 +1,4 @@
+// The tests of the teams' backups and raw disks. anna's VM 0 must be running.
 import { expect } from "chai";
 import { kubectl, waitForJob } from "../../../support/kubernetes/kubectl";
 import { eventually } from "../../../support/util/eventually";
@@ -17,158 +18,153 @@ import {
 
 export const backupPassword = "the-only-secret-of-the-operator";
 
-/** Declares the tests of the teams' backups. anna's VM 0 must be running. `type` runs commands on the workstation. */
-export function testBackups(
+export async function expectSealedCredentials(
   type: (commands: string) => Promise<string>,
-  getServer: () => KvmHost,
-): void {
-  it("can't read a backup credential, which differs from the operator's", async () => {
-    const [derive = ""] = readManualCommands(
-      "backup/disaster-recovery.md",
-      "Open a VM repository without a front-end",
-    ).split("\nrestic");
-    const password = (
-      await type(`BACKUP_PASSWORD=${backupPassword}\n${derive}\necho $RESTIC_PASSWORD`)
-    ).trim();
-    const id = await read("onedatastore show vm-backup", "ID");
-    const open = (text: string) =>
-      run(
-        `RESTIC_PASSWORD=${text} restic --no-cache -r ~/datastores/${id}/job_0 cat config >/dev/null 2>&1; echo $?`,
-        undefined,
-        "sshd",
-      );
-    expect([await open(password), await open(backupPassword)]).to.deep.equal(["0", "12"]);
-    // This is the most that a user can learn.
-    const decrypted = () =>
-      read("onedatastore show vm-backup --decrypt", "TEMPLATE/RESTIC_PASSWORD");
-    expect(await decrypted())
-      .to.match(/^sealed:/)
-      .and.not.contain(password);
-
-    await run(
-      "onedatastore create",
-      "NAME=own TYPE=BACKUP_DS DS_MAD=restic TM_MAD=- RESTIC_PASSWORD=canary RESTIC_SFTP_SERVER=localhost",
+): Promise<void> {
+  const [derive = ""] = readManualCommands(
+    "backup/disaster-recovery.md",
+    "Open a VM repository without a front-end",
+  ).split("\nrestic");
+  const password = (
+    await type(`BACKUP_PASSWORD=${backupPassword}\n${derive}\necho $RESTIC_PASSWORD`)
+  ).trim();
+  const id = await read("onedatastore show vm-backup", "ID");
+  const open = (text: string) =>
+    run(
+      `RESTIC_PASSWORD=${text} restic --no-cache -r ~/datastores/${id}/job_0 cat config >/dev/null 2>&1; echo $?`,
+      undefined,
+      "sshd",
     );
-    const isSealed = async () =>
-      (await read("onedatastore show own --decrypt", "TEMPLATE/RESTIC_PASSWORD")).startsWith(
-        "sealed:",
-      );
-    await eventually("an administrator's datastore is sealed", isSealed, 30, 500);
-    await run("onedatastore delete own");
-  });
+  expect([await open(password), await open(backupPassword)]).to.deep.equal(["0", "12"]);
+  // This is the most that a user can learn.
+  const decrypted = () => read("onedatastore show vm-backup --decrypt", "TEMPLATE/RESTIC_PASSWORD");
+  expect(await decrypted())
+    .to.match(/^sealed:/)
+    .and.not.contain(password);
 
-  it("back up and restore their own VMs, before and after the nightly job", async () => {
-    const [backUp = "", , restoreAsNew = "", restoreInPlace = ""] = readManualCommands(
-      "backup/virtual-machines.md",
-      "Back up and restore your own VM",
-    ).split("\n");
-    const listBackups = async () =>
-      (
-        await run("oneimage list -x | xmllint --xpath '//IMAGE[TYPE=6 and VMS/ID=0]/ID' - || true")
-      ).match(/\d+/g) ?? [];
-    const backUpAsOwner = async () => {
-      const count = (await listBackups()).length;
-      expect(await runAs("anna", backUp)).to.equal("");
-      expect(await waitFor(0, /RUNNING/)).to.equal("");
-      await eventually("the backup is listed", async () => (await listBackups()).length > count);
-    };
-    const isMeasured = async () => (await read("onedatastore show vm-backup", "TOTAL_MB")) !== "0";
-    await eventually("the datastore is monitored", isMeasured, 400);
-    await backUpAsOwner();
-    await kubectl(["-n", "one", "create", "job", "--from=cronjob/one-vm-backup", "night"]);
-    await waitForJob("one", "night");
-    const [nightly = ""] = await listBackups();
-    expect(await read(`oneimage show ${nightly}`, "TEMPLATE/BACKUP_JOB_ID")).to.equal("0");
-    await backUpAsOwner();
+  await run(
+    "onedatastore create",
+    "NAME=own TYPE=BACKUP_DS DS_MAD=restic TM_MAD=- RESTIC_PASSWORD=canary RESTIC_SFTP_SERVER=localhost",
+  );
+  const isSealed = async () =>
+    (await read("onedatastore show own --decrypt", "TEMPLATE/RESTIC_PASSWORD")).startsWith(
+      "sealed:",
+    );
+  await eventually("an administrator's datastore is sealed", isSealed, 30, 500);
+  await run("onedatastore delete own");
+}
 
-    const listObjects = () =>
-      runAs("bob", "oneimage list --no-header -l ID; onetemplate list --no-header -l ID");
-    const objects = await listObjects();
-    await runAs("bob", restoreAsNew.replace("7", nightly));
-    expect(await listObjects()).to.equal(objects);
-    const restored = await runAs(
-      "anna",
-      restoreAsNew.replace("7", nightly).replace("#", "--no_ip #"),
-    );
-    await waitForImages();
-    const copy = await create(
-      "anna",
-      `onetemplate instantiate ${/Template: (\d+)/.exec(restored)?.[1] ?? restored} </dev/null`,
-      "CPU=0.01",
-    );
-    await waitFor(copy, /RUNNING/);
-    await terminate("anna", copy);
+export async function expectOwnersBackups(): Promise<void> {
+  const [backUp = "", , restoreAsNew = "", restoreInPlace = ""] = readManualCommands(
+    "backup/virtual-machines.md",
+    "Back up and restore your own VM",
+  ).split("\n");
+  const listBackups = async () =>
+    (
+      await run("oneimage list -x | xmllint --xpath '//IMAGE[TYPE=6 and VMS/ID=0]/ID' - || true")
+    ).match(/\d+/g) ?? [];
+  const backUpAsOwner = async () => {
+    const count = (await listBackups()).length;
+    expect(await runAs("anna", backUp)).to.equal("");
+    expect(await waitFor(0, /RUNNING/)).to.equal("");
+    await eventually("the backup is listed", async () => (await listBackups()).length > count);
+  };
+  const isMeasured = async () => (await read("onedatastore show vm-backup", "TOTAL_MB")) !== "0";
+  await eventually("the datastore is monitored", isMeasured, 400);
+  await backUpAsOwner();
+  await kubectl(["-n", "one", "create", "job", "--from=cronjob/one-vm-backup", "night"]);
+  await waitForJob("one", "night");
+  const [nightly = ""] = await listBackups();
+  expect(await read(`oneimage show ${nightly}`, "TEMPLATE/BACKUP_JOB_ID")).to.equal("0");
+  await backUpAsOwner();
 
-    await runAs("anna", "onevm poweroff --hard 0");
-    await waitFor(0, /^POWEROFF/);
-    expect(await runAs("anna", restoreInPlace.replace("7", nightly))).to.equal("");
-    expect(await waitFor(0, /^POWEROFF/)).to.equal("");
-  });
+  const listObjects = () =>
+    runAs("bob", "oneimage list --no-header -l ID; onetemplate list --no-header -l ID");
+  const objects = await listObjects();
+  await runAs("bob", restoreAsNew.replace("7", nightly));
+  expect(await listObjects()).to.equal(objects);
+  const restored = await runAs(
+    "anna",
+    restoreAsNew.replace("7", nightly).replace("#", "--no_ip #"),
+  );
+  await waitForImages();
+  const copy = await create(
+    "anna",
+    `onetemplate instantiate ${/Template: (\d+)/.exec(restored)?.[1] ?? restored} </dev/null`,
+    "CPU=0.01",
+  );
+  await waitFor(copy, /RUNNING/);
+  await terminate("anna", copy);
 
-  it("clone images, except a raw one that a guest has made look like an overlay", async () => {
-    const image = await create(
-      "anna",
-      "oneimage create -d default",
-      "NAME=blank TYPE=DATABLOCK SIZE=1 FORMAT=raw",
-    );
-    await waitForImages();
-    expect(await runAs("anna", `oneimage clone ${image} first`)).to.match(/^ID: /);
-    await waitForImages();
-    await run(
-      `qemu-img create -q -f qcow2 -u -F raw -b /var/tmp/canary ${await read(`oneimage show ${image}`, "SOURCE")} 1M`,
-    );
-    await runAs("anna", `oneimage clone ${image} second`);
-    const isRefused = async () =>
-      (await read("oneimage show second", "TEMPLATE/ERROR")).includes("refused");
-    await eventually("the copy is refused", isRefused, 30, 500);
-    await runAs("anna", "oneimage delete second,first,blank");
-  });
+  await runAs("anna", "onevm poweroff --hard 0");
+  await waitFor(0, /^POWEROFF/);
+  expect(await runAs("anna", restoreInPlace.replace("7", nightly))).to.equal("");
+  expect(await waitFor(0, /^POWEROFF/)).to.equal("");
+}
 
-  it("can't back up each other's VMs with a job", async () => {
-    const id = await read("onedatastore show vm-backup", "ID");
-    const backups = await run("oneimage list --no-header -l ID -f TYPE=BK");
-    const job = await create(
-      "bob",
-      "onebackupjob create",
-      `NAME=mine BACKUP_VMS=0 KEEP_LAST=1 DATASTORE_ID=${id}`,
-    );
-    await runAs("bob", `onebackupjob backup ${job}`);
-    const isRefused = async () =>
-      (await read("onevm show 0", "USER_TEMPLATE/ERROR")).includes("may not manage the VM");
-    await eventually("the backup is refused", isRefused, 90, 1000);
-    expect(await run("oneimage list --no-header -l ID -f TYPE=BK")).to.equal(backups);
-    await runAs("bob", `onebackupjob delete ${job}`);
-  });
+export async function expectCheckedClones(): Promise<void> {
+  const image = await create(
+    "anna",
+    "oneimage create -d default",
+    "NAME=blank TYPE=DATABLOCK SIZE=1 FORMAT=raw",
+  );
+  await waitForImages();
+  expect(await runAs("anna", `oneimage clone ${image} first`)).to.match(/^ID: /);
+  await waitForImages();
+  await run(
+    `qemu-img create -q -f qcow2 -u -F raw -b /var/tmp/canary ${await read(`oneimage show ${image}`, "SOURCE")} 1M`,
+  );
+  await runAs("anna", `oneimage clone ${image} second`);
+  const isRefused = async () =>
+    (await read("oneimage show second", "TEMPLATE/ERROR")).includes("refused");
+  await eventually("the copy is refused", isRefused, 30, 500);
+  await runAs("anna", "oneimage delete second,first,blank");
+}
 
-  it("can't make a driver follow what a guest has written into a raw disk", async () => {
-    const template = await create(
-      "anna",
-      "onetemplate create",
-      `NAME=data ${small} DISK=[TYPE=fs,FORMAT=raw,SIZE=1] NIC=[NETWORK_ID=0]`,
-    );
-    const vm = await create("anna", `onetemplate instantiate ${template} </dev/null`, "");
-    await waitFor(vm, /RUNNING/);
-    await runAs("anna", `onevm poweroff --hard ${vm}`);
-    await waitFor(vm, /^POWEROFF/);
-    expect(await runAs("anna", `onevm save ${vm} saved`)).to.match(/ID: \d+/);
-    await getServer().exec(
-      "bash",
-      "-ec",
-      `cd /var/tmp; yes canary | head -c 1M >canary; chmod 644 canary
+export async function expectNoForeignJob(): Promise<void> {
+  const id = await read("onedatastore show vm-backup", "ID");
+  const backups = await run("oneimage list --no-header -l ID -f TYPE=BK");
+  const job = await create(
+    "bob",
+    "onebackupjob create",
+    `NAME=mine BACKUP_VMS=0 KEEP_LAST=1 DATASTORE_ID=${id}`,
+  );
+  await runAs("bob", `onebackupjob backup ${job}`);
+  const isRefused = async () =>
+    (await read("onevm show 0", "USER_TEMPLATE/ERROR")).includes("may not manage the VM");
+  await eventually("the backup is refused", isRefused, 90, 1000);
+  expect(await run("oneimage list --no-header -l ID -f TYPE=BK")).to.equal(backups);
+  await runAs("bob", `onebackupjob delete ${job}`);
+}
+
+export async function expectRawDisks(server: KvmHost): Promise<void> {
+  const template = await create(
+    "anna",
+    "onetemplate create",
+    `NAME=data ${small} DISK=[TYPE=fs,FORMAT=raw,SIZE=1] NIC=[NETWORK_ID=0]`,
+  );
+  const vm = await create("anna", `onetemplate instantiate ${template} </dev/null`, "");
+  await waitFor(vm, /RUNNING/);
+  await runAs("anna", `onevm poweroff --hard ${vm}`);
+  await waitFor(vm, /^POWEROFF/);
+  expect(await runAs("anna", `onevm save ${vm} saved`)).to.match(/ID: \d+/);
+  await server.exec(
+    "bash",
+    "-ec",
+    `cd /var/tmp; yes canary | head -c 1M >canary; chmod 644 canary
       qemu-img create -q -f qcow2 -F raw -b /var/tmp/canary header; dd if=header of=/var/lib/one/datastores/0/${vm}/disk.0 conv=notrunc`,
-    );
-    await runAs("anna", `onevm disk-resize ${vm} 0 2`);
-    expect(await waitFor(vm, /^POWEROFF/)).to.contain("refused, because raw disk 0");
-    await runAs(
-      "anna",
-      `onevm updateconf ${vm} --append <<<'BACKUP_CONFIG=[BACKUP_VOLATILE=YES]'; onevm backup ${vm} -d vm-backup`,
-    );
-    await waitFor(vm, /^POWEROFF/);
-    const id = await read("onedatastore show vm-backup", "ID");
-    const password = `$(ruby -r ${library}/vm-backup/plan -e 'puts VmBackup::Plan.derive_password("${backupPassword}")')`;
-    const dump = `RESTIC_PASSWORD=${password} restic --no-cache -r ~/datastores/${id}/${vm} dump latest / | grep -ac '^canary$' || true`;
-    expect(
-      await run(`test -d ~/datastores/${id}/${vm}/snapshots && { ${dump}; }`, undefined, "sshd"),
-    ).to.equal("0");
-  });
+  );
+  await runAs("anna", `onevm disk-resize ${vm} 0 2`);
+  expect(await waitFor(vm, /^POWEROFF/)).to.contain("refused, because raw disk 0");
+  await runAs(
+    "anna",
+    `onevm updateconf ${vm} --append <<<'BACKUP_CONFIG=[BACKUP_VOLATILE=YES]'; onevm backup ${vm} -d vm-backup`,
+  );
+  await waitFor(vm, /^POWEROFF/);
+  const id = await read("onedatastore show vm-backup", "ID");
+  const password = `$(ruby -r ${library}/vm-backup/plan -e 'puts VmBackup::Plan.derive_password("${backupPassword}")')`;
+  const dump = `RESTIC_PASSWORD=${password} restic --no-cache -r ~/datastores/${id}/${vm} dump latest / | grep -ac '^canary$' || true`;
+  expect(
+    await run(`test -d ~/datastores/${id}/${vm}/snapshots && { ${dump}; }`, undefined, "sshd"),
+  ).to.equal("0");
 }

@@ -18,7 +18,14 @@ import {
   requireRealHosts,
 } from "../../cluster/faults/realCloud";
 import { refused, unchecked } from "./attributeTable";
-import { backupPassword, testBackups } from "./backups";
+import {
+  backupPassword,
+  expectCheckedClones,
+  expectNoForeignJob,
+  expectOwnersBackups,
+  expectRawDisks,
+  expectSealedCredentials,
+} from "./backups";
 import {
   create,
   library,
@@ -284,7 +291,19 @@ describe("Two teams on a real host", function () {
     await terminate("anna", vm);
   });
 
-  testBackups(type, () => server);
+  it("can't read a backup credential, which differs from the operator's", () =>
+    expectSealedCredentials(type));
+
+  it("back up and restore their own VMs, before and after the nightly job", () =>
+    expectOwnersBackups());
+
+  it("clone images, except a raw one that a guest has made look like an overlay", () =>
+    expectCheckedClones());
+
+  it("can't back up each other's VMs with a job", () => expectNoForeignJob());
+
+  it("can't make a driver follow what a guest has written into a raw disk", () =>
+    expectRawDisks(server));
 
   it("can't make OneDRS plan for a cluster that doesn't use it", async () => {
     await run(
