@@ -65,6 +65,7 @@ async function deploy(cloud: BusyCloud, reference: string): Promise<Tenant> {
   );
   await cloud.waitForImage(image);
   await cloud.call("image.chmod", image, 1, 1, 0, 0, 0, 0, 1, 0, 0);
+  await cloud.call("vn.chmod", 0, 1, 1, 0, 0, 0, 0, 1, 0, 0);
   return Tenant.create({ address: cloud.stack.address, password }, "alice");
 }
 

@@ -96,10 +96,12 @@ describe("VM placement with one replica", function () {
         `NAME=${name} VN_MAD=dummy BRIDGE=b AR=[TYPE=ETHER,SIZE=9]`,
         clusterId,
       );
-    await createNetwork("foreign", cluster);
+    const share = (id: string) =>
+      cloud.admin.call("vn.chmod", Number(id), 1, 1, 0, 0, 0, 0, 1, 0, 0);
+    await createNetwork("private", 0);
     const nic = "NIC=[NETWORK_MODE=auto]";
     expect(await readReason(await create(nic))).to.include("may use no network");
-    await createNetwork("shared", 0);
+    await share(await createNetwork("shared", 0));
     const vm = await create(nic);
     await cloud.tenant.waitForVm(vm);
     expect(await cloud.tenant.readVm(vm, "NETWORK")).to.equal("shared");

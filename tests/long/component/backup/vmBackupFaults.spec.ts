@@ -2,15 +2,22 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { emptyHost } from "../../../support/backups/vmBackupHarness";
+import { deriveVmPassword } from "../../../support/backups/vmPassword";
 import { projectRoot } from "../../../support/projectFiles";
 import { FakeCloud } from "../../../support/scripts/fakeCloud";
 import { ScriptSandbox } from "../../../support/scripts/scriptSandbox";
 import { runCommand } from "../../../support/util/runCommand";
 import { useTempDir, createTempDir } from "../../../support/util/tempDir";
 
-const password = "a-password-of-12";
 // The fake cloud's clock runs 20 times faster, so a real backup has 45 s.
-const settings = { password, keepLast: 2, machines: "all", server: "one", timeoutSeconds: 900 };
+const settings = {
+  password: "a-password-of-12",
+  keepLast: 2,
+  machines: "all",
+  server: "one",
+  timeoutSeconds: 900,
+};
+const password = deriveVmPassword(settings.password);
 const library = "/usr/local/lib/opennebula-kubernetes";
 const fixtures = join(projectRoot, "tests/fixtures");
 
@@ -59,7 +66,7 @@ describe("repeated VM backups with injected faults", function () {
    */
   const runRounds = () =>
     scripts.script(
-      `mkdir -p ~/.one /tmp/bin && echo oneadmin:secret >~/.one/one_auth
+      `mkdir -p ~/.one /tmp/bin && echo key >~/.one/one_key && echo oneadmin:secret >~/.one/one_auth
       printf '#!/bin/bash\\n[[ $* != *" ruby "* ]] || exec echo "$HOST"\\nhostname; ps -C restic -o pid= || true\\n' >/tmp/bin/ssh
       chmod +x /tmp/bin/* && export PATH=/tmp/bin:$PATH LIBRARY=${library}
       cat >/tmp/settings

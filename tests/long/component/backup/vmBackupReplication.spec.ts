@@ -3,6 +3,7 @@ import { BackupScripts, expectSuccess } from "../../../support/backups/backupScr
 import { sampleVmXml } from "../../../support/backups/fakeRestic";
 import { useObjectLockStore } from "../../../support/backups/objectLockStore";
 import { VmBackupHarness } from "../../../support/backups/vmBackupHarness";
+import { deriveVmPassword } from "../../../support/backups/vmPassword";
 
 const password = "a-password-of-the-repository";
 /** Timeout of a command, allowing for a busy test host. */
@@ -43,7 +44,7 @@ describe("VM backup replication", function () {
       mkdir -p "$folder" && cd "$folder"
       printf %s '${disk}' >disk.0.0
       printf %s "$DESCRIPTION" | base64 >vm.xml
-      export RESTIC_REPOSITORY=s3:${endpoint}/first/job_100 RESTIC_PASSWORD=${password}
+      export RESTIC_REPOSITORY=s3:${endpoint}/first/job_100 RESTIC_PASSWORD=${deriveVmPassword(password)}
       export AWS_ACCESS_KEY_ID=${accessKeyId} AWS_SECRET_ACCESS_KEY=${secretAccessKey}
       restic --quiet cat config >/dev/null 2>&1 || restic --quiet init
       restic --json backup --tag one-${vmId} "$folder"/disk.* "$folder"/vm.xml | tail -n 1 | jq -r .snapshot_id`,

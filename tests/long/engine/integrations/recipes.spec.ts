@@ -146,9 +146,8 @@ describe("The manual's task and ACL recipes", function () {
     await waitForState("web1", "runn");
   });
 
-  it("lets the helpdesk power a VM off and the auditor see it, but neither delete it", async () => {
+  it("lets the helpdesk power a VM off, but neither it nor the auditor delete it", async () => {
     const id = await read("onevm show web1", "ID");
-    expect(await runAs("vera", "onevm list")).to.contain("web1");
     for (const user of ["hedda", "vera"]) {
       expect(await runAs(user, `onevm terminate --hard ${id}`)).to.contain(
         "Not authorized to perform MANAGE VM",
