@@ -3,7 +3,7 @@ require_relative '../restic/passwords'
 require_relative '../runtime/second_site'
 
 module Copies
-  # A second copy of backups, in a restic repository of its own. It has the backup password, which no host gets.
+  # A second copy of backups, in a separate restic repository. It has the backup password, which no host gets.
   class Copy
     DAY = 86_400
     # Tag of the snapshots that say what the others are, and the beginning of the tag that says whose list it is. Earlier releases had one list

@@ -1,8 +1,8 @@
 module Admission
   # Patches OpenNebulaDriver, so that the virtualization and transfer drivers check a VM before each action.
   module Driver
-    # Seconds for which a check waits for an oned that is starting.
-    PATIENCE = 60
+    # A check waits this long for an oned that is starting.
+    TIMEOUT_SECONDS = 60
 
     def start_driver
       guard_actions if %w[tm vmm].include?(@driver_name)
@@ -20,7 +20,7 @@ module Admission
     end
 
     def admit(name, id, message)
-      cloud = Cloud.new(Oned.new(port: Integer(@config.fetch('PORT')), timeout: PATIENCE), patience: PATIENCE)
+      cloud = Cloud.new(Oned.new(port: Integer(@config.fetch('PORT')), timeout: TIMEOUT_SECONDS), patience: TIMEOUT_SECONDS)
       request = name == :TRANSFER ? Transfer.new(cloud, id.to_i, message) : Operation.new(cloud, name, message)
       checked = request.check
     rescue StandardError => e
