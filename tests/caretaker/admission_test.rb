@@ -9,6 +9,7 @@ class AdmissionTest < Minitest::Test
   NIC = { NETWORK_ID: 0, BRIDGE: 'br0', IP: '10.0.0.5', MAC: '02:00:00:00:00:05', TARGET: 'one-7-0', FILTER_IP_SPOOFING: 'YES' }.freeze
   LEASES = { AR: { LEASES: { LEASE: { VM: 7, IP: '10.0.0.5', MAC: '02:00:00:00:00:05' } } } }.freeze
   ADMINISTRATOR = { UID: 0, GID: 0 }.freeze
+  ZONE = '<FEDERATION><ZONE_ID>0</ZONE_ID></FEDERATION>'.freeze
   USER = { UID: 2, GID: 100 }.freeze
 
   FakeCloud = Struct.new(:objects, :updates) do
@@ -16,7 +17,7 @@ class AdmissionTest < Minitest::Test
     def everybodys(kind) = objects.select { |(other, _), _| other == kind }.values
     def select_ids(source) = source.include?("'kvm1'") ? [0] : []
     def update(*arguments) = updates << arguments.last
-    def document(*) = Nokogiri::XML("<VM_POOL>#{show('vm', 7)}</VM_POOL>").root
+    def document(method, *) = Nokogiri::XML("<POOL>#{method == 'system.config' ? ZONE : show('vm', 7)}</POOL>").root
   end
 
   def setup
@@ -24,6 +25,7 @@ class AdmissionTest < Minitest::Test
     @cloud = FakeCloud.new({}, [])
     @file = Image.path('/tmp/file')
     add('image', 0, **ADMINISTRATOR, SOURCE: SOURCE, DATASTORE_ID: 1, FORMAT: 'raw', PERSISTENT: 0, VMS: { ID: 7 })
+    add('user', 2, GROUPS: { ID: 100 })
     add('datastore', 1, TM_MAD: 'local', TEMPLATE: { CEPH_USER: 'libvirt' })
     add('vn', 0, **ADMINISTRATOR, PARENT_NETWORK_ID: '', BRIDGE: 'br0', TEMPLATE: { FILTER_IP_SPOOFING: 'YES', CONF: 'a=1' }, AR_POOL: LEASES)
   end
@@ -97,12 +99,14 @@ class AdmissionTest < Minitest::Test
     assert_equal 'NIC/VLAN_ID', find_refused({ NIC: { **NIC, NETWORK_ID: 1, VLAN_ID: 5 } })
   end
 
-  def test_remembers_values_of_an_administrators_template_and_network_but_no_others
+  def test_remembers_values_of_an_administrators_shared_template_and_network_but_no_others
     template = { RAW: { DATA: '<a/>' }, CONTEXT: { FILES: '/keys/anna.pub' }, NIC: { **NIC, CONF: 'a=1' } }
-    add('template', 0, **USER, TEMPLATE: template)
+    add('template', 0, **USER, PERMISSIONS: { OWNER_U: 1 }, TEMPLATE: template).name = 'VMTEMPLATE'
+    add('template', 2, **ADMINISTRATOR, PERMISSIONS: { OWNER_U: 1, OTHER_U: 0 }, TEMPLATE: template).name = 'VMTEMPLATE'
 
     assert_equal 'CONTEXT/FILES', find_refused(template)
-    add('template', 1, **ADMINISTRATOR, TEMPLATE: { RAW: { DATA: '<a/>' }, CONTEXT: { FILES: '/keys/$UNAME.pub' } })
+    shared = { RAW: { DATA: '<a/>' }, CONTEXT: { FILES: '/keys/$UNAME.pub' } }
+    add('template', 1, **ADMINISTRATOR, PERMISSIONS: { OTHER_U: 1 }, LOCK: { LOCKED: 2 }, TEMPLATE: shared).name = 'VMTEMPLATE'
 
     assert_equal 'CONTEXT/FILES', find_refused({ CONTEXT: { FILES: '/keys/../canary.pub' } })
     assert_nil find_refused(template)

@@ -6,7 +6,6 @@ class SchedulerTest < Minitest::Test
   CONFIG = { 'FEDERATION' => 'MODE=STANDALONE,ZONE_ID=0', 'ACTION_TIMEOUT' => '300', 'MAX_ACTIONS_PER_HOST' => '1', 'MAX_ACTIONS_PER_CLUSTER' => '30' }.freeze
   SHARE = '<MAX_CPU>100</MAX_CPU><CPU_USAGE>100</CPU_USAGE><MAX_MEM>9</MAX_MEM><MEM_USAGE>0</MEM_USAGE><RUNNING_VMS>1</RUNNING_VMS>'.freeze
   ALICE = [5, 1].freeze
-  Acl = Scheduler::Acl
 
   # Has pending VMs, and two hosts. A deployed VM copies its disks until the test ends that.
   class FakeCloud < Cloud

@@ -1,8 +1,8 @@
 require_relative '../runtime/key'
 
 module Admission
-  # The values that an administrator has given to a VM. A value counts if an administrator's VM template has it too. The VM keeps a signature
-  # of it, so that it still starts after that template has changed.
+  # The values that an administrator has given to a VM. A value counts if an administrator has shared a VM template that has it too. The
+  # VM keeps a signature of it, so that it still starts after that template has changed.
   class Approvals
     ATTRIBUTE = 'APPROVED_VALUES'.freeze
     VARIABLE = /\$\w+(?:\[[^\]]*\])?/

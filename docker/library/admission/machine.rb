@@ -1,3 +1,4 @@
+require_relative '../runtime/acl'
 require_relative '../runtime/cloud'
 require_relative 'approvals'
 require_relative 'disk'
@@ -60,8 +61,14 @@ module Admission
       raise unless e.missing?
     end
 
-    # @return [Array<Nokogiri::XML::Element>] the VM templates of administrators
-    def list_templates = @cache[:templates] ||= @cloud.everybodys('template').select { |template| Machine.administrators?(template) }
+    # @return [Array<Nokogiri::XML::Element>] the VM templates of administrators that the VM's owner may use
+    def list_templates
+      templates = @cache[:templates] ||= @cloud.everybodys('template').select { |template| Machine.administrators?(template) }
+      # A locked template keeps its permissions.
+      templates.each { |template| template.xpath('LOCK').remove }
+      @cache[:acl] ||= Acl.new(@cloud, Integer(@cloud.document('system.config').at_xpath('FEDERATION/ZONE_ID').text))
+      @cache[:acl].select_allowed(templates, %w[UID GID].map { |name| Integer(read(name)) })
+    end
 
     # Makes the checks for a VM that gets a device.
     # @raise [Refusal]
@@ -124,7 +131,7 @@ module Admission
 
     def require_approval(attributes)
       refuse(attributes.reject { |attribute| approvals.approve?(attribute) },
-             'needs an administrator. Remove it, or ask an administrator to put the same value into a VM template')
+             'needs an administrator. Remove it, or ask an administrator to put the same value into a VM template that you may use')
     end
 
     # oned copies KERNEL_DS and INITRD_DS into the VM's directory.

@@ -1,7 +1,7 @@
 require_relative '../placement/requirement'
+require_relative '../runtime/acl'
 require_relative '../runtime/reality'
 require_relative '../runtime/states'
-require_relative 'acl'
 require_relative 'vm'
 
 module Scheduler

@@ -181,13 +181,14 @@ describe("Two teams on a real host", function () {
     expect(used.split("\n").filter((name) => !known.has(name))).to.deep.equal([]);
   });
 
-  it("get an administrator's values from a template, also after it has changed", async () => {
+  it("get an administrator's values only from a shared template, also after it has changed", async () => {
     const raw = `RAW=[TYPE=kvm,DATA="<description>canary</description>"]`;
     const graphics = `GRAPHICS=[TYPE=vnc,LISTEN=${server.host.address}]`;
-    await run(
-      "onetemplate create && onetemplate chmod raw 644",
-      `NAME=raw ${small} ${raw} ${graphics}`,
-    );
+    await run("onetemplate create", `NAME=raw ${small} ${raw} ${graphics}`);
+    const unshared = await create("anna", "onevm create", `${small} ${raw}`);
+    expect(await waitFor(unshared, /FAILURE/)).to.contain("RAW/DATA needs an administrator");
+    await terminate("anna", unshared);
+    await run("onetemplate chmod raw 644");
     const vm = await create("anna", "onetemplate instantiate raw </dev/null", "");
     await waitFor(vm, /RUNNING/);
     await run("onetemplate delete raw");
