@@ -59,6 +59,13 @@ export class TenantCloud {
     const settings = [
       { file: flow, path: ":autoscaler_interval", value: "2" },
       { file: flow, path: ":default_cooldown", value: "0" },
+      // By default, OneGate forbids only "reboot", which is the one action that leaves a service as it is.
+      {
+        file: "/etc/one/onegate-server.conf",
+        action: "ins",
+        path: ":restricted_actions",
+        value: '"stop"',
+      } as const,
       { file: "/etc/one/oned.conf", path: "LOG_CALL_FORMAT", value: '"Req:%i %m %l20 session %a"' },
     ];
     const args = { services: { ...lowCpuServices, hem: { enabled: false } }, settings };

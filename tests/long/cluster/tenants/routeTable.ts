@@ -124,6 +124,8 @@ function buildFireEdgeRoutes(objects: Objects): Record<string, Route> {
       id: app,
       needs: use("marketapp", app),
       body: { name: createName(), datastore: 1 },
+      // The datastore driver checks the owner's access to the app.
+      outlastsAnswer: true,
     },
     "get /marketapp/download/:id": { id: app, needs: use("marketapp", app) },
     "get /service/:id?": { id: service, needs: use("document", service) },
