@@ -1,4 +1,4 @@
 // Replication of backups to a secondary repository, where copies are immutable for a retention period.
-export { getExposedBackupsWarning, checkReplicationIsolation } from "./isolation";
+export { backupExposure, checkReplicationIsolation, exposesBackups } from "./isolation";
 export * from "./settings";
 export * from "./jobs";

@@ -23,21 +23,13 @@ function isSameKnownString(left: unknown, right: unknown): boolean {
   return typeof left === "string" && left === right;
 }
 
-/** Returns true if the locations share an access key or overlap, so that one key gives access to both. */
+/** Returns true if the locations share an access key or a bucket. */
 function sharesAccess(left: S3Bucket, right: S3Bucket): boolean {
-  if (isSameKnownString(getObjectStoreId(left.endpoint), getObjectStoreId(right.endpoint))) {
-    if (isSameKnownString(left.accessKeyId, right.accessKeyId)) return true;
-  }
-  const [leftPath, rightPath] = [getPrefixPath(left), getPrefixPath(right)];
-  if (leftPath === undefined || rightPath === undefined) return false;
-  return leftPath.startsWith(rightPath) || rightPath.startsWith(leftPath);
-}
-
-function getPrefixPath(s3: S3Bucket): string | undefined {
-  const { prefix = "" } = s3;
-  const bucket = getBucketId(s3);
-  if (bucket === undefined || typeof prefix !== "string") return undefined;
-  return prefix === "" ? `${bucket}/` : `${bucket}/${prefix}/`;
+  return (
+    isSameKnownString(getBucketId(left), getBucketId(right)) ||
+    (isSameKnownString(getObjectStoreId(left.endpoint), getObjectStoreId(right.endpoint)) &&
+      isSameKnownString(left.accessKeyId, right.accessKeyId))
+  );
 }
 
 /** The inputs that configure primary and secondary backup repositories. */
@@ -51,18 +43,24 @@ interface BackupRepositories {
   readonly copy?: { readonly s3?: S3Bucket };
 }
 
-/** Returns a warning if hypervisors can read the front-end's backups. */
-export function getExposedBackupsWarning({ backup, vmBackup }: BackupInputs): string | undefined {
+/** The violation of a `backup.repository.s3` for which `exposesBackups` is true. */
+export const backupExposure =
+  "shares its bucket or access key with `vmBackup`, whose key every hypervisor gets. This exposes all passwords in the front-end's backups. Use a dedicated bucket and access key for `backup`, and delete its old backups from the shared bucket.";
+
+/** Returns true if hypervisors can read the front-end's backups. */
+export function exposesBackups({ backup, vmBackup }: BackupInputs): boolean {
   const [frontEndS3, vmS3] = [backup?.repository?.s3, vmBackup?.repository?.s3];
-  if (!frontEndS3 || !vmS3 || !sharesAccess(frontEndS3, vmS3)) return undefined;
-  return "backup.repository.s3: is accessible with the `vmBackup` access key, which every hypervisor has. This exposes all passwords in the front-end's backups. Use a dedicated bucket and access key for `backup`, and delete its old backups from the shared bucket.";
+  return frontEndS3 && vmS3 ? sharesAccess(frontEndS3, vmS3) : false;
 }
 
-/** Checks that no secondary repository shares an access key or a bucket with a primary repository. */
+/** Checks that a repository shares no access key or bucket with one that hypervisors reach, or with its own copy. */
 export function checkReplicationIsolation(
   problems: Problems,
   { backup, vmBackup }: BackupInputs,
 ): void {
+  if (exposesBackups({ backup, vmBackup })) {
+    problems.addWithoutValue("backup.repository.s3", backupExposure, "Conflict");
+  }
   const primaries = [backup, vmBackup].flatMap((settings) => settings?.repository?.s3 ?? []);
   for (const [name, settings] of Object.entries({ backup, vmBackup })) {
     const s3 = settings?.copy?.s3;

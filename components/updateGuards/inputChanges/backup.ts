@@ -1,4 +1,4 @@
-import { getExposedBackupsWarning } from "../../backupReplication";
+import { backupExposure, exposesBackups } from "../../backupReplication";
 import { listRetainedGenerations } from "../../credentials";
 import { GuardError } from "../../util";
 import { formatViolation, type HookInputs, isSameAt } from "../../validation";
@@ -60,14 +60,8 @@ function checkGeneratedPassword({ oldInputs, newInputs }: HookInputs): void {
   throw new GuardError("RotationHasNoEffect", formatViolation(property, after, violation));
 }
 
-/**
- * Rejects a deployment that lets hypervisors read the front-end's backups. An existing exposure only causes a warning,
- * and so does a first deployment from a backup, so that disaster recovery doesn't have to wait for a new bucket.
- */
-export function checkBackupExposure({ oldInputs, newInputs }: HookInputs): void {
-  const problem = getExposedBackupsWarning(newInputs ?? {});
-  if (problem === undefined || getExposedBackupsWarning(oldInputs ?? {}) !== undefined) return;
-  const isFirst = Object.keys(oldInputs ?? {}).length === 0;
-  if (isFirst && getInput(newInputs, "restore") !== undefined) return;
-  throw new GuardError("BackupsExposed", problem);
+/** Rejects a deployment that lets hypervisors read the front-end's backups. Validation can't compare secrets and Outputs. */
+export function checkBackupExposure({ newInputs }: HookInputs): void {
+  if (!exposesBackups(newInputs ?? {})) return;
+  throw new GuardError("BackupsExposed", `backup.repository.s3: ${backupExposure}`);
 }

@@ -51,7 +51,7 @@ const protectedArgs = {
   hypervisors: [{ name: "kvm1", address: "192.0.2.21" }],
   recovery: {},
   backup: { repository: { s3 }, copy },
-  vmBackup: { repository: { s3: { ...s3, bucket: "vms" } }, copy },
+  vmBackup: { repository: { s3: { ...s3, bucket: "vms", accessKeyId: "canary-vms-id" } }, copy },
 };
 
 /** The objects that each scenario reads from the cluster, by scenario name. */

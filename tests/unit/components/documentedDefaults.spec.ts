@@ -54,7 +54,7 @@ const minimalInputs: readonly OpenNebulaArgs[] = [
     packageLogin: { username: "customer", password },
     database: { bundled: {} },
     backup: { repository: s3, copy },
-    vmBackup: { repository: s3, copy },
+    vmBackup: { repository: { s3: { ...s3.s3, bucket: "vms", accessKeyId: "vms" } }, copy },
     restore: { repository: s3, password },
     tls: { issuer: { name: "internal" } },
   },

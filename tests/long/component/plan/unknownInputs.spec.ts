@@ -22,7 +22,7 @@ const deployments: readonly OpenNebulaArgs[] = [
     hostname: "one.example.net",
     timeZone: "Europe/Berlin",
     backup: { repository: { s3 }, password: "correct-horse-battery" },
-    vmBackup: { repository: { s3: { ...s3, bucket: "vms" } } },
+    vmBackup: { repository: { s3: { ...s3, bucket: "vms", accessKeyId: "canary-vms-id" } } },
   },
   {
     ...minimal,

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { getExposedBackupsWarning } from "../../../../../components/backupReplication";
+import { exposesBackups } from "../../../../../components/backupReplication";
 import { checkBackupExposure } from "../../../../../components/updateGuards/inputChanges/backup";
 import { createUnknownOutput } from "../../../../support/pulumi/sdkInternals";
 import { describeGuard } from "../describeGuard";
@@ -31,26 +31,24 @@ describe("the front-end's backups", () => {
       { endpoint: "https://s3.eu-central-1.amazonaws.com" },
     ),
     "a prefix in the same bucket": withBuckets({}, { prefix: "machines" }),
-    "a parent prefix in the same bucket": withBuckets({ prefix: "one/own" }, { prefix: "one" }),
+    "a sibling prefix": withBuckets({ prefix: "one" }, { prefix: "machines" }),
     "the same key": withBuckets({}, { bucket: "machines", accessKeyId: "id-1" }),
   })) {
     it(`are exposed to hypervisors if vmBackup has ${title}`, () => {
-      expect(getExposedBackupsWarning(args)).to.contain("vmBackup");
+      expect(exposesBackups(args)).to.equal(true);
     });
   }
 
   it("aren't reported as exposed if nothing is shared, or if a value is still unknown", () => {
     for (const args of [
       separate,
-      withBuckets({ prefix: "one" }, { prefix: "one-machines" }),
       withBuckets({}, { endpoint: "https://s3.other.example", accessKeyId: "id-1" }),
       withBuckets({}, { endpoint: "https://s3.example.net:9000" }),
       withBuckets({}, { bucket: createUnknownOutput }),
-      withBuckets({}, { prefix: createUnknownOutput }),
       { backup: {}, vmBackup: {} },
       { vmBackup: shared.vmBackup },
     ]) {
-      expect(getExposedBackupsWarning(args)).to.equal(undefined);
+      expect(exposesBackups(args)).to.equal(false);
     }
   });
 });
@@ -63,15 +61,13 @@ describeGuard("the backup exposure guard", checkBackupExposure, {
       updates: [
         [undefined, shared],
         [separate, shared],
-        [separate, { ...shared, restore: {} }],
+        [shared, shared],
+        [undefined, { ...shared, restore: {} }],
       ],
     },
   ],
-  // A first deployment from a backup and an existing exposure only cause a warning.
   accepts: [
-    [shared, shared],
     [shared, separate],
     [undefined, separate],
-    [undefined, { ...shared, restore: {} }],
   ],
 });
