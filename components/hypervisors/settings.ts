@@ -34,8 +34,9 @@ export interface Hypervisor {
   /** Name of an existing OpenNebula cluster for the host: at most 128 bytes, spaces allowed. Default: "default". */
   cluster?: pulumi.Input<string>;
   /**
-   * The host's public SSH host key ("ssh-ed25519 AAAA…"), which is pinned in the front-end's known_hosts. Default: the
-   * first key that the host presents is trusted, and later changes are rejected.
+   * The host's public SSH host key ("ssh-ed25519 AAAA…"), which is pinned in the front-end's known_hosts. A new host
+   * needs it with `enrolment.login`. Default: the first key that the host presents is trusted, and later changes are
+   * rejected.
    */
   sshHostKey?: pulumi.Input<string>;
   /** Fencing device (BMC or PDU) that `recovery` uses to power off the host if it is unresponsive. Default: none. */

@@ -8,23 +8,30 @@ const rootKey = new tls.PrivateKey("hosts", { algorithm: "ED25519" });
 const sshKey = new digitalocean.SshKey("hosts", { publicKey: rootKey.publicKeyOpenssh });
 
 // Any provider works whose servers support hardware virtualization.
-const servers = ["kvm1", "kvm2"].map(
-  (name) =>
-    new digitalocean.Droplet(name, {
-      region: "fra1",
-      image: "debian-12-x64",
-      size: "g-8vcpu-32gb",
-      sshKeys: [sshKey.fingerprint],
-    }),
-);
-const addresses = pulumi.all(servers.map((server) => server.ipv4Address));
+const servers = ["kvm1", "kvm2"].map((name) => {
+  // cloud-init installs this key, by which the front-end recognizes the server.
+  const hostKey = new tls.PrivateKey(name, { algorithm: "ED25519" });
+  const keys = {
+    ed25519_private: hostKey.privateKeyOpenssh,
+    ed25519_public: hostKey.publicKeyOpenssh,
+  };
+  const { ipv4Address } = new digitalocean.Droplet(name, {
+    region: "fra1",
+    image: "debian-12-x64",
+    size: "g-8vcpu-32gb",
+    sshKeys: [sshKey.fingerprint],
+    userData: pulumi.interpolate`#cloud-config\n${pulumi.jsonStringify({ ssh_keys: keys })}`,
+  });
+  return { name, address: ipv4Address, sshHostKey: hostKey.publicKeyOpenssh };
+});
+const addresses = pulumi.all(servers.map(({ address }) => address));
 
 const frontEnd = new OpenNebula("one", {
   version: "7.4.0",
   image: { reference: "registry.example.net/cloud/opennebula:7.4.0" },
   expose: { type: ServiceType.LoadBalancer, externalTrafficPolicy: TrafficPolicy.Local },
-  // Names and addresses may be Outputs, and so may a whole list.
-  hypervisors: servers.map((server) => ({ name: server.name, address: server.ipv4Address })),
+  // Names, addresses and keys may be Outputs, and so may a whole list.
+  hypervisors: servers,
   access: { hypervisorRanges: addresses.apply((all) => all.map((address) => `${address}/32`)) },
   enrolment: { login: { user: "root", privateKey: rootKey.privateKeyOpenssh } },
 });

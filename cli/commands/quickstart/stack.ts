@@ -23,6 +23,7 @@ const hypervisorFields = [
   "name",
   "address",
   "sshPort",
+  "sshHostKey",
   "imDriver",
   "vmDriver",
 ] satisfies (keyof Hypervisor)[];

@@ -17,7 +17,7 @@ import { checkFirewall } from "./host/firewall";
 import { installK3s } from "./host/k3s";
 import { allowForwarding, startNetwork } from "./host/network";
 import { configureAptProxy, installPackages } from "./host/packages";
-import { addAuthorizedKey, ensureUserKeys, hasAuthorizedKey } from "./host/ssh";
+import { addAuthorizedKey, ensureUserKeys, hasAuthorizedKey, readHostKey } from "./host/ssh";
 import {
   isLocalBuild,
   needsImage,
@@ -138,13 +138,15 @@ async function addHypervisor(context: QuickstartContext): Promise<void> {
   if (image !== undefined) await checkFirewall(cluster, image, host, sshPort);
   const { kubeconfig, context: kubeContext } = cluster.settings;
   const name = chooseHypervisorName();
+  const address = getNodeAddress(cluster.node) ?? "";
   await settings.write({
     [nameKey]: settings.name,
     ...(kubeconfig === undefined ? {} : { "kubernetes:kubeconfig": kubeconfig }),
     ...(kubeContext === undefined ? {} : { "kubernetes:context": kubeContext }),
     [stateKeys.localHost]: name,
     [getHypervisorKey(0, "name")]: name,
-    [getHypervisorKey(0, "address")]: getNodeAddress(cluster.node) ?? "",
+    [getHypervisorKey(0, "address")]: address,
+    [getHypervisorKey(0, "sshHostKey")]: await readHostKey(host, address, sshPort),
     ...(sshPort === 22 ? {} : { [getHypervisorKey(0, "sshPort")]: String(sshPort) }),
     [getHypervisorKey(0, "imDriver")]: plan.driver,
     [getHypervisorKey(0, "vmDriver")]: plan.driver,

@@ -5,6 +5,7 @@ import { beforeChange, beforeUpdate, type HookInputs, mergeHooks } from "../../v
 import { checkBackupExposure, checkBackupPassword } from "./backup";
 import { hasLastUpdateFailed } from "./comparison";
 import { checkDatabaseChange, checkDatabaseDowngrade } from "./database";
+import { checkHostKeys } from "./hostKeys";
 import {
   checkKeyRotation,
   checkMonitorKeyGeneration,
@@ -40,11 +41,12 @@ const checks: readonly ((inputs: HookInputs) => unknown)[] = [
   checkSharedAddresses,
 ];
 
+/** These also check a first deployment. */
+const exposureChecks = [checkBackupExposure, checkHostKeys];
+
 /** Returns the messages with which the checks would reject an update, for the CLI's plan. */
 export function listUpdateRejections(inputs: HookInputs): string[] {
-  return [...checks, checkBackupExposure].flatMap(
-    (check) => runCheck(check, inputs).rejection ?? [],
-  );
+  return [...checks, ...exposureChecks].flatMap((check) => runCheck(check, inputs).rejection ?? []);
 }
 
 /** Returns the warnings of the checks, for the CLI's plan. */
@@ -84,6 +86,8 @@ export function createUpdateHooks(
       const unboundClaims = await findUnboundClaims(frontEnd, listRemovableClaims(name));
       runUpdateChecks({ ...inputs, unboundClaims });
     }),
-    beforeChange(`${name}-keeps-its-backups-secret`, checkBackupExposure),
+    beforeChange(`${name}-keeps-its-backups-secret`, (inputs) => {
+      for (const check of exposureChecks) check(inputs);
+    }),
   );
 }

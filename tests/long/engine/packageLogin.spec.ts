@@ -64,6 +64,7 @@ describe("`pulumi up` with a package repository that requires a login", () => {
       [`expose.annotations["${loadBalancerIpAnnotation}"]`]: address,
       "hypervisors[0].name": host.name,
       "hypervisors[0].address": host.address,
+      "hypervisors[0].sshHostKey": host.readHostKey(),
       "enrolment.timeoutSeconds": "900",
     });
     await project.configureSecret("enrolment.login.privateKey", sampleKeys.pkcs1.privateKey);

@@ -46,6 +46,20 @@ export async function inspectSshServer(host: SshHost, login: SshLogin): Promise<
   return { ports, problems };
 }
 
+/** Returns the public key of this host's SSH server. The address is the host's own, so no other server can answer. */
+export async function readHostKey(
+  host: Pick<Host, "shell">,
+  address: string,
+  port: number,
+): Promise<string> {
+  const keys = await host.shell.output("ssh-keyscan", "-p", String(port), address);
+  const key = / (ssh-ed25519 \S+)/.exec(keys) ?? /^[^#\s]+ (\S+ \S+)/m.exec(keys);
+  if (key?.[1] !== undefined) return key[1];
+  throw new Error(
+    `The SSH server at ${address} has no host key. Run \`sudo ssh-keygen -A\`, and restart it.`,
+  );
+}
+
 /** Returns the effective configuration for a login from a pod, with `Match` blocks applied. */
 async function readConfig(host: SshHost, user: string, login: SshLogin): Promise<SshdConfig> {
   const source = login.podRange.replace(/\.\d+\/\d+$/, ".2");
