@@ -81,7 +81,7 @@ module Check
     # Libvirt's reason for a pause after a disk has failed.
     FAILED_DISK = 5
 
-    attr_reader :sightings, :folders, :volumes, :images, :files, :open, :mounts, :confined, :overlays, :there, :tproxy, :identity
+    attr_reader :sightings, :folders, :volumes, :images, :files, :open, :mounts, :confined, :overlays, :there, :tproxy, :identity, :keys
 
     def initialize(text)
       data = JSON.parse(text, max_nesting: 12)
@@ -98,6 +98,7 @@ module Check
       @mounts = list(data['mounts'] || []).map { |name, *numbers| Mount.new(text(name, NAME), *numbers.first(2).map { |value| value && number(value) }) }
       @confined, @tproxy = data.values_at('confined', 'tproxy').map { |value| value == true }
       @identity = data['identity'] && text(data['identity'], NAME)
+      @keys = list(data['keys'] || [])
       @overlays, @there = %w[overlays there].map { |key| list(data[key] || []).map { |place| text(place, PLACE) } }
     rescue JSON::ParserError, TypeError, NoMethodError
       refuse

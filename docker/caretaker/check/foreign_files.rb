@@ -36,9 +36,8 @@ module Check
     end
 
     def own_snapshot?(head, file)
-      offset, size = head.unpack('@8Q>L>')
-      name = head[offset, size] if head.start_with?('QFI') && size && offset < head.size
-      name.to_s.match?(%r{\A(?:(?:[\w/]*/)?(?:#{File.basename(file)}|disk\.\d+)\.snap/)?\d+\z}n) && File.directory?("#{file}.snap")
+      name = Imports::Header.read_backing_file(head).to_s
+      name.match?(%r{\A(?:(?:[\w/]*/)?(?:#{File.basename(file)}|disk\.\d+)\.snap/)?\d+\z}n) && File.directory?("#{file}.snap")
     end
   end
 end

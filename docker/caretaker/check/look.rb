@@ -17,6 +17,7 @@ require_relative 'next_start'
 require_relative 'overlays'
 require_relative 'owners'
 require_relative 'picture'
+require_relative 'private_keys'
 require_relative 'refusals'
 require_relative 'running'
 require_relative 'stalled_placement'
@@ -87,7 +88,7 @@ module Check
       silent = @hypervisors.silent.merge(duplicates.reasons)
       @picture = Picture.new(before, answers.except(*silent.keys), silent, settled, (after.keys - before.keys).to_set)
       [*RULES.map { |rule| rule.new(@picture, @stores) }, Forgeries.new(@picture, @cloud), Refusals.new(@picture, @cloud), duplicates,
-       StalledPlacement.new(@cloud)].flat_map(&:findings)
+       PrivateKeys.new(answers), StalledPlacement.new(@cloud)].flat_map(&:findings)
     end
 
     def records

@@ -34,10 +34,17 @@ module Check
       return { version: 1, domains: domains, processes: processes, images: [], files: [] } if @brief
 
       { version: 1, domains: domains, processes: processes, open: opened | strange_bases | image_bases, folders: folders, mounts: mounts, volumes: (volumes if @request['volumes']),
-        images: images, files: files, confined: (confined? if @request['merges']), tproxy: Dir.glob("#{@root}/run/netns/one_tproxy_*").any?, identity: identity }
+        images: images, files: files, confined: (confined? if @request['merges']), tproxy: Dir.glob("#{@root}/run/netns/one_tproxy_*").any?, identity: identity,
+        keys: list_private_keys }
     end
 
     private
+
+    # Returns the public halves of oneadmin's SSH keys that need no passphrase.
+    def list_private_keys
+      files = Dir.glob("#{@root}/var/lib/one/.ssh/*").select { |file| File.file?(file) && File.readable?(file) && File.read(file, 64).to_s.include?('PRIVATE KEY') }
+      files.map { |file| output('ssh-keygen', '-y', '-P', '', '-f', file).to_s.split[1] }.compact
+    end
 
     # See enrolment/identity.rb.
     def identity
