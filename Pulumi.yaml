@@ -62,7 +62,7 @@ config:
     description: "Transparent proxy on the hypervisors, through which VMs reach OneGate. Members: enabled, onegate, onegateRemoteAddr, entries. Empty: disabled."
     default: {}
   services:
-    description: "Enables and configures the OpenNebula services in the pod. Members: oned, hem, fireedge, guacd, oneflow, onegate, oneform, oneks, tls, sshd, sshAgent. Empty: all services except OneForm and OneKS."
+    description: "Enables and configures the OpenNebula services in the pod. Members: oned, hem, fireedge, guacd, oneflow, onegate, oneform, oneks, tls, sshd. Empty: all services except OneForm and OneKS."
     default: {}
   expose:
     description: 'How the front-end is exposed outside the Kubernetes cluster. Members: type, layout, annotations, loadBalancerClass, loadBalancerSourceRanges, nodePorts, nodePortRange, externalIPs, hostNetwork, externalTrafficPolicy. Empty: a Service of type "ClusterIP".'
@@ -112,6 +112,9 @@ config:
   enrolment:
     description: "How `up` sets up and enrolls `hypervisors`. Members: onFailure, timeoutSeconds, preflight, login, updatesAtOnce, packageRepository, packageKey. Empty: `up` fails if a host isn't monitored within 300 seconds."
     default: {}
+  forwardSshKey:
+    description: Whether drivers and hooks forward oneadmin's SSH key to hosts, so that root on any host controls the whole cloud.
+    default: false
   authenticateMonitoring:
     description: Whether the front-end accepts only monitoring data that is encrypted and authenticated with the host's own key.
     default: true

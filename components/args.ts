@@ -234,6 +234,12 @@ export interface OpenNebulaArgs {
    */
   recovery?: Recovery;
   /**
+   * Whether drivers and hooks forward oneadmin's SSH key to hosts, so that root on any host controls the whole cloud.
+   * The image cache, `REPLICA_HOST`, backups to another SSH server, and custom drivers that hop between hosts need it.
+   * Default: false. @group VMs and hosts
+   */
+  forwardSshKey?: boolean;
+  /**
    * Whether the front-end accepts only monitoring data that is encrypted and authenticated with the host's own key. If
    * false, it also accepts data from custom senders, and from anyone else who reaches `monitorPort`. Default: true.
    * @group VMs and hosts

@@ -24,12 +24,9 @@ function listHostWarnings({ hypervisors = [] }: Settings): string[] {
 }
 
 function listServiceWarnings({ services, configurationChanges, tls }: Settings): string[] {
-  return daemons.flatMap(({ name, key, configuration, requests, within, runsWith }) => {
+  return daemons.flatMap(({ name, key, configuration, requests, runsWith }) => {
     const { enabled, logLevel, resources } = getDaemonSettings(services, name);
-    const hasResources = JSON.stringify(resources) !== JSON.stringify(requests ? { requests } : {});
-    if (within !== undefined && hasResources) {
-      return `services.${key}.resources has no effect, because the SSH agent runs in the sshd container. Set \`services.sshd.resources\` for both.`;
-    }
+    const hasResources = JSON.stringify(resources) !== JSON.stringify({ requests });
     if (enabled && (runsWith === undefined || tls !== undefined)) return [];
     const reason = enabled ? "without `tls`" : `while \`services.${key}.enabled\` is false`;
     return [

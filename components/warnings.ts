@@ -1,4 +1,3 @@
-import { getExposedBackupsWarning } from "./backupReplication";
 import { listEffectWarnings, warnAboutUnknownSettings } from "./configuration";
 import { getDaemonSettings, listEnabledDaemons } from "./daemons";
 import { checkVaultAnnotations } from "./extras";
@@ -46,7 +45,7 @@ export function collectWarnings(settings: Settings): string[] {
     getUnknownRemotesWarnings(settings.remotes),
     listScheduleWarnings(settings),
     checkRestoreVolume(settings),
-    getExposedBackupsWarning(settings),
+    checkKeyForwarding(settings),
     listDaemonWarnings(settings),
     getRecoveryWarnings(settings),
     checkPackageKeyUrls(settings),
@@ -87,6 +86,12 @@ function listScheduleWarnings({ backup, vmBackup, showback }: Settings): string[
       ? []
       : formatViolation(property, schedule, violation),
   );
+}
+
+function checkKeyForwarding({ forwardSshKey }: Settings): string | undefined {
+  const violation =
+    "lets root on any host control the whole cloud. Remove it unless a driver or hook needs it.";
+  return forwardSshKey ? formatViolation("forwardSshKey", true, violation) : undefined;
 }
 
 function checkMonitoringAuthentication({

@@ -12,6 +12,7 @@ const driverSources = {
   im: "im_mad/remotes",
   tm: "tm_mad",
   vmm: "vmm_mad/remotes",
+  "vmm/kvm": "vmm_mad/remotes/lib/kvm",
   vnm: "vnm_mad/remotes/lib",
   datastore: "datastore_mad/remotes",
 };

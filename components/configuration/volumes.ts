@@ -25,6 +25,7 @@ export interface CredentialSecrets {
 
 interface KeySettings {
   readonly keyRotation: KeyRotationSettings;
+  readonly forwardSshKey: boolean;
   readonly authenticateMonitoring: boolean;
 }
 
@@ -97,7 +98,11 @@ function buildAdditionalKeys(keys: pulumi.Output<string>[]): Data {
 }
 
 // Builds the variables for the keys that the pod derives or generates. Defaults are omitted, to avoid a pod restart.
-function buildKeyEnv({ keyRotation, authenticateMonitoring }: KeySettings): EnvVar[] {
+function buildKeyEnv({
+  keyRotation,
+  forwardSshKey,
+  authenticateMonitoring,
+}: KeySettings): EnvVar[] {
   const generations = {
     OPENNEBULA_SERVERADMIN_GENERATION: keyRotation.serveradminGeneration,
     OPENNEBULA_FIREEDGE_KEY_GENERATION: keyRotation.fireedgeKeyGeneration,
@@ -107,6 +112,7 @@ function buildKeyEnv({ keyRotation, authenticateMonitoring }: KeySettings): EnvV
     ...Object.entries(generations)
       .filter(([, generation]) => generation !== 1)
       .map(([name, generation]) => ({ name, value: String(generation) })),
+    ...(forwardSshKey ? [{ name: "OPENNEBULA_FORWARD_SSH_KEY", value: "yes" }] : []),
     ...(authenticateMonitoring
       ? []
       : [{ name: "OPENNEBULA_MONITOR_AUTHENTICATION", value: "off" }]),

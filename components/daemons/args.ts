@@ -85,10 +85,8 @@ export interface Services {
   oneks?: AdditionalRole;
   /** Proxy that terminates TLS for the other services. Runs only if `tls` is set. */
   tls?: Role;
-  /** Container with the SSH server for disk image transfers, and the SSH agent. */
+  /** The SSH server for disk image transfers and VM backups. */
   sshd?: Role;
-  /** SSH agent that holds oneadmin's key for the drivers. It shares the container and resources of `sshd`. */
-  sshAgent?: Role;
 }
 
 /** Endpoints of the OpenNebula services, for clients of the external Service. Disabled services are omitted. */

@@ -79,16 +79,6 @@ const tls = {
   probes: buildPortProbes("tls", 20),
 } as const satisfies Daemon;
 
-/** The SSH agent. It runs in the sshd container, because each additional sidecar delays the pod's start by a second. */
-const sshAgent = {
-  name: "ssh-agent",
-  key: "sshAgent",
-  sidecar: true,
-  within: "sshd",
-  ports: [],
-  probes: {},
-} as const satisfies Daemon;
-
 /**
  * sshd has no probes. It starts within a second, long before oned needs it. A startup probe would delay oned by two
  * seconds, and each probe connection would add two lines to the log.
@@ -288,7 +278,6 @@ const daemonTable = [
     proxied: ["onegate", "oned"],
   },
   tls,
-  sshAgent,
   sshd,
 ] as const satisfies readonly Daemon[];
 

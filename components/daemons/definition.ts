@@ -97,10 +97,8 @@ export interface Daemon<Name extends string = string> {
   readonly sidecar?: true;
   /** The input that enables this daemon. The module for that input then adds the daemon's container to the pod. */
   readonly runsWith?: "tls";
-  /** Name of the daemon whose container this daemon shares. */
-  readonly within?: string;
   /** Default resource requests of the container. */
-  readonly requests?: { readonly cpu: string; readonly memory: string };
+  readonly requests: { readonly cpu: string; readonly memory: string };
   readonly ports: readonly DaemonPort[];
   readonly needs?: readonly DaemonNeed[];
   /** Set for a daemon that handles users' input. Without it, the container has all of oneadmin's files. */

@@ -73,7 +73,7 @@ function applyDefaults({ key, optIn, requests }: Daemon, services: Services): Re
   return {
     enabled: optIn !== true,
     onFailure: FailurePolicy.Fail,
-    resources: requests === undefined ? {} : { requests },
+    resources: { requests },
     ...services[key],
   };
 }

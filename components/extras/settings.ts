@@ -253,7 +253,7 @@ function checkContainers(
   if (containers === defaultContainers) return;
   // A confined service has a read-only home, in which a mount point can't be created.
   const allowed: string[] = listEnabledDaemons(settings)
-    .filter(({ within, runsWith }) => within === undefined && runsWith === undefined)
+    .filter(({ runsWith }) => runsWith === undefined)
     .filter(({ confinement }) => confinement === undefined || !isInHome(mountPath))
     .map(({ name }) => name);
   const unknown = containers.length === 0 ? "" : containers.find((name) => !allowed.includes(name));

@@ -134,7 +134,7 @@ function buildDaemonContainers(
 ): Container[] {
   const daemons = listEnabledDaemons(settings);
   return daemons
-    .filter(({ within, runsWith }) => within === undefined && runsWith === undefined)
+    .filter(({ runsWith }) => runsWith === undefined)
     .map((daemon) => {
       const { name, needs = [], sidecar, confinement } = daemon;
       const container = buildDaemonContainer(daemon, core.runtime, settings, [

@@ -12,6 +12,7 @@ import { isEngineAttached } from "../pulumiInternals";
 import { retainVolumes } from "../storage";
 import { packageName } from "../util";
 import { beforeCreate, beforeUpdate, mergeHooks } from "../validation";
+import { rejectHops } from "./hops";
 import { createUpdateHooks } from "./inputChanges/checks";
 import { withRestoreGuards, type LastUpdate } from "./inputChanges/restore";
 import {
@@ -34,6 +35,7 @@ interface GuardSettings extends VolumeRecordSettings {
   readonly name: string;
   readonly namespace: pulumi.Input<string>;
   readonly credentials: object;
+  readonly forwardSshKey: boolean;
 }
 
 /**
@@ -103,6 +105,7 @@ export class Guards {
     const hook = beforeUpdate(`${scope.name}-matches-the-cluster`, async (inputs) => {
       await rejectOutdatedState(scope, inputs);
       if (this.lastUpdate.hasFinished !== true) await rejectUnmigratedDatabase(scope, inputs);
+      if (!this.settings.forwardSshKey) await rejectHops(scope);
     });
     const guarded = withHooks(withDependencies(scope, headlessService), hook);
     return withRestoreGuards(guarded, this.settings.credentials, this.lastUpdate);

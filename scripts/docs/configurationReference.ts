@@ -232,11 +232,11 @@ function renderPorts(): string[] {
 }
 
 function renderResourceRequests(): string[] {
-  const rows = daemons.map(({ name, within, requests }) =>
-    within === undefined
-      ? [formatCode(name), requests?.cpu ?? "", requests?.memory ?? ""]
-      : [formatCode(name), `in ${formatCode(within)}`, ""],
-  );
+  const rows = daemons.map(({ name, requests }) => [
+    formatCode(name),
+    requests.cpu,
+    requests.memory,
+  ]);
   return [
     "## Resource requests",
     "",

@@ -12,6 +12,35 @@ class DriversTest < Minitest::Test
   def check_migration(action, to = 'b') = call('migration', "tm/local/#{action}", 'a', to, DIRECTORY, ID, '0')
   def repeat_save = execute('bash', '-c', "LIBVIRT_URI=qemu; . #{SOURCES}/checkpoint.sh; prepare_checkpoint one-#{ID} #{locate('a', 'checkpoint')}")
 
+  def test_the_front_end_fetches_a_directory_unless_it_refers_to_other_files
+    undeploy = -> { call('move', "a:#{DIRECTORY}", "front:#{locate('front')}", ID) }
+    write_chain
+    File.symlink(image, locate('a', 'link'))
+    assert_failure undeploy.call, /"link" is refused/
+    assert_empty Dir.children("#{@root}/front/0")
+    File.delete(locate('a', 'link'))
+    assert_success undeploy.call
+    assert_equal 'disk.0.snap/1', File.readlink(locate('front', 'disk.0'))
+  end
+
+  def test_a_persistent_disk_that_is_based_on_another_image_is_not_saved
+    write_files('a', {})
+    system('qemu-img', 'create', '-q', '-f', 'qcow2', '-u', '-F', 'raw', '-b', 'canary', locate('a', 'disk.0'), '1M', exception: true)
+    assert_failure write_back, /is refused/
+    assert_equal 'old', File.read(image)
+  end
+
+  def test_a_saved_disk_becomes_only_its_own_image
+    write_files('a', 'new' => DATA, 'abc' => 'canary')
+    save = lambda do |*names|
+      system('tar', '-C', locate('a'), '-cf', "#{@root}/archive", *names, exception: true)
+      execute(RbConfig.ruby, "#{SOURCES}/main.rb", 'save', "#{@root}/images/new", input: "#{@root}/archive")
+    end
+    assert_failure save.call('new', 'abc'), /isn't one disk/
+    assert_success save.call('new')
+    assert_equal ['old', true], [File.read(image), File.binread("#{@root}/images/new") == DATA]
+  end
+
   def test_an_interrupted_move_can_be_reversed
     interrupt(-> { write_files('a') && move }) do
       %w[a b].each { |host| assert !File.exist?(locate(host)) || read_files(host) == FILES }

@@ -5,6 +5,7 @@ import { callAsOneadmin } from "../image/support/xmlRpc";
 import { encodeMonitorMessage } from "../outside-host/monitorMessages";
 import { findFreeLoadBalancerIp } from "../support/cluster/loadBalancer";
 import { ExternalAccessFixture, ExternalApiProbe } from "../support/hosts/externalAccess";
+import { buildImageFetch } from "../support/hosts/grants";
 import { MonitoringProxy } from "../support/hosts/monitoringProxy";
 import { kubectl, tryExecInPod } from "../support/kubernetes/kubectl";
 import {
@@ -74,11 +75,9 @@ describe("A front-end with a host outside the cluster", () => {
     expect(await callAsOneadmin(view.frontEnd, "host.info", 0)).to.contain("<STATE>2<");
   });
 
-  it("accepts SSH from the host with a forwarded agent", async () => {
-    const returnHop = `ssh -o BatchMode=yes -o StrictHostKeyChecking=accept-new ${view.address} hostname`;
-    const firstHop = `ssh -A -o BatchMode=yes -o ControlPath=none kvm1 '${returnHop}'`;
-    const agent = "SSH_AUTH_SOCK=/run/one/ssh-agent.sock";
-    expect(await view.frontEnd.run(`${agent} ${firstHop}`)).to.equal(view.frontEnd.pod);
+  it("lets the host fetch an image with a forwarded agent", async () => {
+    const fetch = buildImageFetch("kvm1", view.address, "StrictHostKeyChecking=accept-new");
+    expect(await view.frontEnd.run(fetch)).to.equal(view.frontEnd.pod);
   });
 
   it("finds the SSH path broken exactly where a driver's login fails", async () => {
@@ -89,8 +88,7 @@ describe("A front-end with a host outside the cluster", () => {
       known_hosts: await readFile("known_hosts"),
       authorized_keys: await readFile("authorized_keys"),
     };
-    const script = `export SSH_AUTH_SOCK=/run/one/ssh-agent.sock
-      ssh -nA -o BatchMode=yes -o ControlPath=none kvm1 ssh -o BatchMode=yes -o ControlPath=none ${address} true && echo works
+    const script = `${buildImageFetch("kvm1", address, "ConnectTimeout=10")} >/dev/null && echo works
       ruby /usr/local/lib/opennebula-kubernetes/caretaker.rb test-paths record
       jq -r '.untested[], (.findings[] | select(.input == "hostname").cause)' /run/one/paths.json`;
     const compare = async (changes: Partial<typeof files>): Promise<string> => {
@@ -108,7 +106,7 @@ describe("A front-end with a host outside the cluster", () => {
       await compare({ config: "PubkeyAcceptedKeyTypes ssh-ed25519,rsa-sha2-512\n" }),
       await compare({}),
     ];
-    expect(results).to.deep.equal(["untrusted", "agentless", "works", "works", "works"]);
+    expect(results).to.deep.equal(["untrusted", "agentless", "works", "agentless", "works"]);
   });
 
   it("loses no report or API call when all sidecars are killed at once", async () => {

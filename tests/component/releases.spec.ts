@@ -22,6 +22,7 @@ const intended: readonly (readonly [path: RegExp, reason: string])[] = [
     / > (hostScript|prepareCommand|login > script)$/,
     "The host setup script no longer undoes old AppArmor settings.",
   ],
+  [/^types > .* > sshAgent$/, "The shared SSH agent is gone. Its only setting had no effect."],
   [/^types > .* > (plain|language)$/, "More inputs accept Outputs in the SDKs."],
   [
     /> (env > prepare > OPENNEBULA_(TPROXY|MONITOR_ADDRESS)|hypervisors.json > (onFailure|onegate))$|initContainers\[\]\.command/,

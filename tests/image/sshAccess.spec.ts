@@ -22,7 +22,6 @@ describe("SSH to and from the front-end", () => {
       sshd = await each.start("sshd");
       await sshd.waitUntilHealthy("sshd");
     }
-    await sshd.waitUntilHealthy("ssh-agent");
     address = await pod.address();
     otherAddress = await other.address();
     oned = await pod.boot({ OPENNEBULA_HOSTNAME: loadBalancerIp });
@@ -100,16 +99,66 @@ describe("SSH to and from the front-end", () => {
     expect(stdout, stderr).to.equal("9869\n");
   });
 
-  it("lets oned log in to its front-end with the SSH agent's key", async () => {
-    const env = ["-e", "SSH_AUTH_SOCK=/run/one/ssh-agent.sock", "-e", "HOME=/var/lib/one"];
-    const ssh = ["ssh", "-i", "/nowhere", `oneadmin@${address}`, "id", "-u"];
+  it("lets oned log in to its front-end with its own key", async () => {
+    const env = ["-e", "HOME=/var/lib/one"];
+    const ssh = ["ssh", `oneadmin@${address}`, "id", "-u"];
     expect(await docker(["exec", ...env, oned.container, ...ssh])).to.equal("9869\n");
   });
 
   it("lets oned log in to the front-end's public address without load balancer hairpinning", async () => {
-    const env = ["-e", "SSH_AUTH_SOCK=/run/one/ssh-agent.sock", "-e", "HOME=/var/lib/one"];
+    const env = ["-e", "HOME=/var/lib/one"];
     const ssh = ["ssh", "-o", "ConnectTimeout=5", `oneadmin@${loadBalancerIp}`, "id", "-u"];
     expect(await docker(["exec", ...env, oned.container, ...ssh])).to.equal("9869\n");
+  });
+
+  /** Runs a script in the oned container with a grant's agent. Its `as-host` is an ssh that has no other key. */
+  async function runWithGrant(allow: string, script: string): Promise<string> {
+    const options =
+      "-F /dev/null -o IdentityFile=none -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=quiet";
+    const ruby = `Confinement::Grant.open { |grant| grant.${allow}; system(grant.environment, "bash", "-c", ARGV[0]) }`;
+    const library = "/usr/local/lib/opennebula-kubernetes/confinement/grant";
+    const command = [
+      "ruby",
+      "-r",
+      library,
+      "-e",
+      ruby,
+      `as_host='ssh ${options} 127.0.0.1'; ${script}`,
+    ];
+    const { stdout, stderr } = await oned.run("env", "HOME=/var/lib/one", ...command);
+    return stdout + stderr;
+  }
+
+  it("gives a host its one image, whatever it asks for", async () => {
+    await oned.run("bash", "-c", "cd ~oneadmin && echo image >granted && echo canary >other");
+    const script = "$as_host tar -cf - other | tar -xvO 2>&1; $as_host -s sftp | tar -t";
+    expect(await runWithGrant('allow_image("/var/lib/one/granted", "disk.0")', script)).to.equal(
+      "disk.0\nimage\ndisk.0\n",
+    );
+  });
+
+  it("lets a host add a backup to one repository, but not read or delete one", async () => {
+    const script = `cd ~; export RESTIC_PASSWORD=a; echo canary >saved
+      restic -q -r repository init && cp -r repository foreign
+      try() { timeout 10 restic --no-cache -o sftp.command="$as_host -s sftp" -r sftp:host:$PWD/"$@" >/dev/null 2>&1 && echo "$2 works"; }
+      try repository backup --force saved
+      snapshot=$(ls repository/snapshots)
+      try repository dump $snapshot saved & try foreign backup --force saved &
+      printf -- '-%s\\n' "get $PWD/repository/data/*/* stolen" "rm $PWD/repository/snapshots/$snapshot" "chmod 0 $PWD/repository/config" \\
+        "put saved $PWD/repository/config" "symlink /etc $PWD/repository/data/aa/link" "get $PWD/repository/../saved stolen" |
+        sftp -b - -D "$as_host -s sftp" >/dev/null 2>&1
+      wait; ls stolen foreign/snapshots/* repository/data/aa/link 2>/dev/null
+      restic -q --no-cache -r repository dump $snapshot saved`;
+    expect(await runWithGrant('allow_backup("/var/lib/one/repository")', script)).to.equal(
+      "backup works\ncanary\n",
+    );
+  });
+
+  it("never becomes the destination of a migration", async () => {
+    expect(await runWithGrant('allow_migration("127.0.0.1")', "echo granted")).to.contain(
+      "can't be created",
+    );
+    expect((await oned.run("grep", "-rl", "host:", "/var/lib/one/.ssh")).stdout).to.equal("");
   });
 
   // A failed host can come back after its VMs have failed over, and must not receive old commands then.

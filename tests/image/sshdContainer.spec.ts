@@ -11,7 +11,7 @@ describe("sshd container", () => {
 
   beforeEach(async () => {
     sshd = await pod.start("sshd", {}, "no");
-    for (const service of ["sshd", "ssh-agent"]) await sshd.waitUntilHealthy(service);
+    await sshd.waitUntilHealthy("sshd");
   });
 
   async function waitForExitCode(): Promise<number> {
@@ -19,24 +19,10 @@ describe("sshd container", () => {
     return Number(await sshd.state("ExitCode"));
   }
 
-  for (const [label, process] of [
-    ["the SSH server", "-f ssh_gate[.]rb"],
-    ["the SSH agent", "-x ssh-agent"],
-  ] as const) {
-    it(`exits and logs the reason if ${label} exits`, async () => {
-      await sshd.run("bash", "-c", `pkill -KILL -o ${process}`);
-      expect(await waitForExitCode()).not.to.equal(0);
-      expect(await sshd.log()).to.match(new RegExp(`^sshd: ${label} exited with code \\d+;`, "m"));
-    });
-  }
-
-  it("reports which of its two processes failed to start", async () => {
-    await sshd.stop();
-    await pod.asRoot("cd /pod/data/home/.ssh && mv id_rsa away");
-    const output = await pod.expectFailure("sshd");
-    await pod.asRoot("cd /pod/data/home/.ssh && mv away id_rsa");
-    expect(output).to.match(/^ssh-agent: the SSH agent rejected .*id_rsa/m);
-    expect(output).to.match(/^sshd: the SSH agent exited with code 1;/m);
+  it("exits and logs the reason if the SSH server exits", async () => {
+    await sshd.run("bash", "-c", "pkill -KILL -o -f ssh_gate[.]rb");
+    expect(await waitForExitCode()).not.to.equal(0);
+    expect(await sshd.log()).to.match(/^sshd: the SSH server exited with code \d+;/m);
   });
 
   it("exits promptly on SIGTERM, without an error", async () => {

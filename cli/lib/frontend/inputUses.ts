@@ -58,6 +58,7 @@ const inputUses: Record<keyof OpenNebulaArgs, InputUse> = {
   hypervisors: { drill: false, twin: false, migrate: true, plan: "value" },
   enrolment: { drill: true, twin: false, migrate: false, plan: "fields" },
   recovery: { drill: false, twin: false, migrate: false, plan: "feature" },
+  forwardSshKey: { drill: true, twin: false, migrate: false, plan: "value" },
   authenticateMonitoring: { drill: true, twin: false, migrate: false, plan: "value" },
   encryptMonitoring: { drill: true, twin: false, migrate: false, plan: "value" },
   containerLimits: { drill: true, twin: true, migrate: false, plan: "value" },

@@ -5,7 +5,7 @@ module Enrolment
   # this pod, and goes no further.
   class Administrator
     AGENT = ENV.fetch('OPENNEBULA_LOGIN_AGENT', '')
-    OPTIONS = %w[BatchMode=yes ConnectTimeout=10 ControlPath=none ForwardAgent=no IdentityFile=none ServerAliveInterval=15]
+    OPTIONS = %w[BatchMode=yes ConnectTimeout=10 ControlPath=none ForwardAgent=no IdentitiesOnly=no IdentityFile=none ServerAliveInterval=15]
               .flat_map { |option| ['-o', option] }.freeze
 
     attr_reader :user

@@ -29,7 +29,8 @@ module Paths
       'stalled' => 'Lower the MTU on the route, or let ICMP "fragmentation needed" pass. An overloaded front-end has the same effect.',
       'stopped' => 'Run `npx opennebula-kubernetes check --repair`. /var/log/one_tproxy*.log on the host shows why a daemon exits.',
       'untrusted' => "Run the `enrolCommand` output on each host as root, which adds the key to oneadmin's known_hosts.",
-      'agentless' => "Set `AllowAgentForwarding yes` in each host's sshd_config, and remove any restriction from oneadmin's authorized_keys."
+      'agentless' => "Set `AllowAgentForwarding yes` in each host's sshd_config, remove any restriction from oneadmin's authorized_keys, " \
+                     "and let the host's SSH client use ECDSA certificates."
     }.freeze
 
     # Returns "a", "a and b", or "a, b, c and 4 more".
@@ -116,7 +117,7 @@ module Paths
 
     def describe_effect(path, cause)
       case path.kind
-      when 'ssh' then 'VMs fail to deploy or undeploy'
+      when 'ssh' then 'VMs fail to deploy'
       when 'onegate' then "VMs can't reach OneGate"
       when 'proxy' then "VMs can't use port #{path.service_port} of the proxy"
       else cause == 'unresolved' ? "monitoring agents keep their previous address, or can't start without one" : 'VM states and metrics are minutes late'

@@ -8,17 +8,13 @@ module Paths
     # The monitoring drivers that log in to a real server.
     AGENT_DRIVERS = %w[kvm qemu lxc].freeze
     # The transfer drivers with which hosts fetch images from the front-end.
-    FETCHING_DRIVERS = %w[local ssh fs_lvm_ssh].freeze
-    # Those with which hosts send the directory of a stopped or undeployed VM to the front-end.
-    RETURNING_DRIVERS = (FETCHING_DRIVERS + %w[ceph lvm]).freeze
+    FETCHING_DRIVERS = %w[local fs_lvm_ssh].freeze
     IMAGE_DATASTORE = '0'.freeze
-    SYSTEM_DATASTORE = '1'.freeze
-    DISABLED = '1'.freeze
 
     # `names` are the name and the ID, either of which an entry may use.
     Network = Struct.new(:names, :cluster_ids, :leases)
     # `transfers` is true if hosts use `hostname` for it.
-    Datastore = Struct.new(:cluster_ids, :system, :filled, :transfers)
+    Datastore = Struct.new(:cluster_ids, :filled, :transfers)
 
     def initialize(cloud)
       @cloud = cloud
@@ -62,7 +58,7 @@ module Paths
       return if stores.any? && transferring.empty?
       return :idle if unused?(stores, host)
 
-      :used if transferring.any? { |store| store.system || store.filled }
+      :used if transferring.any?(&:filled)
     end
 
     def unused?(stores, host)
@@ -88,11 +84,10 @@ module Paths
 
     def datastores
       @datastores ||= @cloud.list('datastore').filter_map do |element|
-        type, state, driver = %w[TYPE STATE TM_MAD].map { |name| element.xpath(name).text }
-        if type == IMAGE_DATASTORE
-          Datastore.new(read_cluster_ids(element), false, !element.at_xpath('IMAGES/ID').nil?, FETCHING_DRIVERS.include?(driver))
-        elsif type == SYSTEM_DATASTORE && state != DISABLED
-          Datastore.new(read_cluster_ids(element), true, false, RETURNING_DRIVERS.include?(driver))
+        if element.xpath('TYPE').text == IMAGE_DATASTORE
+          Datastore.new(read_cluster_ids(element), !element.at_xpath('IMAGES/ID').nil?, FETCHING_DRIVERS.include?(element.xpath('TM_MAD').text))
+        elsif element.at_xpath('TEMPLATE/RESTIC_SFTP_SERVER[string()]')
+          Datastore.new(read_cluster_ids(element), true, true)
         end
       end
     end

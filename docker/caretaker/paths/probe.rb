@@ -34,7 +34,7 @@ module Paths
       # OpenNebula's agent does the same.
       @address = path['address'] == 'auto' ? ENV.fetch('SSH_CLIENT').split.first : path['address']
       @seconds, @instance, @host_key, @is_enrolling = request.values_at('seconds', 'instance', 'hostKey', 'enrolling')
-      @lacks_agent = request['agent'] && !ENV.key?('SSH_AUTH_SOCK')
+      @key_type = request['keyType']
       @directory = directory
       record('unresolved', 'no response from DNS')
     end
@@ -122,19 +122,25 @@ module Paths
     # The drivers depend on the host's known_hosts, and on a forwarded agent or the host's own key. Only a login shows whether an
     # unusual setup works. Returns the outcome if it doesn't.
     def imitate_drivers
-      return if !@lacks_agent && (@is_enrolling || host_key_known?)
+      return if !lacks_agent? && (@is_enrolling || host_key_known?)
 
       _, log, status = run_ssh(driver_options, '')
       return ['untrusted'] if log.include?('Host key verification failed')
-      return (['agentless'] if @lacks_agent) if log.include?('Permission denied (')
+      return (['agentless'] if lacks_agent?) if log.include?('Permission denied (')
 
       diagnose_login(log, status) unless status.success?
+    end
+
+    # The setting has another name before OpenSSH 8.5.
+    def lacks_agent?
+      accepted = ssh_settings.values_at('pubkeyacceptedalgorithms', 'pubkeyacceptedkeytypes').join
+      !ENV.key?('SSH_AUTH_SOCK') || !accepted.include?(@key_type.to_s)
     end
 
     # ssh adds an unknown host key to the first file.
     def driver_options
       trust = @is_enrolling ? pinned_options : ["UserKnownHostsFile=#{@directory}/accepted #{list_known_hosts_files.join(' ')}"]
-      @lacks_agent ? trust : trust + test_key_options
+      lacks_agent? ? trust : trust + test_key_options
     end
 
     def host_key_known?

@@ -1,6 +1,6 @@
 require 'json'
 require 'securerandom'
-require 'socket'
+require_relative '../confinement/grant'
 require_relative '../monitoring/control'
 require_relative '../runtime/clock'
 require_relative '../runtime/cloud'
@@ -66,7 +66,7 @@ module Paths
 
       tokens = paths.flat_map { |host, list| [host].product(list.select(&:monitoring?)) }.to_h { |test| [test, SecureRandom.hex(16)] }
       Monitoring::Control.expect_probes(tokens.values) do |list_arrived|
-        answers = Command.parallel(paths.to_a, at_once: AT_ONCE) { |host, list| run_probe(host, list, tokens, seconds) }
+        answers = run_probes(paths, tokens, seconds)
         results = answers.flatten.to_h { |result| [[result.host, result.path], result] }
         sent = results.select { |test, result| tokens.key?(test) && result.ok? }
         confirm_arrival(sent.transform_keys(tokens), list_arrived)
@@ -85,11 +85,20 @@ module Paths
       @refusing.include?(host) || (REFUSALS.include?(@results[[host, path]]&.outcome) && (@periodic || path.kind == 'ssh'))
     end
 
+    # ssh asks a host for agent forwarding only if it has an agent itself.
+    def run_probes(paths, tokens, seconds)
+      Confinement::Grant.open do |empty|
+        @settings = [*SSH_SETTINGS, "IdentityAgent=#{empty.socket}"]
+        Command.parallel(paths.to_a, at_once: AT_ONCE) { |host, list| run_probe(host, list, tokens, seconds) }
+      end
+    end
+
     def run_probe(host, paths, tokens, seconds)
       request = { key: File.read(KEY), hostKey: File.read(HOST_KEY), instance: File.read(INSTANCE).chomp, seconds: seconds,
-                  enrolling: @enrolling, agent: agent_running?, paths: paths.map { |path| { **path.to_h, token: tokens[[host, path]] } } }
+                  enrolling: @enrolling, keyType: (Confinement::Grant::KEY_TYPE unless Confinement::Grant.forwarding?),
+                  paths: paths.map { |path| { **path.to_h, token: tokens[[host, path]] } } }
       input = "#{PROBE}__END__\n#{JSON.generate(request)}\n"
-      command = Command.ssh(host, 'ruby', '--disable=gems', '-', input: input, tries: 1, silence: LOGIN_SECONDS + seconds, settings: SSH_SETTINGS)
+      command = Command.ssh(host, 'ruby', '--disable=gems', '-', input: input, tries: 1, silence: LOGIN_SECONDS + seconds, settings: @settings)
       @refusing << host if command.refused? || command.err.include?('Host key verification failed')
       raise Problem, command.reason unless command.success?
 
@@ -98,13 +107,6 @@ module Paths
     rescue Problem => e
       @untested[host] = sanitize(e.message, 300)
       []
-    end
-
-    # ssh asks the host for agent forwarding only while its own agent runs.
-    def agent_running?
-      UNIXSocket.open(ENV.fetch('SSH_AUTH_SOCK', File::NULL)) { true }
-    rescue SystemCallError
-      false
     end
 
     def parse_answers(output, count)

@@ -19,12 +19,11 @@ module Proof
     MACHINE = { 'DISK' => { 'TYPE' => 'fs', 'FORMAT' => 'raw', 'SIZE' => 1 }, 'OS' => { 'ARCH' => 'x86_64' },
                 'GRAPHICS' => { 'TYPE' => 'VNC', 'LISTEN' => '127.0.0.1' }
               }.freeze
-    # OpenNebula's drivers let a hypervisor log in to others with the front-end's key.
-    SSH = %w[ssh -o BatchMode=yes -o ConnectTimeout=10 -o ControlPath=none -o ForwardAgent=yes].freeze
-    # Logs in to each of these others from there. Prints why it fails.
+    # Asks each of these others for its login methods, because only a migration gets a login. Prints why it fails.
     REACH = <<~'BASH'.freeze
       for each; do
-        reason=$(ssh -o BatchMode=yes -o ConnectTimeout=10 "$each" true </dev/null 2>&1 >/dev/null) || echo "$each: ${reason##*$'\n'}"
+        reason=$(ssh -o BatchMode=yes -o ConnectTimeout=10 -o PreferredAuthentications=none "$each" true </dev/null 2>&1 >/dev/null) ||
+          [[ $reason == *'Permission denied ('* ]] || echo "$each: ${reason##*$'\n'}"
       done
     BASH
 
@@ -90,9 +89,9 @@ module Proof
         others = neighbours(host).map(&:name)
         raise Step::Impossible, 'is the only host in its cluster' if others.empty?
 
-        answer = Command.run(*SSH, host.name, 'bash', '-s', '--', *others, input: REACH, silence: Command::SILENCE)
+        answer = Command.ssh(host.name, 'bash', '-s', '--', *others, input: REACH, tries: 1)
         raise Problem, answer.reason unless answer.success?
-        raise Problem, "can't log in to #{answer.out.split(/[\r\n]+/).join('; ')}" unless answer.out.strip.empty?
+        raise Problem, "can't reach #{answer.out.split(/[\r\n]+/).join('; ')}" unless answer.out.strip.empty?
 
         "reaches #{Hypervisor.list(others)}"
       end

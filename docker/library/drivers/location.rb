@@ -1,10 +1,11 @@
 require 'digest'
 require 'securerandom'
 require 'shellwords'
+require_relative '../runtime/problem'
 
 # Transfer steps that are safe to interrupt and to repeat. The patched drivers call them through main.rb.
 module Drivers
-  Error = Class.new(StandardError)
+  Error = Class.new(Problem)
 
   # A path on a host or on the front-end, and a shell there that locks the path and runs the functions of steps.sh.
   class Location
@@ -14,6 +15,8 @@ module Drivers
     HEARTBEAT_SECONDS = 10
 
     attr_reader :host, :path
+    # The Confinement::Grant that the shell gets.
+    attr_writer :grant
 
     # Connects in a fixed order, so that a move and its reverse can't deadlock.
     def self.lock(*locations)
@@ -24,11 +27,10 @@ module Drivers
     end
 
     # The address is HOST:PATH, or a path on the front-end.
-    def initialize(address, forward_agent: false)
+    def initialize(address)
       match = %r{\A(?:([^/]+):)?(/.+)\z}.match(address) or raise Error, "#{address} isn't an absolute path."
       @host = match[1]
       @path = File.expand_path(match[2].squeeze('/'))
-      @options = forward_agent ? %w[-o ForwardAgent=yes] : []
     end
 
     def to_s = [host, path].compact.join(':')
@@ -36,12 +38,14 @@ module Drivers
     def name = File.basename(path)
     def build_temporary_path(suffix) = "#{directory}/.#{name}.#{suffix}"
     def exist?(file = path) = !run('find_path', file).empty?
+    def front_end? = host.nil? || !run('eval', 'echo -n "$OPENNEBULA_IN_FRONT_END"').empty?
     def process?(pattern) = !run('find_process', pattern).empty?
     def measure(paths) = Integer(run('du', '-cB1', *paths).lines.last.split.first)
 
     def connect
       shell = ['bash', '-c', 'read -rd "" steps && eval "$steps"', 'one-transfer', path]
-      @shell = IO.popen(host ? [*SSH, *@options, host, shell.shelljoin] : shell, 'r+b')
+      remote = [*SSH, *(%w[-o ForwardAgent=yes] if @grant), host, shell.shelljoin]
+      @shell = IO.popen(@grant&.environment.to_h, host ? remote : shell, 'r+b')
       send_request("#{STEPS}\nserve #{Digest::SHA256.hexdigest(to_s)[0, 32]}")
       @mutex = Mutex.new
       @heartbeat = Thread.new { send_heartbeats }

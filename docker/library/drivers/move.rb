@@ -1,3 +1,5 @@
+require_relative '../confinement/delivery'
+require_relative '../confinement/grant'
 require_relative 'vm'
 
 module Drivers
@@ -7,7 +9,7 @@ module Drivers
     MEBIBYTE = 1 << 20
 
     def initialize(source, target, vm_id)
-      @source = Location.new(source, forward_agent: true)
+      @source = Location.new(source)
       @target = Location.new(target)
       @vm_id = vm_id
     end
@@ -15,7 +17,10 @@ module Drivers
     def run
       return if @source.to_s == @target.to_s
 
-      Location.lock(@source, @target) { move unless @target.same?(@source) }
+      Confinement::Grant.open do |grant|
+        @grant = @source.grant = grant
+        Location.lock(@source, @target) { move unless @target.same?(@source) }
+      end
     end
 
     private
@@ -114,9 +119,22 @@ module Drivers
       reject_truncated(@source, @source_files) if target_has_data?
       discard(@target)
       @target.stage do |staging|
-        @source.run('copy_directory', @source.path, (@target.host unless @target.host == @source.host), staging)
+        transfer(staging)
         @target.run('flush', staging)
         @target.run('rename_durably', staging, @target.path)
+      end
+    end
+
+    # The front-end fetches a directory itself, because a host gets no login there.
+    def transfer(staging)
+      if @target.host == @source.host
+        @source.run('copy_directory', @source.path, nil, staging)
+      elsif @target.front_end?
+        @target.run('fetch_files', @source.host, @source.path, staging, '.')
+        Confinement::Delivery.check(staging, links: @vm.match_own_files, backing: @vm.match_own_files)
+      else
+        @grant.allow_migration(@target.host) unless @source.front_end?
+        @source.run('copy_directory', @source.path, @target.host, staging)
       end
     end
 

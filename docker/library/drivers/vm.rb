@@ -31,6 +31,14 @@ module Drivers
       disks.select { |disk| file?(disk) }.to_h { |disk| ["disk.#{disk['DISK_ID']}", disk] }
     end
 
+    # Matches the files that its disks may refer to: those in its directories, its logical volumes, and its images on shared storage.
+    def match_own_files
+      id = Integer(@root.text('ID'))
+      shared = @root.get_elements('TEMPLATE/DISK').reject { |disk| %w[local ssh].include?(disk.text('TM_MAD')) }
+      images = shared.filter_map { |disk| disk.text('SOURCE')&.squeeze('/') }
+      Regexp.union(%r{\A[^/]|\A/var/lib/one/datastores/\d+/#{id}/|\A/dev/vg-one[\w-]*/lv-one-#{id}-\d+\z}, %r{\A#{Regexp.union(images)}(?:\.snap/\d+)?\z})
+    end
+
     private
 
     def file?(disk)

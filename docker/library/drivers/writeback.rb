@@ -1,3 +1,4 @@
+require_relative '../confinement/delivery'
 require_relative 'image'
 require_relative 'receipt'
 require_relative 'vm'
@@ -7,6 +8,7 @@ module Drivers
   class Writeback
     def initialize(layout, disk, image, vm_id, import_script = nil)
       @layout = layout
+      @vm_id = Integer(vm_id)
       @vm = Vm.new(vm_id)
       @disk = Location.new(disk)
       @disk = Location.new(@disk.path) if disk_on_front_end?
@@ -94,6 +96,7 @@ module Drivers
     def copy(names, staged_name)
       @image.replace(@disk.measure(names.map { |name| "#{@disk.directory}/#{name}" }), staged_name) do |staged|
         @image.run('fetch_files', remote_host, @disk.directory, File.dirname(staged), *names)
+        check_delivery(staged)
         yield staged if block_given?
       end
     end
@@ -114,7 +117,16 @@ module Drivers
 
     def copy_volume
       bytes = Integer(@disk.run('lsblk', '-bdno', 'SIZE', @disk.path))
-      @image.replace(bytes, @disk.name) { |staged| @image.run('fetch_volume', remote_host, @disk.path, staged) }
+      @image.replace(bytes, @disk.name) do |staged|
+        @image.run('fetch_volume', remote_host, @disk.path, staged)
+        check_delivery(staged)
+      end
+    end
+
+    # Beside the image, any name other than a snapshot's may be another image.
+    def check_delivery(staged)
+      snapshot = %r{\A(?:(?:/var/lib/one/datastores/\d+/#{@vm_id}/)?(?:disk\.\d+|#{Regexp.escape(@image.name)})\.snap/)?\d{1,9}\z}
+      Confinement::Delivery.check(File.dirname(staged), backing: snapshot) if @image.front_end?
     end
   end
 end

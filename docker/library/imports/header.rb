@@ -5,6 +5,7 @@ module Imports
     BYTES = 16_384
     # The incompatible qcow2 features that need no other file: dirty, corrupt, compression type and extended L2 entries.
     SELF_CONTAINED_FEATURES = 0b11011
+    BACKING_FORMAT_EXTENSION = 0xE2792ACA
     # QEMU's test for a VMDK that is only a list of files.
     VMDK_DESCRIPTOR = /\A(?:#[^\n]*\n|\s)*version=[123]\r?\n/n
 
@@ -22,11 +23,31 @@ module Imports
         end
       end
 
+      # @param head [String]
+      # @return [String, nil] the name of a qcow2 file's backing file, if that is its only reference and is declared as no other format
+      def read_backing_file(head)
+        return unless head.b.start_with?("QFI\xFB".b) && find_reference(head) == :backing_file
+
+        head = head.b.ljust(BYTES, "\0")
+        version, offset, size, header_bytes = head.unpack('@4L>Q>L>@100L>')
+        head[offset, size] if offset + size <= BYTES && (list_backing_formats(head[0, offset], version >= 3 ? header_bytes : 72) - %w[qcow2 raw]).empty?
+      end
+
       # @param reference [Symbol] a result of find_reference
       # @return [String]
       def describe(reference) = "an external #{reference.to_s.tr('_', ' ')}"
 
       private
+
+      def list_backing_formats(header, position)
+        formats = []
+        while position + 8 <= header.size
+          type, size = header.unpack('L>L>', offset: position)
+          formats << header[position + 8, size] if type == BACKING_FORMAT_EXTENSION
+          position += 8 + ((size + 7) & ~7)
+        end
+        formats
+      end
 
       def find_qcow_reference(head)
         version, backing_offset, features = head.unpack('@4L>Q>@72Q>')

@@ -4,7 +4,6 @@ import type { CommandResult } from "../../support/util/runCommand";
 
 /** Health checks for services that the image's `healthy` command doesn't cover. */
 const checks: Readonly<Record<string, readonly string[]>> = {
-  "ssh-agent": ["env", "SSH_AUTH_SOCK=/run/one/ssh-agent.sock", "ssh-add", "-l"],
   sshd: ["nc", "-z", "127.0.0.1", "22"],
 };
 

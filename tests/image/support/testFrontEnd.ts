@@ -21,7 +21,7 @@ export class TestFrontEnd {
     before(async () => {
       await pod.complete("prepare");
       const sshd = await pod.start("sshd");
-      for (const service of ["sshd", "ssh-agent"]) await sshd.waitUntilHealthy(service);
+      await sshd.waitUntilHealthy("sshd");
       cloud.oned = await pod.boot();
       if (withHypervisor) cloud.host = await HypervisorContainer.add(pod);
       cloud.address = await pod.address();

@@ -3,6 +3,7 @@ import type { TitledFinding } from "../../../cli/lib/preflight/check";
 import { ClientPod } from "../../support/cluster/clientPod";
 import { runJsonReport } from "../../support/cluster/jsonReport";
 import { ExternalAccessFixture, ExternalApiProbe } from "../../support/hosts/externalAccess";
+import { buildImageFetch } from "../../support/hosts/grants";
 import { kubectl, readJsonPath, tryExecInPod } from "../../support/kubernetes/kubectl";
 import {
   isReady,
@@ -49,10 +50,8 @@ describe("A deployed front-end", () => {
 
     /** Connects back from the host as an image transfer does: with the forwarded agent and strict host key checking. */
     async function expectFrontEndKnown(): Promise<void> {
-      const returnHop = `ssh -o BatchMode=yes -o StrictHostKeyChecking=yes ${view.address} hostname`;
-      const agent = "SSH_AUTH_SOCK=/run/one/ssh-agent.sock";
-      const firstHop = `${agent} ssh -A -o BatchMode=yes -o ControlPath=none kvm1 '${returnHop}'`;
-      expect(await view.frontEnd.run(firstHop)).to.equal(view.frontEnd.pod);
+      const fetch = buildImageFetch("kvm1", view.address, "StrictHostKeyChecking=yes");
+      expect(await view.frontEnd.run(fetch)).to.equal(view.frontEnd.pod);
     }
 
     before(() => view.frontEnd.enroll({ hypervisors: [view.host.toHypervisorArgs("kvm1")] }));

@@ -78,8 +78,8 @@ describe("front-end lifecycle under the Pulumi engine", () => {
     await rotate({ "sshKeyGenerations[0]": "2", oneadminPasswordGeneration: "2" });
     const next = await readOutput("sshPublicKey");
     expect(next).not.to.equal(previous);
-    const agent = "SSH_AUTH_SOCK=/run/one/ssh-agent.sock ssh-add -L";
-    expect(await execAsOneadmin(name, agent)).to.contain(next.trim().split(" ")[1]);
+    const printKey = "ssh-keygen -y -f ~/.ssh/id_rsa";
+    expect(await execAsOneadmin(name, printKey)).to.contain(next.trim().split(" ")[1]);
     expect((await host.run("cat .ssh/authorized_keys")).stdout).not.to.contain(previous);
     expect(await readOutput("oneadminPassword")).not.to.equal(password);
     expect(await execAsOneadmin(name, "oneuser show 0")).to.contain("oneadmin");

@@ -8,7 +8,7 @@ import { runCommand } from "../../support/util/runCommand";
 // The drivers put /usr/bin first in PATH, which would hide the stubs that simulate the hosts.
 const script = `export LIBRARY=/usr/local/lib/opennebula-kubernetes REMOTES=/var/lib/one/remotes
   . $LIBRARY/load configuration/patches configuration/remotes
-  mkdir -p $REMOTES /dev/vg-one-0 /var/lock/one
+  mkdir -p $REMOTES /run/one /dev/vg-one-0 /var/lock/one
   cp -a /usr/share/opennebula-kubernetes/remotes/. $REMOTES
   install_host_scripts $REMOTES
   patch_drivers $REMOTES

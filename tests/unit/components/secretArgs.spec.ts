@@ -43,7 +43,7 @@ describe("inputs in the Pulumi state", () => {
       /(password|key|keyId|token)$/i.test(path),
     );
     const isKnown = (path: string): boolean =>
-      secretInputPaths.includes(path) || /\.(hostKey|packageKey)$/.test(path);
+      secretInputPaths.includes(path) || /(\.hostKey|\.packageKey|^forwardSshKey)$/.test(path);
     expect(secret).not.to.be.empty;
     expect(secret.filter((path) => !isKnown(path))).to.deep.equal([]);
   });

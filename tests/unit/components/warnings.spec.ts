@@ -46,7 +46,6 @@ const withReference = (name: string): Args => ({ image: { reference: `r.example.
 const volume: Args = {
   restore: { repository: { volume: { existingClaim: "nas" } }, password: "a-password-of-it" },
 };
-const requests = { cpu: "10m" };
 
 const image = { build: { skipPush: true } };
 
@@ -219,10 +218,10 @@ const cases: Record<string, Case> = {
       { publicUrl: "https://cloud.example.net" },
     ],
   },
-  "resources for the SSH agent": {
-    text: /^services\.sshAgent\.resources has no effect/,
-    given: [{ services: { sshAgent: { resources: { requests } } } }],
-    silent: [{ services: { sshAgent: { resources: {} } } }],
+  "a forwarded SSH key": {
+    text: /^forwardSshKey: true lets root on any host /,
+    given: [{ forwardSshKey: true }],
+    silent: [{ forwardSshKey: false }],
   },
 };
 

@@ -10,6 +10,7 @@ import { requireRealHosts } from "../faults/realCloud";
 import { findRbdImage, waitForWrites, writeMarker } from "./cephDisks";
 import { CephServer } from "./cephServer";
 import { StorageCloud } from "./storageCloud";
+import { expectConfinedTransfers } from "./transfers";
 
 const manual = {
   createPool: readManualCommands("hosts/shared-storage.md", "Ceph RBD"),
@@ -73,6 +74,9 @@ describe("Shared storage with Ceph", function () {
     const disk = await waitForWrites(ceph, await findRbdImage(cloud, id), boots);
     expect(disk).to.include({ marker, foreignWrites: 0 });
   }
+
+  it("moves and saves disks without a login that reaches further", () =>
+    expectConfinedTransfers(cloud, "ceph"));
 
   it("fails a VM over with its data after a power loss, and live-migrates it back", async () => {
     const id = await startVm(first, 11);

@@ -7,6 +7,7 @@ import type { KvmHost } from "../faults/kvmHost";
 import { requireRealHosts } from "../faults/realCloud";
 import { askAgent, startAgentGuest } from "./agentGuest";
 import { StorageCloud } from "./storageCloud";
+import { expectConfinedTransfers } from "./transfers";
 
 const manual = {
   createNfsDatastores: readManualCommands("hosts/shared-storage.md", "NFS"),
@@ -59,6 +60,9 @@ describe("Shared storage with OpenNebula's NFS automount", function () {
     await eventually("the VM has booted from its previous disk", hasBooted(2), 300, 3000);
     await cloud.waitUntilOffline(first);
   });
+
+  it("moves and saves disks without a login that reaches further", () =>
+    expectConfinedTransfers(cloud, "nfs"));
 
   it("reads a single file from the backup of a volatile ext4 disk", async () => {
     const id = await cloud.startVm("nfs", second);

@@ -3,6 +3,7 @@ import { expect } from "chai";
 import { callAsOneadmin } from "../../../image/support/xmlRpc";
 import { waitForLeaderPod } from "../../../support/cluster/replicaSettings";
 import { selectProviderSdks } from "../../../support/engine/plugins";
+import { listAttempts, listEscapes, watchAgents } from "../../../support/hosts/grants";
 import { compileCommit, previousRelease } from "../../../support/image/release";
 import { kubectl, readJsonPath } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
@@ -82,6 +83,10 @@ describe("The life of a cloud with a busy tenant", function () {
   it("updates to this release", async () => {
     await cloud.project.install();
     await cloud.up();
+    const names = cloud.hosts.map(({ host }) => host.name);
+    for (const { host } of cloud.hosts) {
+      watchAgents(host, ["one.example.net", "cloud.example.net", ...names]);
+    }
     await expectWorkingCloud();
     const print = readManualCommands("hosts/add-hosts.md", "Add a host without root SSH access");
     await cloud.hosts[1].runAsRoot(await cloud.type(print));
@@ -199,5 +204,13 @@ describe("The life of a cloud with a busy tenant", function () {
     await tenant.stop();
     expect(new Set(tenant.vms).size, "distinct VM IDs").to.equal(tenant.vms.length);
     await cloud.type("npx opennebula-kubernetes check >&2");
+  });
+
+  it("has given hosts a shell only on a migration's destination since the update", async () => {
+    for (const host of cloud.hosts) {
+      const attempts = await host.runAsRoot(listAttempts);
+      expect(attempts).to.match(/^host:\S+ \S+ shell$/m);
+      expect(listEscapes(attempts)).to.deep.equal([]);
+    }
   });
 });

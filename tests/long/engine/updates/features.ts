@@ -6,9 +6,10 @@ import { sampleKeys } from "../../../support/util/sampleKeys";
 const password = "A-password-of-the-tests";
 const [caCertificate = ""] = rootCertificates;
 const s3 = { bucket: "backups", accessKeyId: "id", secretAccessKey: password, caCertificate };
+const sshHostKey = sampleKeys.openssh.publicKey;
 const hypervisors = [
-  { name: "kvm1", address: "198.51.100.1" },
-  { name: "kvm2", address: "198.51.100.2" },
+  { name: "kvm1", address: "198.51.100.1", sshHostKey },
+  { name: "kvm2", address: "198.51.100.2", sshHostKey },
 ];
 const off = { enabled: false };
 
@@ -109,6 +110,7 @@ export const features: Readonly<Record<string, Partial<OpenNebulaArgs>>> = {
     packageLogin: { username: "customer", password },
     recovery: { lease: true },
   },
+  forwarding: { forwardSshKey: true },
   monitoring: { authenticateMonitoring: false, encryptMonitoring: true },
   pod: {
     pod: {

@@ -42,7 +42,7 @@ describeValidation("log levels", (args) => args, {
           ] as const,
       ),
     ),
-    ...["guacd", "tls", "sshd", "sshAgent"].map(
+    ...["guacd", "tls", "sshd"].map(
       (daemon) =>
         [
           { services: { [daemon]: { logLevel: 1 } } },

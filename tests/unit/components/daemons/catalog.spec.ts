@@ -61,6 +61,5 @@ describe("daemon probes", () => {
 
   it("are omitted for the sidecars, so that oned starts without delay", () => {
     expect(getProbes("sshd")).to.deep.equal({});
-    expect(getProbes("ssh-agent")).to.deep.equal({});
   });
 });

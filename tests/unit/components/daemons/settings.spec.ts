@@ -33,7 +33,7 @@ describe("enabled daemons", () => {
 
 describeValidation("onFailure of a service", (services) => ({ services }), {
   invalid: [
-    ...["oned", "tls", "sshd", "sshAgent"].map(
+    ...["oned", "tls", "sshd"].map(
       (daemon) =>
         [
           { [daemon]: { onFailure: "warn" } },

@@ -2,4 +2,5 @@
 PATCHED = <<~'TEXT'.freeze
   @ds_id = opts[:ds_id]
   to_template(template)
+  def backup_disks_sh()
 TEXT

@@ -1,0 +1,101 @@
+require 'open3'
+require_relative '../monitoring/attributes'
+require_relative 'grant'
+
+module Confinement
+  # Patches OpenNebulaDriver: gives a live migration its grant, and checks the names that hosts return.
+  module Driver
+    # The state of the action in a thread.
+    Action = Struct.new(:id, :environment, :login_refused)
+    # oned stores these actions' results, and puts them into commands for other hosts.
+    NAMING = %w[deploy snapshot_create].freeze
+
+    # @return [Action, nil]
+    def self.action = Thread.current[:confined_action]
+
+    # Runs the block with an agent in the environment of the processes that it starts.
+    # @yieldparam grant [Grant]
+    def self.forward_grant
+      previous = action.environment
+      Grant.open do |grant|
+        action.environment = grant.environment
+        yield grant
+      end
+    ensure
+      action.environment = previous
+    end
+
+    def start_driver
+      TransferManagerDriver.prepend(Clone) if defined?(TransferManagerDriver)
+      confine_actions if %w[tm vmm datastore].include?(@driver_name)
+      super
+    end
+
+    def do_action(parameters, id, host, name, options = {})
+      result, info = super
+      return [result, info] unless result == 'SUCCESS' && NAMING.include?(name.to_s) && !Monitoring::Attributes.valid_deploy_id?(info.b.strip, id)
+
+      ['FAILURE', "The reply of #{host} is refused, because it isn't a plain name. Ask an administrator to inspect that host."]
+    end
+
+    private
+
+    def confine_actions
+      @actions.each do |name, action|
+        original = action[:method]
+        action[:method] = ->(id, message) { confine(name, id, message) { original.call(id, message) } } if original.arity == 2
+      end
+    end
+
+    def confine(name, id, message)
+      Thread.current[:confined_action] = Action.new(id.to_s)
+      return yield unless name == :MIGRATE
+
+      Driver.forward_grant do |grant|
+        grant.allow_migration(decode(message).elements['MIGR_HOST'].text)
+        yield
+      end
+    rescue Problem => e
+      send_message(name.to_s, 'FAILURE', id, e.message)
+    end
+  end
+
+  # Patches TransferManagerDriver, so that a host may fetch the image that a step gives it. Attaching a disk has such a step too.
+  module Clone
+    def do_transfer_action(id, command, *)
+      step, driver, image, disk = command
+      return super unless step.match?(/\A(?:CLONE|LN)\b/i) && %w[local fs_lvm_ssh].include?(driver)
+
+      Driver.forward_grant do |grant|
+        grant.allow_image(image.split(':', 2).last, (File.basename(disk) if driver == 'local'))
+        super
+      end
+    end
+  end
+
+  # Patches Open3, with which the drivers start every script and SSH connection of an action.
+  module Spawn
+    def popen3(*arguments, &block) = super(*[Driver.action&.environment].compact, *arguments, &block)
+  end
+
+  # Patches DriverExecHelper, so that a host's output stays within one message about its own action.
+  module Reply
+    # It comes first, because oned shortens a VM's error. The failure of an update must begin with an ID.
+    HINT = 'A login was refused. A hop between hosts needs `forwardSshKey`.'.freeze
+
+    def send_message(name = '-', result = 'FAILURE', id = '-', info = '-')
+      # oned stores text in CDATA sections without escaping it.
+      text = info.to_s.b.strip.tr("\0\r\n", ' ').gsub(']]>', ']] >')
+      if (action = Driver.action)
+        id = action.id if name == 'LOG' && id.to_s != '-1'
+        action.login_refused ||= text.include?('Permission denied (publickey')
+        text = "#{HINT} #{text}" if result == 'FAILURE' && !name.to_s.start_with?('UPDATE') && action.login_refused && !Grant.forwarding?
+      end
+      super(name, result, id, text)
+    end
+  end
+end
+
+OpenNebulaDriver.prepend(Confinement::Driver)
+DriverExecHelper.prepend(Confinement::Reply)
+Open3.singleton_class.prepend(Confinement::Spawn)
