@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { listAttempts, listEscapes, watchAgents } from "../../../support/hosts/grants";
+import { kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { eventually } from "../../../support/util/eventually";
 import { sampleKeys } from "../../../support/util/sampleKeys";
@@ -177,7 +178,9 @@ END
     await succeed(`poweroff --hard ${vm}`, /^POWEROFF/);
     const [backup = ""] = await listBackups();
     expect(await act(`restore ${vm} ${backup}`, /^POWEROFF/)).not.to.equal("");
-    expect(await run(`cat /var/log/one/${vm}.log`)).to.contain("refers to another file");
+    expect(await kubectl(["logs", "-n", "one", "one-0", "-c", "oned", "--since=2m"])).to.contain(
+      "refers to another file",
+    );
   });
 
   it("can't answer for another VM, or give a domain a name with a command", async () => {
