@@ -53,11 +53,19 @@ export class StorageCloud {
         ...server.toHypervisorArgs(),
         powerControl: { redfish, system: server.host.name },
       })),
-      settings: Object.entries(probePeriods).map(([name, value]) => ({
-        file: "/etc/one/monitord.conf",
-        path: `PROBES_PERIOD/${name}`,
-        value,
-      })),
+      settings: [
+        ...Object.entries(probePeriods).map(([name, value]) => ({
+          file: "/etc/one/monitord.conf",
+          path: `PROBES_PERIOD/${name}`,
+          value,
+        })),
+        // libvirt doesn't recognize the FUSE mount that replaces NFS as shared storage.
+        {
+          file: "/var/lib/one/remotes/etc/vmm/kvm/kvmrc",
+          path: "MIGRATE_OPTIONS",
+          value: "--unsafe",
+        },
+      ],
       // A busy test server must not make a healthy host look hung.
       recovery: { silenceSeconds: 60 },
       tproxy: { enabled: false },
