@@ -14,6 +14,7 @@ const benchmarks = [
   "firstVm",
   "up",
   "vmStart",
+  "transfers",
   "vmOperations",
   "placement",
   "import",

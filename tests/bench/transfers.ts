@@ -1,0 +1,97 @@
+import { UserCloud } from "../long/engine/hosts/userCloud";
+import { coreServices, lowCpuServices } from "../support/cluster/replicaSettings";
+import { compileCommit, previousRelease } from "../support/image/release";
+import { buildImageOfCommit, getTestImage, type TestImage } from "../support/image/testImage";
+import { Cleanup } from "../support/mocha/cleanup";
+import { projectRoot } from "../support/projectFiles";
+import { eventually } from "../support/util/eventually";
+import { formatFigure, measureRounds } from "./figure";
+import type { Benchmark } from "./run";
+
+/** The operations in which a host needs a login or returns files, beside the previous release. */
+export const part: Benchmark = { runs: 5, measure };
+
+const baseline = process.env["OPENNEBULA_TEST_BASELINE"] ?? previousRelease;
+const operations = ["`onevm deploy`", "Cold migration", "VM backup", "Undeployment"];
+
+// Polls in the pod, as vmStart.ts does. A tenant owns the VM, so that the drivers make all their checks.
+const operate = `
+require "/usr/local/lib/opennebula-kubernetes/runtime/cloud"
+cloud = Cloud.new(Oned.new(port: 2633))
+template = "CPU=0.1 MEMORY=32 DISK=[IMAGE_ID=0] NIC=[NETWORK_ID=0] CONTEXT=[NETWORK=YES]"
+id = Integer(cloud.as(2).call("vm.allocate", template, true))
+time = lambda do |state, method, *values|
+  start = Time.now
+  cloud.call("vm.#{method}", *values)
+  sleep 0.05 until cloud.show("vm", id).xpath("STATE | LCM_STATE").map(&:text) == state.split
+  abort "#{method} failed" if cloud.show("vm", id).at_xpath("USER_TEMPLATE/ERROR")
+  Time.now - start
+end
+puts time.call("3 3", "deploy", id, 0, false, -1, ""), time.call("3 3", "migrate", id, 1, false, false, -1, 0)
+cloud.call("vm.action", "poweroff-hard", id)
+sleep 0.05 until cloud.show("vm", id).at_xpath("STATE").text == "8"
+puts time.call("8 0", "backup", id, 100, false), time.call("9 0", "action", "undeploy-hard", id)
+time.call("6 0", "action", "terminate-hard", id)`;
+
+async function measure(runs: number): Promise<readonly string[]> {
+  const image = await getTestImage();
+  if (image.isStub) {
+    throw new Error("transfers needs real OpenNebula packages: see contributing/testing.md.");
+  }
+  const remains = new Cleanup();
+  try {
+    const [checkout, earlierImage] = [
+      await compileCommit(baseline),
+      await buildImageOfCommit(baseline),
+    ];
+    const clouds = [
+      await deploy(remains, "bench-current", projectRoot, image),
+      await deploy(remains, "bench-earlier", checkout, earlierImage),
+    ] as const;
+    const rounds: [number[][], number[][]] = [[], []];
+    const timeRound = async (index: 0 | 1) =>
+      rounds[index].push(await timeOperations(clouds[index]));
+    await measureRounds(runs, { current: () => timeRound(0), earlier: () => timeRound(1) });
+    return operations.map((name, index) => {
+      const [current = [], earlier = []] = rounds.map((all) =>
+        all.map((times) => times[index] ?? NaN),
+      );
+      return formatFigure("s", [name, current], [`commit ${baseline}`, earlier]);
+    });
+  } finally {
+    await remains.run();
+  }
+}
+
+async function deploy(
+  remains: Cleanup,
+  namespace: string,
+  checkout: string,
+  { reference }: TestImage,
+): Promise<UserCloud> {
+  const cloud = await UserCloud.create(remains, namespace);
+  for (const { host } of [cloud.server, await cloud.addSecondHost(remains)]) {
+    host.write(".ssh/config", "StrictHostKeyChecking accept-new\n");
+  }
+  await cloud.project.install(checkout);
+  const never = { schedule: "0 0 1 1 *" };
+  await cloud.up({
+    image: { reference },
+    services: { ...lowCpuServices, ...coreServices, sshd: {} },
+    tproxy: { enabled: false },
+    backup: never,
+    vmBackup: { ...never, trial: { enabled: false } },
+  });
+  await cloud.guests.prepare(cloud.server);
+  await cloud.run("oneuser create alice Password-of-alice && oneacl create '* IMAGE+NET/* USE'");
+  const isMeasured = async () =>
+    /<TOTAL_MB>[1-9]/.test(await cloud.run("onedatastore show -x 100"));
+  await eventually("the backup datastore is monitored", isMeasured, 400);
+  // The first round also connects to the hosts.
+  await timeOperations(cloud);
+  return cloud;
+}
+
+async function timeOperations(cloud: UserCloud): Promise<number[]> {
+  return (await cloud.run(`timeout 300 ruby -e '${operate}'`)).split("\n").map(Number);
+}
