@@ -81,7 +81,9 @@ export class StorageCloud {
   /** Runs commands from the manual in the front-end pod, with this cloud's hosts in place of kvm1 and kvm2. */
   runManualCommands(commands: string): Promise<string> {
     const names = this.servers.map(({ host }) => host.name).join(" ");
-    return this.frontEnd.run(`one() { "$@"; }\n${commands.replaceAll("kvm1 kvm2", names)}`);
+    return this.frontEnd.run(
+      `one() { TMPDIR=/tmp/oned "$@"; }\n${commands.replaceAll("kvm1 kvm2", names)}`,
+    );
   }
 
   /** Runs an entrypoint command in the container that the CLI uses, and returns its output. */
