@@ -142,18 +142,19 @@ class PathUsageTest < Minitest::Test
     verdict.merge(alert: metrics.to_s.scan(/input="\w+"\} (\d+)/).flatten.sum(&:to_i), guard: guard)
   end
 
-  def break_hostname(images, system, filled: true, state: 0)
-    @cloud.xml['datastore'] = format_datastore(images, filled: filled) + format_datastore(system, type: 1, state: state)
+  def break_hostname(images, system, filled: true, backups: '')
+    @cloud.xml['datastore'] = format_datastore(images, filled: filled) + format_datastore(system, type: 1) + backups
     break_path('ssh')
   end
 
-  def test_hosts_use_hostname_to_fetch_images_and_to_undeploy
-    [%w[local shared], %w[shared local], %w[ceph ceph], %w[lvm lvm]].each { |drivers| assert_equal USED, break_hostname(*drivers), drivers }
+  def test_hosts_use_hostname_to_fetch_images_and_to_send_backups
+    backups = format_datastore('-', type: 3).sub('<IMAGES>', '<TEMPLATE><RESTIC_SFTP_SERVER>one</RESTIC_SFTP_SERVER></TEMPLATE><IMAGES>')
+    assert_equal USED, break_hostname('local', 'shared')
+    assert_equal USED, break_hostname('ceph', 'ceph', backups: backups)
   end
 
   def test_shared_storage_does_not_need_hostname
-    assert_equal UNNEEDED, break_hostname('shared', 'shared')
-    assert_equal UNNEEDED, break_hostname('shared', 'local', state: 1)
+    [%w[shared shared], %w[shared local], %w[ceph ceph]].each { |drivers| assert_equal UNNEEDED, break_hostname(*drivers), drivers }
   end
 
   def test_a_path_that_nothing_uses_yet_raises_no_alert

@@ -244,7 +244,9 @@ describe("OpenNebula's patched restore drivers", () => {
     const change =
       "sed -i s/conv=sparse/oflag=direct/ remotes/tm/lib/lvm.rb; rm remotes/tm/lib/tm_action.rb";
     expect(await patchStubDrivers(change)).to.equal(
-      "lvm-write-zeros tm/lib/lvm.rb\n" + "mask-backup-passwords tm/lib/tm_action.rb\n",
+      "lvm-write-zeros tm/lib/lvm.rb\n" +
+        "mask-backup-passwords tm/lib/tm_action.rb\n" +
+        "transfer-connection-wait tm/lib/tm_action.rb\n",
     );
   });
 });

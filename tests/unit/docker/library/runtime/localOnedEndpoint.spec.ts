@@ -23,7 +23,7 @@ describe("The endpoint that `onezone set` stores in the home directory", () => {
   it("is overridden for commands that Jobs and other pods run over SSH", () => {
     const file = join(projectRoot, "docker/library/identity/sshd_config");
     expect(readFileSync(file, "utf8")).to.match(
-      /^SetEnv .*\bONE_XMLRPC=http:\/\/127\.0\.0\.1:2633\/RPC2$/m,
+      /^SetEnv .*\bONE_XMLRPC=http:\/\/127\.0\.0\.1:2633\/RPC2( |$)/m,
     );
   });
 
