@@ -94,7 +94,7 @@ describe("SSH to and from the front-end", () => {
   it("forwards the caller's SSH agent to the next host", async () => {
     const hop = `ssh -o IdentitiesOnly=no -o StrictHostKeyChecking=accept-new oneadmin@${otherAddress} id -u`;
     const { stdout, stderr } = await runOutsidePod(
-      `eval "$(ssh-agent)" >/dev/null; ssh-add -q /pod/user; ssh -A oneadmin@${address} "${hop}"; ssh-agent -k >/dev/null`,
+      `eval "$(ssh-agent)" >/dev/null; ssh-add -q /pod/user; ssh -A -o IdentitiesOnly=no oneadmin@${address} "${hop}"; ssh-agent -k >/dev/null`,
     );
     expect(stdout, stderr).to.equal("9869\n");
   });
