@@ -11,6 +11,7 @@ import type { Benchmark } from "./run";
 /** The operations in which a host needs a login or returns files, beside the previous release. */
 export const part: Benchmark = { runs: 5, measure };
 
+// The variable selects another commit to compare with.
 const baseline = process.env["OPENNEBULA_TEST_BASELINE"] ?? previousRelease;
 const operations = ["`onevm deploy`", "Cold migration", "VM backup", "Undeployment"];
 

@@ -33,7 +33,7 @@ module Confinement
       refuse(id, "the VM's definition was altered") unless list_descriptions(vm_id, request).include?(description.unpack1('m').strip)
     end
 
-    # The packaged test reads every snapshot, which takes longer than `check_backup`.
+    # The packaged driver reads every snapshot to find out whether the repository exists.
     def create_repo_if_not_exists = (@path.start_with?('/') && File.exist?("#{@path}/config")) || super
 
     private
