@@ -114,7 +114,7 @@ function buildFireEdgeRoutes(objects: Objects): Record<string, Route> {
     "post /vdc/create": { needs: administrate, body: { template: "NAME=vdc" } },
     "put /vdc/updateVdc/:id": { needs: administrate, body: { template: "A=b" } },
     "get /vm/:id/logs": { id: vm, needs: use("vm", vm) },
-    "get /vm/:id/guacamole/:type": { id: vm, needs: use("vm", vm) },
+    "get /vm/:id/guacamole/:type": { id: vm, needs: use("vm", vm), outlastsAnswer: true },
     "post /vm/save/:id": { id: vm, needs: manage("vm", vm), body: { name: createName() } },
     "post /marketapp/vmimport/:id": {
       needs: use("template", 0),
