@@ -115,6 +115,13 @@ class SqliteCopyTest < Minitest::Test
     assert_operator Integer(File.read("#{@home}/function")[/limit_seconds=(\d+)/, 1]) * 1000, :<, read_timeout_ms
   end
 
+  def test_the_limit_covers_all_tables_of_the_snapshot_together
+    edit_script '/^INSERT INTO temp/a .shell sleep 0.6\\nSELECT CHAR(111, 107);'
+    shorten = 'eval "$(declare -f supervise_copy | sed -E "s/limit_seconds=[0-9]+/limit_seconds=2/")"'
+    refute run_script(BACKUP.sub(';', "; #{shorten};"))
+    assert_includes @output, 'took over 2 seconds'
+  end
+
   def test_a_killed_client_fails_the_backup
     edit_script '/LIMIT 1000;/a .shell kill -KILL $PPID'
     refute run_script(BACKUP)

@@ -36,7 +36,7 @@ print_snapshot() {
     esac
     echo "INSERT INTO temp.\"$table\" SELECT * FROM live.\"$table\" ${condition:+WHERE $condition};"
   done
-  echo "COMMIT;"
+  printf '%s\n' "COMMIT;" "SELECT 'released';"
 }
 
 # print_batches SCHEMA TABLE CONDITION: prints SQL that copies the matching rows to SCHEMA, in transactions of 1000 rows
@@ -49,9 +49,9 @@ print_batches() {
     WHERE rowid >= (SELECT position FROM copy_cursor) AND $3 ORDER BY rowid"
   echo "UPDATE copy_cursor SET position = 0;"
   for (( ; count > 1000; count -= 1000)); do
-    echo "$insert LIMIT 1000; UPDATE copy_cursor SET position = (SELECT COALESCE(MAX(rowid) + 1, 0) FROM $1.$2); SELECT 'ok';"
+    echo "$insert LIMIT 1000; UPDATE copy_cursor SET position = (SELECT COALESCE(MAX(rowid) + 1, 0) FROM $1.$2); SELECT 'released';"
   done
-  echo "$insert;"
+  echo "$insert; SELECT 'released';"
 }
 
 # print_history TABLE KEY PARENT PARENT_KEY: prints SQL that copies the rows that the snapshot omits
@@ -61,7 +61,7 @@ print_history() {
   print_batches main "$1" "$condition" || return
   # A check of the whole table would block writers. Except in vm_showback, the number of these rows can only fall.
   if [[ $1 != vm_showback ]]; then
-    echo "SELECT IIF(COUNT(*) <= (SELECT COUNT(*) FROM main.$1), 'ok', 'rows of $1 are missing') FROM live.$1 WHERE $condition;"
+    echo "SELECT IIF(COUNT(*) <= (SELECT COUNT(*) FROM main.$1), 'released', 'rows of $1 are missing') FROM live.$1 WHERE $condition;"
   fi
 }
 
@@ -69,10 +69,11 @@ print_history() {
 print_samples() {
   # New samples change their whole index. Copied in one statement from a temporary table, its pages don't lie between the samples.
   print_batches temp "$1" "$2" || return
-  echo "INSERT INTO main.$1 SELECT * FROM temp.$1; SELECT 'ok';"
+  echo "INSERT INTO main.$1 SELECT * FROM temp.$1; SELECT 'released';"
 }
 
-# print_copy_script PAGE_SIZE VM_SAMPLES_SINCE HOST_SAMPLES_SINCE: each line of the script's output is "ok", unless the database is corrupt
+# print_copy_script PAGE_SIZE VM_SAMPLES_SINCE HOST_SAMPLES_SINCE: the script prints "ok" for each checked table, and "released"
+# whenever it holds no lock. Any other line means that the database is corrupt.
 print_copy_script() {
   local names tables table schema="FROM sqlite_master WHERE name NOT GLOB 'sqlite_*' AND type"
   # restic stores many pages again if they move, so what changes least comes first: terminated VMs, the log, samples, and the live cloud.
@@ -97,19 +98,20 @@ print_copy_script() {
     host_monitoring) print_samples host_monitoring "last_mon_time >= $3" ;;
     esac || return
   done
-  echo "SELECT 'ok'; DETACH live;"
+  echo "DETACH live;"
   for table in "${tables[@]}"; do
-    [[ $table == vm_monitoring || $table == host_monitoring ]] || echo "INSERT INTO main.\"$table\" SELECT * FROM temp.\"$table\"; SELECT 'ok';"
+    [[ $table == vm_monitoring || $table == host_monitoring ]] || echo "INSERT INTO main.\"$table\" SELECT * FROM temp.\"$table\"; SELECT 'released';"
   done
 }
 
 # supervise_copy: reads the client's process ID and then its output, and kills it if it stalls or finds corruption
 supervise_copy() {
-  # A stalled step loses its lock before oned stops waiting: DB/TIMEOUT in configuration/settings.sh.
-  local client detail line=ok code=0 limit_seconds=100
+  # A transaction loses its lock before oned stops waiting: DB/TIMEOUT in configuration/settings.sh.
+  local client detail deadline line=released code=0 limit_seconds=100
   read -r client
-  while [[ $line == ok ]]; do
-    read -r -t "$limit_seconds" line || code=$?
+  while [[ $line == ok || $line == released ]] && ((code == 0)); do
+    [[ $line == ok ]] || deadline=$((SECONDS + limit_seconds))
+    read -r -t "$((deadline > SECONDS ? deadline - SECONDS : 0)).001" line || code=$?
   done
   # read returns 1 at the end of the output, and over 128 after the timeout.
   ((code != 1)) || return 0
