@@ -6,15 +6,14 @@ require_relative '../runtime/reality'
 require_relative '../runtime/states'
 
 module Showback
-  # Deletes the records and driver files of VMs that were terminated before a time. Their calculated costs stay.
+  # Deletes the records and driver files of VMs that were terminated before a time. `onedb purge-done` would also take the VMs that have
+  # costs, and oned shows costs only while their VM exists.
   class Purge
     VM_DIRECTORIES = '/var/lib/one/vms'.freeze
-    # `onedb purge-done` would take a VM without an end time for the oldest one.
-    EARLIEST = Time.utc(1970, 1, 2)
-    # For each page, the database skips all earlier ones. At the default of 200, a year of VMs takes minutes.
-    PAGE_SIZE = 5000
-    # The number of the oldest terminated VMs that show whether `onedb purge-done` has finished.
-    SAMPLE_SIZE = 100
+    # VMs in one call.
+    BATCH = 500
+    # oned prints a whole number without decimals.
+    FREE = "vm_pool WHERE state = #{MachineState::DONE} AND oid NOT IN (SELECT vmid FROM vm_showback WHERE body NOT LIKE '%<TOTAL_COST>0<%')".freeze
 
     # @param cloud [Cloud]
     # @param cutoff [Time]
@@ -27,29 +26,26 @@ module Showback
       doubt = Reality.unknown(@cloud)
       return puts("terminated VMs are kept because #{doubt}") if doubt
 
-      before = @cloud.select_ids('vm_pool')
-      purge_records
-      after = @cloud.select_ids('vm_pool').to_set
-      remove_directories(after)
-      puts "purged #{before.count { |id| !after.include?(id) }} VMs that were terminated before #{@cutoff.utc}"
+      free = @cloud.select_ids(FREE).to_set
+      due = @cloud.select_ids("vm_pool WHERE state = #{MachineState::DONE}").each_slice(BATCH).flat_map { |ids| select_due(ids) }
+      purged = due.select { |id| free.include?(id) }
+      purged.each_slice(BATCH) { |ids| delete_records(ids.join(',')) }
+      remove_directories(@cloud.select_ids('vm_pool').to_set - due)
+      puts "purged #{purged.size} VMs that were terminated before #{@cutoff.utc}, and kept the records of #{due.size - purged.size} that have costs"
     end
 
     private
 
-    # The command also exits with 0 after some failures.
-    def purge_records
-      times = ['--start', EARLIEST.strftime('%F %T UTC'), '--end', @cutoff.utc.strftime('%F %T UTC')]
-      is_done = system('onedb', 'purge-done', *times, '--pages', PAGE_SIZE.to_s, out: File::NULL)
-      remaining = find_due_vm
-      return if is_done && remaining.nil?
-
-      raise Problem, "`onedb purge-done` #{remaining ? "has left VM #{remaining}" : 'failed'}. Check the log of the oned container"
+    # A VM without an end time is kept.
+    def select_due(ids)
+      vms = @cloud.document('vmpool.infoset', ids.join(','), false).element_children
+      vms.select { |vm| (1...@cutoff.to_i).cover?(vm.at_xpath('ETIME').text.to_i) }.map { |vm| Integer(vm.at_xpath('ID').text) }
     end
 
-    def find_due_vm
-      ids = @cloud.select_ids("vm_pool WHERE state = #{MachineState::DONE} ORDER BY oid LIMIT #{SAMPLE_SIZE}")
-      vms = ids.empty? ? [] : @cloud.document('vmpool.infoset', ids.join(','), false).element_children
-      vms.find { |vm| (EARLIEST.to_i...@cutoff.to_i).cover?(vm.at_xpath('ETIME').text.to_i) }&.at_xpath('ID')&.text
+    # oned can't load a VM that lacks its history, so the VM goes first.
+    def delete_records(list)
+      @cloud.call('system.sql', "DELETE FROM vm_pool WHERE oid IN (#{list})", false)
+      @cloud.call('system.sql', "DELETE FROM history WHERE vid IN (#{list})", false)
     end
 
     # OpenNebula never deletes these. A recent directory without a record belongs to a new VM, or to one that a restored database lacks.
