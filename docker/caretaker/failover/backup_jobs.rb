@@ -5,8 +5,6 @@ module Failover
   class BackupJobs
     # oned's job ID for a VM that is in no job.
     NO_JOB = -1
-    # The job's attributes that a failover changes, by their names in the FailoverRecord.
-    SETTINGS = { mode: 'MODE', volatile: 'BACKUP_VOLATILE' }.freeze
     # What a job writes into the BACKUP_CONFIG of its VMs, with oned's defaults.
     DEFAULTS = { 'MODE' => 'FULL', 'BACKUP_VOLATILE' => 'NO', 'KEEP_LAST' => '0', 'FS_FREEZE' => 'NONE', 'INCREMENT_MODE' => 'CBT' }.freeze
 
@@ -28,27 +26,24 @@ module Failover
 
     # Returns true if only an increment will follow a shutdown. On Ceph and LVM, increments leave snapshots, so the operator chooses the mode.
     def increments?
-      @site.all.none?(&:snapshots?) || (@site.record.mode || read_settings['MODE']) == 'INCREMENT'
+      @site.all.none?(&:snapshots?) || (@site.record.mode || read_mode) == 'INCREMENT'
     end
 
     # Takes the VMs out of users' jobs, and configures ours. A changed setting starts new chains, so this precedes the first backup.
     def take(vms)
       remove_from_user_jobs(vms)
-      current = read_settings
-      wanted = current.merge('MODE' => increments? ? 'INCREMENT' : 'FULL')
-      wanted['BACKUP_VOLATILE'] = 'YES' if vms.any? { |vm| vm.summary['volatile'].any? }
-      return if wanted == current
+      wanted = increments? ? 'INCREMENT' : 'FULL'
+      return if wanted == read_mode
 
-      @site.record.update(**SETTINGS.to_h { |key, name| [key, @site.record.public_send(key) || current[name]] })
-      change_settings(wanted)
+      @site.record.update(mode: @site.record.mode || read_mode)
+      change_mode(wanted)
     end
 
     def restore_settings
-      former = SETTINGS.to_h { |key, name| [name, @site.record.public_send(key)] }.compact
-      return if former.empty?
+      return if @site.record.mode.nil?
 
-      change_settings(former)
-      @site.record.update(mode: nil, volatile: nil)
+      change_mode(@site.record.mode)
+      @site.record.update(mode: nil)
     end
 
     # Puts the VMs back into their jobs.
@@ -87,17 +82,14 @@ module Failover
       DEFAULTS.keys.to_h { |name| [name, machine.text("BACKUPS/BACKUP_CONFIG/#{name}")] }.reject { |name, value| [nil, DEFAULTS[name]].include?(value) }
     end
 
-    def read_settings
-      job = @cloud.show('backupjob', @own.id)
-      SETTINGS.values.to_h { |name| [name, job.at_xpath("TEMPLATE/#{name}")&.text || DEFAULTS[name]] }
-    end
+    def read_mode = @cloud.show('backupjob', @own.id).at_xpath('TEMPLATE/MODE')&.text || DEFAULTS['MODE']
 
-    # Leaving the job ends a VM's chain. Before OpenNebula 7.4, an increment with other disks than its chain would fail.
-    def change_settings(settings)
-      return if settings <= read_settings
+    # Leaving the job ends a VM's chain.
+    def change_mode(mode)
+      return if mode == read_mode
 
       listed = @own.listed
-      @own.update('BACKUP_VMS' => '', **settings)
+      @own.update('BACKUP_VMS' => '', 'MODE' => mode)
       update_list(@own.id) { listed }
     end
 

@@ -18,12 +18,14 @@ module VmBackup
     # The job, which is made if there is none. MODE, FS_FREEZE and the like are the user's.
     def self.ensure(cloud, plan, datastore)
       # OpenNebula would delete old backups while others are made, and both need the repository: see OldBackups.
-      wanted = { 'KEEP_LAST' => 0, 'DATASTORE_ID' => datastore, 'MARKED_ONLY' => plan.marked_only? ? 'YES' : 'NO' }
+      wanted = { 'KEEP_LAST' => 0, 'BACKUP_VOLATILE' => 'YES', 'DATASTORE_ID' => datastore, 'MARKED_ONLY' => plan.marked_only? ? 'YES' : 'NO' }
       found = cloud.managed('backupjob').first
       return create(cloud, wanted) if found.nil?
 
       job = new(cloud, found.at_xpath('ID').text.to_i)
       changed = wanted.reject { |name, value| found.at_xpath("TEMPLATE/#{name}")&.text == value.to_s }
+      # Before OpenNebula 7.4, an increment with other disks than its chain would fail.
+      changed.merge!('RESET' => 'YES', OWN_RESET => 'NO') if changed.key?('BACKUP_VOLATILE')
       job.update(changed) unless changed.empty?
       job
     end

@@ -37,8 +37,8 @@ class FailoverRecord
 
   # - state, since: one of the constants above, or nil, and the time at which that state began
   # - notice, dismissed: the second site's notice that it has taken over, and a notice that an administrator has overruled
-  # - mode, volatile: the backup job's MODE and BACKUP_VOLATILE before the failover changed them
-  %w[state since notice dismissed mode volatile].each { |name| define_method(name) { @fields[name] } }
+  # - mode: the backup job's MODE before the failover changed it
+  %w[state since notice dismissed mode].each { |name| define_method(name) { @fields[name] } }
 
   # Identifies one set of last backups. Returns nil until the VMs are locked, and for a record of an earlier release.
   def attempt

@@ -122,9 +122,17 @@ module Scheduler
       if machine.migration?
         @cloud.call('vm.migrate', machine.id, action.host, @settings.live_migration?, true, action.datastore, @settings.cold_migration_mode)
       else
+        include_volatile_disks(machine)
         nics = action.networks.map { |nic, network| %(NIC=[NIC_ID="#{nic}",NETWORK_MODE="auto",NETWORK_ID="#{network}"]) }
         @cloud.call('vm.deploy', machine.id, action.host, true, action.datastore, nics.join("\n"))
       end
+    end
+
+    # The backups that an owner starts would otherwise omit these disks, until the nightly job has set the attribute.
+    def include_volatile_disks(machine)
+      return if machine.locked? || !machine.omits_disks_by_default?
+
+      @cloud.call('vm.updateconf', machine.id, 'BACKUP_CONFIG=[BACKUP_VOLATILE=YES]', Cloud::APPEND)
     end
 
     def record_refusal(machine, message)

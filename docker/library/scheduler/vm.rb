@@ -18,6 +18,7 @@ module Scheduler
 
     def migration? = read('RESCHED') == '1'
     def locked? = read('LOCK/LOCKED').to_i.positive?
+    def omits_disks_by_default? = read('BACKUPS/BACKUP_CONFIG/BACKUP_VOLATILE').empty? && @element.xpath('TEMPLATE/DISK/TYPE').any? { |type| type.text.casecmp?('fs') }
     def user = Integer(read('UID'))
     def owner = [user, Integer(read('GID'))]
     def created_at = Integer(read('STIME'))
