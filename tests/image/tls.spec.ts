@@ -7,6 +7,7 @@ import { requestHttps, readCertificateSerial } from "../support/cluster/httpsCli
 import { getTestImage } from "../support/image/testImage";
 import { skipBecause } from "../support/mocha/skip";
 import { eventually } from "../support/util/eventually";
+import { postXml } from "../support/util/httpClient";
 import { TestCa } from "../support/util/testCa";
 import type { RunningContainer } from "./support/runningContainer";
 import { usePod } from "./support/suiteHooks";
@@ -110,9 +111,52 @@ describe("TLS termination", () => {
     }
   });
 
-  it("rejects plain HTTP, and keeps the unencrypted ports local to the pod", async () => {
-    const plain = fetch(`http://${address}:12633/RPC2`);
-    expect(await plain.then(({ status }) => status, String)).to.match(/fetch failed/);
+  it("redirects HTTP for Sunstone, passes it on to OneGate, and tells other clients to use TLS", async () => {
+    const send = (port: number, path: string, method = "GET") =>
+      fetch(`http://${address}:${port}${path}`, { method, redirect: "manual" });
+    expect((await send(12616, "/fireedge/sunstone")).headers.get("location")).to.equal(
+      `https://${address}:12616/fireedge/sunstone`,
+    );
+    expect((await send(15030, "/")).status).to.equal(401);
+    for (const response of [
+      await send(12633, "/RPC2", "POST"),
+      await send(12616, "/fireedge/api/auth", "POST"),
+      await send(12474, "/service"),
+    ]) {
+      expect(response.status).to.equal(400);
+      for (const text of [response.statusText, await response.text()])
+        expect(text).to.contain("Use https://");
+    }
+    const grpc = await oned.run(
+      "curl",
+      "-si",
+      "--http2-prior-knowledge",
+      "-d",
+      "",
+      "http://127.0.0.1:12634/one.user.UserService/Info",
+    );
+    expect(grpc.stdout).to.contain("grpc-status: 9");
+  });
+
+  it("gives the client's address to the login log and to `undo`", async () => {
+    const body = buildUserInfoCall(pod.password)
+      .replace("one.user.info", "one.user.update")
+      .replace(
+        "<i4>-1</i4>",
+        "<i4>0</i4></value></param><param><value><string>A=b</string></value></param><param><value><i4>1</i4>",
+      );
+    await postXml(
+      `https://${address}:12633/RPC2`,
+      body,
+      AbortSignal.timeout(20_000),
+      ca.certificate,
+    );
+    expect(await oned.log()).to.match(/ (?!127)[\d.]+ logged in as oneadmin$/m);
+    const notes = await oned.run("sh", "-c", "cat /run/one/calls* /var/lib/one/undo/calls-*");
+    expect(notes.stdout).to.match(/[ :](?!127)\d+(\.\d+){3} (one\.)?user.update (invoked )?0$/m);
+  });
+
+  it("keeps the unencrypted ports local to the pod", async () => {
     for (const port of [2633, 2634, 2616, 2474, 5030]) {
       expect((await tls.run("nc", "-z", "127.0.0.1", String(port))).code, `${port}`).to.equal(0);
       expect(await isPortOpen(address, port), `${port} from outside`).to.equal(false);

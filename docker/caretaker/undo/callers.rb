@@ -2,13 +2,13 @@ require 'fileutils'
 require_relative 'kinds'
 
 module Undo
-  # Who has deleted or changed what, and from where. calls.c has noted what oned logs of its calls; here it is kept, a file for each day.
+  # Who has deleted or changed what, and from where. calls.c has noted the users, and the gate the addresses; here it is kept, a file for each day.
   # A file of another replica has its notes, kept ones and oned's own.
   class Callers
     NOTES = '/run/one/calls'.freeze
-    CALL = /\A(?<time>\d+)\ Req:(?<request>\d+)\ UID:(?<user>\d+)\ (?:IP:(?:::ffff:)?(?<address>\S+)\ )?
+    CALL = /\A(?<time>\d+)\ Req:(?<request>\d+)\ UID:(?<user>\d+|-)\ (?:IP:(?:::ffff:)?(?<address>\S+)\ )?
             one\.(?<kind>\w+)\.(?<verb>\w+)\ invoked\W*(?<id>\d+)/x.freeze
-    # Clients on the front-end itself, or behind its TLS.
+    # Clients on the front-end itself, such as Sunstone or a gate.
     OWN = %w[- 127.0.0.1 ::1].freeze
     # Seconds by which a note may be later than the copy that lacks the object.
     SLACK = 2
@@ -32,7 +32,11 @@ module Undo
 
     # The last call for an object until a time, as a hash; nil if there is none. VERBS are such as "delete".
     def last(kind, id, verbs, till = nil)
-      calls["#{kind} #{id}"].to_a.select { |call| verbs.include?(call[:verb]) && (till.nil? || call[:time] <= till + SLACK) }.last
+      found = calls["#{kind} #{id}"].to_a.select { |call| verbs.include?(call[:verb]) }
+      gates, own = found.partition { |call| call[:user] == '-' }
+      call = own.select { |note| till.nil? || note[:time] <= till + SLACK }.last or return
+      addresses = gates.select { |note| note[:verb] == call[:verb] && (note[:time] - call[:time]).between?(0, SLACK) }.map { |note| note[:address] }
+      addresses.uniq.one? ? call.merge(address: addresses.first) : call
     end
 
     # Forgets days that are older than this time.

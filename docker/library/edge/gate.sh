@@ -19,7 +19,6 @@ list_ipv4_addresses() {
 # list_gate_addresses PROTOCOL: IPv4's wildcard address would collide with the daemon's. OpenNebula serves IPv6 where the cluster's
 # own API does, and gRPC always.
 list_gate_addresses() {
-  echo "$GATE_ADDRESS"
   if grep -qsw "$ROLE" "$HIDDEN_ROLES"; then
     return 0
   fi
@@ -96,6 +95,15 @@ print_login_log() {
 RULES
 }
 
+# print_caller_notes: likewise, the gate tells undo/callers.rb the address of each call that has changed or deleted an object
+print_caller_notes() {
+  cat <<'RULES'
+  acl change req.body,bytes(0,256) -m reg <methodName>one\.(?!vm\.)[a-z]+\.(del|update|ch|rename|passwd|quota|add_ar|rm_ar)
+  http-request set-var(txn.change) req.body,bytes(0,2048) if change
+  http-response lua.note_caller if { var(txn.change) -m found } success
+RULES
+}
+
 # print_instance_header: lets the path test tell this pod's OneGate from any other server
 print_instance_header() {
   [[ $ROLE == onegate && -s /run/one/instance ]] || return 0
@@ -113,6 +121,7 @@ print_gate() {
   fi
   addresses=$(list_gate_addresses "$protocol")
   printf 'frontend %s\n  maxconn %s\n' "$port" "$GATE_CONNECTIONS"
+  echo "  bind $GATE_ADDRESS:$port accept-proxy $wire"
   for address in $addresses; do echo "  bind $address:$port v6only $wire"; done
   # gRPC's own services, such as reflection, keep their streams open.
   echo '  acl stream path_beg /grpc.'
@@ -128,10 +137,11 @@ print_gate() {
     print_credential_rules "req.body,bytes(0,2048),regsub('(?s)^.*?<value>[[:space:]]*(<string>)?',''),field(1,<)" \
       'res.body,bytes(0,256) -m reg <params>\s*<param>\s*<value>\s*<array>\s*<data>\s*<value>\s*<boolean>1<'
     print_login_log
+    print_caller_notes
     # oned closes its connections after each call. Clients of the TLS proxy keep theirs, and so need only one handshake.
     echo '  option http-server-close'
     echo '  http-response set-header Keep-Alive timeout=25'
-    echo "  http-response set-header Connection close if !{ dst $GATE_ADDRESS } || !known !success"
+    echo '  http-response set-header Connection close if !{ fc_rcvd_proxy } || !known !success'
     ;;
   grpc)
     # The session is the first field after the message's header. A failure has its status among the headers.
@@ -169,7 +179,7 @@ print_gate() {
 # print_gate_configuration PORT/PROTOCOL/KNOWN_REQUESTS...: a call may take an hour. Few clients retry, so the queue outlasts their timeouts.
 print_gate_configuration() {
   local each port protocol known
-  print_common_configuration 1 "lua-load $LIBRARY/edge/logins.lua"
+  print_common_configuration 1 "lua-load $LIBRARY/edge/logins.lua" "lua-load $LIBRARY/edge/callers.lua"
   cat <<CONFIGURATION
   mode http
   timeout http-request 10s
