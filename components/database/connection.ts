@@ -24,6 +24,9 @@ export interface DeployedDatabase extends ContainerAccess {
 /** Mount of the CA certificate. If the file exists, all clients require TLS and verify the server. */
 export const caMount = buildMount("database-ca");
 
+/** The image's bundle of public CAs. */
+const publicCas = "/etc/ssl/certs/ca-certificates.crt";
+
 /** Mount of the Secret with the database username and password. */
 const credentialsMount = buildMount("database");
 
@@ -42,7 +45,14 @@ export function buildDatabaseAccess(
 
 /** Builds the variables that identify the database. Empty values select SQLite. */
 function buildDatabaseEnv(connection: DatabaseConnection | undefined): EnvVar[] {
-  const { host = "", port = "", name = "", migrateFrom } = connection ?? {};
+  const {
+    host = "",
+    port = "",
+    name = "",
+    migrateFrom,
+    requireTls,
+    caCertificate,
+  } = connection ?? {};
   return toEnv({
     OPENNEBULA_DB_BACKEND: connection === undefined ? "" : "mysql",
     OPENNEBULA_DB_HOST: host,
@@ -50,6 +60,7 @@ function buildDatabaseEnv(connection: DatabaseConnection | undefined): EnvVar[] 
     OPENNEBULA_DB_NAME: name,
     // Omit the variable unless `migrateFrom` is set, because adding it would restart every existing pod.
     OPENNEBULA_DB_MIGRATE_FROM: migrateFrom,
+    OPENNEBULA_DB_CA: requireTls === true && caCertificate === undefined ? publicCas : undefined,
   });
 }
 

@@ -45,11 +45,15 @@ export interface Database {
    */
   password?: pulumi.Input<string>;
   /**
-   * PEM certificate of the root CA of the external server's certificate, or several. With it, oned and all other clients
-   * require TLS, and verify that the server's certificate is valid for `host`. Changing it restarts the front-end.
-   * Default: oned connects without TLS.
+   * PEM certificate of the root CA of the external server's certificate, or several. Changing it restarts the front-end.
+   * Default: the public CAs that the image trusts.
    */
   caCertificate?: pulumi.Input<string>;
+  /**
+   * Makes oned and all other clients require TLS from the external server, and verify that its certificate is valid for
+   * `host`. If false, oned sends all credentials of the cloud to the server unencrypted. Default: true.
+   */
+  requireTls?: boolean;
   /**
    * Set to "sqlite" to migrate the SQLite database on the data volume to this server during the same `up`. All rows are
    * compared before the SQLite file is moved to /var/lib/one/backups. The setting has no effect after the migration and
@@ -62,7 +66,7 @@ export interface Database {
 export type DatabaseConnection = DatabaseAddress & Required<Pick<Database, "existingSecret">>;
 
 type DatabaseAddress = Required<Pick<Database, "host" | "port" | "name">> &
-  Pick<Database, "caCertificate" | "migrateFrom">;
+  Pick<Database, "caCertificate" | "requireTls" | "migrateFrom">;
 
 /** An external server, with credentials in an existing Secret or in the inputs. */
 export type ExternalServer =
@@ -154,7 +158,18 @@ function resolveExternal(
     },
   );
   if (host === undefined) return undefined;
-  const address = { host, port, name, ...(caCertificate !== undefined && { caCertificate }) };
+  const { requireTls = true } = database;
+  if (!requireTls && caCertificate !== undefined) {
+    const violation = "conflicts with `database.caCertificate`. Remove one of the two.";
+    problems.add("database.requireTls", false, violation, "Conflict");
+  }
+  const address = {
+    host,
+    port,
+    name,
+    requireTls,
+    ...(caCertificate !== undefined && { caCertificate }),
+  };
   if (existingSecret !== undefined) return { ...address, existingSecret };
   if (username === undefined || password === undefined) return undefined;
   return { ...address, username, password };

@@ -40,6 +40,7 @@ const frontEnd = new OpenNebula(
       name: mysql.database,
       username: mysql.user,
       password: mysql.password,
+      caCertificate: digitalocean.getDatabaseCaOutput({ clusterId: mysql.id }).certificate,
     },
     backup: {
       repository: {

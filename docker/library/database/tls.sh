@@ -3,12 +3,12 @@
 
 load identity/credentials
 
-readonly DATABASE_CA=/etc/opennebula/database-ca/ca.crt
+readonly DATABASE_CA=${OPENNEBULA_DB_CA:-/etc/opennebula/database-ca/ca.crt}
 # A copy of the CA and the clients' options, for all containers of the pod. mysql/tls.h and the launcher read them.
 readonly SHARED_TLS=/run/one/mysql
 
 has_database_ca() {
-  [[ -e $DATABASE_CA ]]
+  [[ -n ${OPENNEBULA_DB_CA:-} || -e $DATABASE_CA ]]
 }
 
 # print_tls_options CA: lines for the [client] section. Without a CA, the clients use TLS if the server has it, and verify no
@@ -42,7 +42,7 @@ reject_certificate() {
   output=$(timeout 10 openssl s_client -starttls mysql -connect "$address" -CAfile "$DATABASE_CA" -no-CApath -no-CAstore \
     "${expected[@]}" </dev/null 2>/dev/null) || true
   openssl x509 -noout <<<"$output" 2>/dev/null ||
-    stop_for_now "database: $address doesn't offer TLS, or closed the connection during the handshake. Enable TLS on the server, or remove database.caCertificate to connect unencrypted."
+    stop_for_now "database: $address doesn't offer TLS, or closed the connection during the handshake. Enable TLS on the server, or set database.requireTls to false to connect unencrypted."
   code=$(sed -n 's/^ *Verify return code: //p' <<<"$output" | tail -n 1)
   # OpenSSL's X509_V_ERR numbers.
   case ${code%% *} in
