@@ -32,8 +32,9 @@ export interface Enrolment {
   /** Seconds, from 10 to 3600, for each hypervisor to be monitored and each service to restart. Default: 300. */
   timeoutSeconds?: number;
   /**
-   * How `up` treats a host that can't reach `hostname`, `monitorAddress` or a `tproxy` target. If unset, `up` warns. If
-   * true, `up` fails, and a working front-end keeps its addresses. If false, `up` skips the test. Default: unset.
+   * How `up` treats a host that can't reach `hostname`, `monitorAddress` or a `tproxy` target. If unset, `up` fails
+   * before the restart if it would break a path that works, and otherwise warns. If true, `up` fails for any broken path.
+   * If false, `up` skips the test. Default: unset.
    */
   preflight?: boolean;
   /**

@@ -38,7 +38,7 @@ export interface AddressProposal {
 
 /**
  * Returns a function that keeps the resources of a scope unchanged if new addresses would break a working cloud. They
- * wait for the load balancer and, with `enrolment.preflight: true`, for a test from the running front-end's hosts.
+ * wait for the load balancer and, unless `enrolment` disables it, for a test from the running front-end's hosts.
  */
 export function createAddressGuard(
   frontEnd: LiveFrontEnd,
@@ -49,7 +49,7 @@ export function createAddressGuard(
   // A preview can't test them, because the Services and the program's DNS records haven't changed yet.
   if (pulumi.runtime.isDryRun()) return (scope) => scope;
   const assigned = waitForAssignment(frontEnd, network);
-  if (preflight !== true || onFailure === "warn") {
+  if (preflight === false || onFailure === "warn") {
     return (scope) => withDependencies(scope, assigned);
   }
   const { hostname, monitorAddress } = network;
@@ -66,7 +66,7 @@ export function createAddressGuard(
     const messages = await regressions;
     if (messages.length === 0) return;
     const outcome =
-      "The front-end keeps its addresses. To apply the new ones anyway, omit `enrolment.preflight`.";
+      "The front-end keeps its addresses. To apply the new ones anyway, set `enrolment.preflight` to false for this update.";
     throw new GuardError("NetworkPathBroken", [...messages, outcome].join("\n"));
   });
   // Finish the test before any hook runs: the addresses need the engine, which a hook blocks under `--parallel 1`.

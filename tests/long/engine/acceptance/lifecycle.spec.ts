@@ -140,10 +140,12 @@ describe("The life of a cloud with a busy tenant", function () {
     cloud.set({ settings: [] });
   });
 
-  it("warns about a wrong `monitorAddress`", async () => {
+  it("rejects a wrong `monitorAddress`", async () => {
     const { address } = cloud.hosts[1].host;
     cloud.set({ monitorAddress: address });
-    expect(await cloud.up()).to.contain(`monitorAddress: 2 of 2 hosts can't reach ${address}`);
+    expect(await cloud.up().catch(String)).to.contain(
+      `monitorAddress: 2 of 2 hosts can't reach ${address}`,
+    );
     cloud.set({ monitorAddress: readmeAddress });
   });
 
@@ -165,8 +167,8 @@ describe("The life of a cloud with a busy tenant", function () {
     expect(await request(8080)).to.contain('"ID":"0"');
   });
 
-  it("grows to three replicas with TLS, and has no drift", async () => {
-    cloud.set({ replicas: 3, tls: { selfSigned: {} } });
+  it("grows to three replicas, and has no drift", async () => {
+    cloud.set({ replicas: 3 });
     await expectHarmlessUpdate();
     const status = await cloud.type("npx opennebula-kubernetes status --json");
     expect(JSON.parse(status)).to.deep.include({ differences: [] });

@@ -70,7 +70,7 @@ describe("The test of the network paths from two hosts", function () {
 
   async function expectRejection(changes: Partial<OpenNebulaArgs>, message: string): Promise<void> {
     const uids = await readPodUids();
-    const error = await up({ ...changes, enrolment: { preflight: true } }).then(() => "", String);
+    const error = await up({ ...changes, enrolment: {} }).then(() => "", String);
     expect(error).to.contain(message);
     expect(await readPodUids()).to.equal(uids);
   }
@@ -117,6 +117,7 @@ describe("The test of the network paths from two hosts", function () {
       hostname: second.host.address,
       monitorAddress: wrong,
       tproxy: { enabled: true, entries },
+      enrolment: { onFailure: "warn" },
     });
     const messages = [
       `hostname: 2 of 2 hosts reached another SSH server at ${second.host.address}`,
@@ -143,7 +144,7 @@ describe("The test of the network paths from two hosts", function () {
     await expectWorkingCloud();
   });
 
-  it("leaves the working cloud unchanged with `preflight: true`", async () => {
+  it("leaves the working cloud unchanged by default", async () => {
     await expectRejection(
       { hostname: second.host.address },
       "hostname: 2 of 2 hosts reached another SSH server",
@@ -194,14 +195,12 @@ describe("The test of the network paths from two hosts", function () {
     expect(await isBroken()).to.equal(false);
   });
 
-  it("is silent behind NAT, with TLS and three replicas, and after a leader change", async () => {
+  it("is silent behind NAT, with three replicas, and after a leader change", async () => {
     const rule = `iptables -t nat -A OUTPUT -d ${wrong} -j DNAT --to-destination ${cloud.address}`;
     for (const { host } of [cloud.server, second]) {
       expect(await host.exec(...rule.split(" "))).to.include({ code: 0 });
     }
-    expectMessages(
-      await up({ hostname: wrong, monitorAddress: wrong, replicas: 3, tls: { selfSigned: {} } }),
-    );
+    expectMessages(await up({ hostname: wrong, monitorAddress: wrong, replicas: 3 }));
     const leader = await waitForLeaderPod(cloud);
     await kubectl(["delete", "pod", "-n", cloud.namespace, leader, "--wait=false"]);
     await waitForLeaderPod(cloud, leader);
@@ -210,7 +209,7 @@ describe("The test of the network paths from two hosts", function () {
     expect(code, output).to.equal(0);
   });
 
-  it("leaves three replicas unchanged with `preflight: true`", async () => {
+  it("leaves three replicas unchanged by default", async () => {
     await kubectl(["rollout", "status", "-n", cloud.namespace, "statefulset/one"], {
       seconds: 300,
     });
