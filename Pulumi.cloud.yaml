@@ -12,7 +12,7 @@ config:
     datastores: { storageClass: nfs, accessMode: ReadWriteMany, size: 2Ti }
   # The API is down while the database is. Use a highly available server, or omit this for SQLite on each replica.
   opennebula-kubernetes:database:
-    host: db.example.net
+    host: db.example.net # its certificate must come from a public CA, or from `caCertificate`
     existingSecret: database
   opennebula-kubernetes:expose:
     type: LoadBalancer
@@ -35,7 +35,6 @@ config:
     operatorLabels: { release: prometheus }
   opennebula-kubernetes:backup:
     password: BACKUP_PASSWORD # also store it outside the cluster and the Pulumi state
-    include: [datastores]
     repository:
       s3:
         bucket: opennebula-backups

@@ -19,7 +19,6 @@ config:
   # VMs reach OneGate through their host.
   opennebula-kubernetes:tproxy:
     enabled: true
-  # Front-end backups every 4 minutes and VM backups every night, on volumes that are lost with the cluster.
+  # VM backups every night. Like the front-end's backups, they are on a volume that is lost with the cluster.
   # To use S3 instead, see docs/backup/front-end.md.
-  opennebula-kubernetes:backup: {}
   opennebula-kubernetes:vmBackup: {}

@@ -86,7 +86,7 @@ config:
     description: "Rotates keys in two steps: first add a key as valid, then switch to it. Members: sshKeyGenerations, hostKeyGenerations, monitorKeyGeneration, oneadminPasswordGeneration, serveradminGeneration, fireedgeKeyGeneration, databasePasswordGenerations, backupPasswordGenerations, formerBackupPassword, furtherSshPublicKeys, furtherHostPublicKeys. Empty: one key of each kind."
     default: {}
   database:
-    description: "MySQL or MariaDB database, external or bundled. Members: bundled, host, port, name, existingSecret, username, password, caCertificate, migrateFrom. Empty: SQLite on the data volume."
+    description: "MySQL or MariaDB database, external or bundled. Members: bundled, host, port, name, existingSecret, username, password, caCertificate, requireTls, migrateFrom. Empty: SQLite on the data volume."
     default: {}
   login:
     description: "LDAP authentication, SAML single sign-on and two-factor authentication. Members: ldap, saml, defaultAuth, enforceSecondFactor. Empty: only OpenNebula's built-in user accounts."

@@ -124,8 +124,8 @@ export interface OpenNebulaArgs {
   /** How the front-end is exposed outside the Kubernetes cluster. Default: a Service of type "ClusterIP". */
   expose?: Expose;
   /**
-   * Enables TLS on all client ports, which then reject unencrypted connections. Default: no TLS, so passwords cross the
-   * network unencrypted. Pod restart: sometimes.
+   * TLS on all client ports. Default: a generated CA if `expose` makes the front-end reachable from outside the cluster,
+   * and otherwise no TLS. Pod restart: sometimes.
    */
   tls?: Tls;
   /**
@@ -179,7 +179,10 @@ export interface OpenNebulaArgs {
    * accounts. @group Users and credentials
    */
   login?: Login;
-  /** Scheduled backups of the front-end, taken by a CronJob over SSH. Default: no backups. Pod restart: no. */
+  /**
+   * Scheduled backups of the front-end and its images, taken by CronJobs over SSH. Default: backups on a second volume,
+   * which `pulumi destroy` retains. Pod restart: no.
+   */
   backup?: Backup;
   /** Scheduled backups of VM disks, taken by an OpenNebula backup job. Default: no backups. Pod restart: sometimes. */
   vmBackup?: VmBackup;
@@ -187,7 +190,7 @@ export interface OpenNebulaArgs {
   showback?: Showback;
   /**
    * Number of days to keep a terminated VM's record, including its accounting, from 1 to 36500. Older records are
-   * permanently deleted on the schedule of `showback`, also if that is disabled. Calculated costs stay. Default: keep
+   * permanently deleted on the schedule of `showback`, also if that is disabled. VMs that have costs keep their record. Default: keep
    * all. Pod restart: no. @group Availability and data
    */
   terminatedVmRetentionDays?: number;

@@ -28,7 +28,7 @@ function listServiceWarnings({ services, configurationChanges, tls }: Settings):
     const { enabled, logLevel, resources } = getDaemonSettings(services, name);
     const hasResources = JSON.stringify(resources) !== JSON.stringify({ requests });
     if (enabled && (runsWith === undefined || tls !== undefined)) return [];
-    const reason = enabled ? "without `tls`" : `while \`services.${key}.enabled\` is false`;
+    const reason = enabled ? "without TLS" : `while \`services.${key}.enabled\` is false`;
     return [
       ...(logLevel === undefined ? [] : [`services.${key}.logLevel`]),
       ...(hasResources ? [`services.${key}.resources`] : []),
@@ -52,8 +52,10 @@ function listVolumeWarnings({ storage, backup, vmBackup }: Settings): string[] {
     "backup.repository.volume": backup?.repository.volume,
     "vmBackup.repository.volume": vmBackup?.repository.volume,
   };
+  // An existing backup volume has no computed size.
+  const defaults: Record<string, string> = { "backup.repository.volume": "storage" };
   return Object.entries(volumes).flatMap(([path, volume]) =>
-    volume?.existingClaim === undefined || isDefault(`${path}.size`, volume.size)
+    volume?.existingClaim === undefined || isDefault(`${defaults[path] ?? path}.size`, volume.size)
       ? []
       : `${path}.size has no effect with \`existingClaim\`. Remove it, and resize the PVC itself.`,
   );

@@ -46,7 +46,7 @@ export class OpenNebula extends pulumi.ComponentResource implements GuardedOutpu
   declare public readonly lastBackup: pulumi.Output<LastBackup>;
   /**
    * Password of the backup repositories (secret). Front-end and VM backups can't be restored without it. Empty if
-   * neither `backup` nor `vmBackup` is set.
+   * both are disabled.
    */
   declare public readonly backupPassword: pulumi.Output<string>;
   /** Password of oneadmin (secret). */
@@ -56,7 +56,7 @@ export class OpenNebula extends pulumi.ComponentResource implements GuardedOutpu
    * after the front-end is ready.
    */
   declare public readonly providerConfig: pulumi.Output<ProviderConfig>;
-  /** PEM-encoded CA certificate that clients must trust with `tls.selfSigned`. Empty otherwise. */
+  /** PEM-encoded certificate of the generated CA, which clients must trust. Empty without one. */
   declare public readonly caCertificate: pulumi.Output<string>;
   /** Reference of the deployed container image, including its digest if known. */
   declare public readonly imageReference: pulumi.Output<string>;
@@ -84,7 +84,7 @@ export class OpenNebula extends pulumi.ComponentResource implements GuardedOutpu
     const image = buildImage(component);
     const context = runPreflight(component, image);
     const storage = createStorage(context);
-    const services = createServices(context);
+    const services = createServices(context, storage);
     const credentials = provideCredentials(context, storage);
     const frontEnd = deployFrontEnd(context, { storage, services, credentials });
     const hypervisorStates = enrollHosts(context, frontEnd);

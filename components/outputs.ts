@@ -29,6 +29,8 @@ export function buildOutputs(
       ...(oneflow === undefined ? {} : { flowEndpoint: oneflow }),
       username: "oneadmin",
       password,
+      // The provider has no argument for a CA, and no workstation can trust this one before the first update.
+      ...(settings.tls?.hasDefaultSource === true && { insecure: true }),
     }));
   return {
     hostname: network.hostname,
@@ -97,4 +99,6 @@ export interface ProviderConfig {
   username: string;
   /** Password of oneadmin. */
   password: string;
+  /** True if `tls` has no certificate source, so that the provider doesn't verify the certificate. Otherwise omitted. */
+  insecure?: boolean;
 }

@@ -22,6 +22,7 @@ import {
   checkProxiedDaemons,
   checkProxyTarget,
   checkTrustedProxy,
+  isExternal,
   resolveAddressArgs,
   resolveNetworkArgs,
 } from "./network";
@@ -82,6 +83,7 @@ function resolveArguments(problems: Problems, name: string, args: OpenNebulaArgs
   const vmBackup = resolveVmBackup(problems, args.vmBackup, args);
   const packageLogin = resolvePackageLogin(problems, args.packageLogin);
   const image = resolveImage(problems, args.image, args.version, packageLogin?.repository);
+  const storage = resolveStorage(problems, args.storage);
   return {
     name,
     version: args.version,
@@ -89,7 +91,7 @@ function resolveArguments(problems: Problems, name: string, args: OpenNebulaArgs
     packageLogin,
     ...resolveWorkloadArgs(problems, args),
     services: resolveDaemons(problems, args.services),
-    storage: resolveStorage(problems, args.storage),
+    storage,
     database: resolveDatabase(problems, args.database, args.expose?.hostNetwork),
     ...resolveCredentialArgs(problems, args),
     configurationChanges: resolveSettingList(problems, args.settings, hasReplicas),
@@ -104,7 +106,7 @@ function resolveArguments(problems: Problems, name: string, args: OpenNebulaArgs
     recovery: resolveRecovery(problems, args.recovery),
     login: resolveLogin(problems, args.login, args),
     federation: resolveFederation(problems, args.federation),
-    backup: resolveBackup(problems, args.backup),
+    backup: resolveBackup(problems, args.backup, storage),
     restore: resolveRestore(problems, args.restore, args.backup, name),
     vmBackup,
     showback: resolveShowback(problems, args.showback),
@@ -121,7 +123,7 @@ function resolveArguments(problems: Problems, name: string, args: OpenNebulaArgs
 function resolveNetwork(problems: Problems, args: OpenNebulaArgs) {
   const network = resolveNetworkArgs(problems, args);
   const { publicUrl, ingress, gateway } = resolvePublicUrl(problems, args);
-  const tls = resolveTls(problems, args.tls);
+  const tls = resolveTls(problems, args.tls, isExternal(network.expose));
   const addresses = resolveAddressArgs(problems, args, network);
   return { ...network, publicUrl, ingress, gateway, tls, ...addresses };
 }

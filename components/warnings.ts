@@ -1,5 +1,5 @@
 import { listEffectWarnings, warnAboutUnknownSettings } from "./configuration";
-import { getDaemonSettings, listEnabledDaemons } from "./daemons";
+import { listEnabledDaemons } from "./daemons";
 import { checkVaultAnnotations } from "./extras";
 import { getRecoveryWarnings } from "./hypervisors";
 import { isLoginFor, splitNameAndTag, warnAboutUntestedVersion } from "./image";
@@ -32,7 +32,6 @@ export function collectWarnings(settings: Settings): string[] {
     getOfflineContext()?.key === undefined ? [] : listNodeSshWarnings(settings.expose),
     listGkeAddressWarnings(settings.expose),
     checkVaultAnnotations(settings.annotations),
-    checkOnegateScheme(settings),
     checkHostNetworkHostname(settings),
     listSettingWarnings(settings),
     listIneffectiveInputs(settings),
@@ -155,19 +154,6 @@ function checkPackageLogin({
 
 function isUnencrypted(url: string): boolean {
   return /^http:\/\/(?!localhost\b|127\.)/i.test(url);
-}
-
-// Warns if the scheme of the OneGate URL doesn't match the TLS setting. An external proxy may make that correct.
-function checkOnegateScheme(settings: Settings): string | undefined {
-  const { onegateEndpoint, services, tls, tproxy } = settings;
-  const isHttp = typeof onegateEndpoint === "string" && onegateEndpoint.startsWith("http:");
-  if (!isHttp || tls === undefined || tproxy.enabled) return undefined;
-  if (!getDaemonSettings(services, "onegate").enabled) return undefined;
-  return formatViolation(
-    "onegateEndpoint",
-    onegateEndpoint,
-    "makes VMs use HTTP, but with `tls` OneGate accepts only TLS. Use an https URL and make the VMs trust the certificate, or use `tproxy`.",
-  );
 }
 
 // Warns if the issuer's name suggests a public ACME CA, which can't sign in-cluster names.

@@ -96,8 +96,8 @@ export async function backUpFrontEnds(
       getName(declared) === `${getInstanceName(declared) ?? ""}-backup`,
   );
   if (cronJobs.length === 0) {
-    const hint = `Set backup, then run ${commandName} up.`;
-    throw new UsageError("BackupNotConfigured", `The stack has no backups configured. ${hint}`);
+    const hint = `Remove backup.enabled, then run ${commandName} up.`;
+    throw new UsageError("BackupNotConfigured", `The stack has backups disabled. ${hint}`);
   }
   return Promise.all(cronJobs.map((cronJob) => backUpFrontEnd(api, cronJob, pairs, pause, log)));
 }

@@ -1,4 +1,6 @@
-import { CodedError, componentType } from "../../components/util";
+import { writeFile } from "node:fs/promises";
+import { resolve } from "node:path";
+import { CodedError, componentType, shell } from "../../components/util";
 import { commandName } from "../lib/args/parser";
 import { resolveLoadBalancerAddress } from "../lib/evaluate/resources/outputs";
 import { getProviderUrn } from "../lib/evaluate/resources/registration";
@@ -7,7 +9,7 @@ import { describeNodeOutages, findReplicas } from "../lib/frontend/replicas";
 import { ApiError, type KubeApi, type ObjectRef, toObjectRef } from "../lib/kubernetes/client";
 import { findCommandPod, getLoadBalancerAddresses, isFrontEnd } from "../lib/kubernetes/frontEnd";
 import type { StatefulSet } from "../lib/kubernetes/kinds";
-import { getName } from "../lib/kubernetes/objects";
+import { getName, getSecretValue } from "../lib/kubernetes/objects";
 import { isReady } from "../lib/kubernetes/pods";
 import type { CommandContext } from "../lib/pulumi/commandContext";
 import { getRecordedOutputs } from "../lib/pulumi/componentValues";
@@ -33,7 +35,8 @@ import { withTimeoutFallback } from "../lib/util/timeouts";
 
 const spec = {
   name: "login",
-  description: "Show the Sunstone URL and the oneadmin credentials.",
+  description:
+    "Show the Sunstone URL and the oneadmin credentials, and save the generated CA's certificate.",
   example: "",
   options: { stack: stackOption, json: jsonOption },
 } as const;
@@ -44,13 +47,29 @@ export const runLogin = createStackCommand(spec, async (options, context) => {
     (await readLoginsFromCluster(options, context));
   const { logins } = result;
   if (options.json) return { text: formatJson(logins), code: 0 };
-  const blocks = logins.map(({ frontEnd, address, password }) => {
-    const title = logins.length > 1 ? `Front-end  ${frontEnd}\n` : "";
-    return title + formatSunstoneLogin(address, password);
-  });
+  const blocks = await Promise.all(
+    logins.map(async (login) => {
+      const { frontEnd, address, password } = login;
+      const title = logins.length > 1 ? `Front-end  ${frontEnd}\n` : "";
+      const file = resolve(
+        context.execOptions.cwd,
+        `${options.stack.replace(/.*\//, "")}-${frontEnd}-ca.crt`,
+      );
+      return (
+        title + formatSunstoneLogin(address, password) + (await saveCaCertificate(login, file))
+      );
+    }),
+  );
   const warnings = (await verifyLogins(result)).map((warning) => `\n${warning}\n`);
   return { text: blocks.join("\n") + warnings.join(""), code: 0 };
 });
+
+/** Saves the certificate of a front-end's CA, if it has one. Returns how to make clients trust it. */
+async function saveCaCertificate({ caCertificate }: SunstoneLogin, file: string): Promise<string> {
+  if (caCertificate === undefined) return "";
+  await writeFile(file, caCertificate);
+  return `CA         ${file}\n\nImport this file into your browser as a certificate authority. For OpenNebula's CLI:\n  ${shell`export SSL_CERT_FILE=${file}`}\n`;
+}
 
 /** The Sunstone URL and credentials of a front-end. */
 export interface SunstoneLogin {
@@ -58,6 +77,8 @@ export interface SunstoneLogin {
   readonly address: string;
   readonly user: string;
   readonly password: string;
+  /** PEM certificate of the CA that clients must trust, if the front-end has one. */
+  readonly caCertificate?: string;
 }
 
 /** The API methods that password verification needs. */
@@ -102,11 +123,18 @@ async function readLoginsFromState(
 }
 
 function parseLogin(component: StateResource): SunstoneLogin | undefined {
-  const { endpoints, oneadminPassword } = getRecordedOutputs(component);
+  const { endpoints, oneadminPassword, caCertificate } = getRecordedOutputs(component);
   const password = unwrapString(oneadminPassword);
   if (endpoints === undefined || password === undefined) return undefined;
   const address = getPlainString(endpoints.fireedge) ?? sunstoneDisabled;
-  return { frontEnd: getComponentName(component), address, user: "oneadmin", password };
+  const ca = getPlainString(caCertificate);
+  return {
+    frontEnd: getComponentName(component),
+    address,
+    user: "oneadmin",
+    password,
+    ...(ca && { caCertificate: ca }),
+  };
 }
 
 function getComponentName(component: StateResource): string {
@@ -150,7 +178,17 @@ async function readLogin(
     sunstone === undefined ? sunstoneDisabled : resolveLoadBalancerAddress(sunstone, loadBalancer);
   const address = url ?? "has no load balancer address yet";
   const password = await readAdminPassword(api, statefulSet);
-  return { frontEnd: service.name, address, user: "oneadmin", password };
+  const ca = getSecretValue(
+    await api.find({ ...service, kind: "Secret", name: `${service.name}-tls` }),
+    "ca.crt",
+  );
+  return {
+    frontEnd: service.name,
+    address,
+    user: "oneadmin",
+    password,
+    ...(ca && { caCertificate: ca }),
+  };
 }
 
 async function createNotDeployedError(

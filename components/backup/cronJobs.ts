@@ -20,13 +20,13 @@ import { buildFrontEndAffinity, createCronJob, type JobArgs, type Runtime } from
 import { withRetainedPasswords } from "./passwords";
 import {
   createRepositoryAccess,
-  createRepositoryClaim,
   getSnapshotHost,
   type RepositoryAccess,
   repositoryMountPath,
 } from "./repository";
 import { type LastBackup, parseLastBackup } from "./result";
 import { type BackupSettings, datastores, formatRetentionFlags } from "./settings";
+import type { BackupVolume } from "./volume";
 
 /** Component label of the backup resources. The label keeps Job pods out of the Services. */
 const component = "backup";
@@ -54,6 +54,7 @@ interface BackupDependencies extends Pick<FrontEnd, "statefulSet">, ReplicationD
   /** Repository passwords, the current one first. */
   readonly backupPasswords: readonly pulumi.Output<string>[];
   readonly backupResult: k8s.core.v1.ConfigMap | undefined;
+  readonly backupVolume: BackupVolume;
 }
 
 /** Creates the backup CronJobs and their supporting resources. */
@@ -69,7 +70,7 @@ export function createBackups(
   }
   const { repository } = backup;
   const resource = `${scope.name}-backup`;
-  const claim = repository.volume && createRepositoryClaim(scope, runtime, repository.volume);
+  const { claim } = frontEnd.backupVolume;
   const host = getSnapshotHost(scope, backup);
   const repositoryAccess = { repository, passwords: backupPasswords, claim, host };
   const access = createRepositoryAccess(scope, resource, component, repositoryAccess);

@@ -6,3 +6,4 @@ export { createBackupResult, createBackups } from "./cronJobs";
 export { type LastBackup, parseLastBackup, type LastDatastores } from "./result";
 export * from "./passwords";
 export { type Repository, listRepositoryServers, type RepositoryVolume } from "./repository";
+export { type BackupVolume, createBackupVolume } from "./volume";

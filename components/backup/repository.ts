@@ -1,9 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
-  buildAutonamedMetadata,
   buildClaimVolume,
   buildMount,
-  buildObjectMetadata,
   buildSecretVolume,
   type ContainerAccess,
   createSecret,
@@ -12,15 +10,8 @@ import {
 } from "../kubernetes";
 import type { EgressServer } from "../network";
 import { getTargetStore, resolveBackupTarget, type S3Bucket, type SftpFolder } from "../repository";
-import {
-  type AccessMode,
-  bindingTimeoutSeconds,
-  createClaim,
-  resolveVolume,
-  type VolumeSettings,
-} from "../storage";
+import { type AccessMode, resolveVolume, type VolumeSettings } from "../storage";
 import type { Problems, Rule } from "../validation";
-import { buildFrontEndAffinity, buildJobSpec, type Runtime } from "../workload";
 
 /** Location of a restic repository. Set exactly one property. Several front-ends can share a repository. */
 export interface Repository {
@@ -68,7 +59,10 @@ export const repositoryPasswordRule: Rule<string> = (value) =>
 
 /** A volume that holds the repository. A PVC that the component creates survives `pulumi destroy`. */
 export interface RepositoryVolume {
-  /** Size of the new PVC, as a Kubernetes quantity. Default: "20Gi". */
+  /**
+   * Size of the new PVC, as a Kubernetes quantity. Default: 20Gi more than the larger of `storage.size` and
+   * `storage.datastores.size`.
+   */
   size?: pulumi.Input<string>;
   /** StorageClass of the new PVC. Default: the cluster's default StorageClass. */
   storageClass?: pulumi.Input<string>;
@@ -83,48 +77,6 @@ export interface RepositoryVolume {
 
 export function getRepositoryClaimName(name: string): string {
   return `${name}-backup`;
-}
-
-/** Creates the backup PVC unless the user supplies one, and returns its name. The PVC survives `destroy`. */
-export function createRepositoryClaim(
-  scope: Scope,
-  runtime: Runtime,
-  volume: VolumeSettings,
-): pulumi.Output<string> {
-  const resource = getRepositoryClaimName(scope.name);
-  const property = "backup.repository.volume.size";
-  const claim = {
-    volume,
-    property,
-    retain: true,
-    consumer: buildBindingJob(scope, runtime, resource),
-  };
-  return createClaim(scope, resource, buildObjectMetadata(resource, scope), claim);
-}
-
-/** Builds a short-lived Job whose only purpose is to bind the PVC, on a node where backups would run. */
-function buildBindingJob(scope: Scope, runtime: Runtime, claim: string): object {
-  const spec = buildJobSpec(scope, runtime, {
-    role: "bind-volume",
-    component: "bind-volume",
-    command: ["true"],
-    deadline: bindingTimeoutSeconds,
-    affinity: buildFrontEndAffinity(scope, runtime),
-    env: [],
-    requests: { cpu: "10m", memory: "32Mi" },
-    volumes: [buildClaimVolume("repository", claim)],
-    volumeMounts: [],
-  });
-  const metadata = {
-    ...buildAutonamedMetadata(scope, "bind-volume"),
-    generateName: `${claim}-bind-`,
-  };
-  return {
-    apiVersion: "batch/v1",
-    kind: "Job",
-    metadata,
-    spec: { ...spec, ttlSecondsAfterFinished: 0 },
-  };
 }
 
 /** A restic repository and the credentials that open it. */

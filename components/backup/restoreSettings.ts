@@ -65,17 +65,18 @@ const asOfRule: Rule<string> = (value) =>
 export function resolveRestore(
   problems: Problems,
   restore: Restore | undefined,
-  backup: Backup | undefined,
+  input: Backup = {},
   name: string,
 ): RestoreSettings | undefined {
   if (restore === undefined) return undefined;
+  const backup = input.enabled === false ? undefined : input;
   const repository = restore.repository ?? (backup && getBackupRepository(backup, name));
   const password = restore.password ?? backup?.password;
   // A restore from the backup volume needs no `password`, because the stack and the namespace retain it.
   const hasPassword = restore.repository === undefined && repository?.volume !== undefined;
   if (repository === undefined) {
     const violation =
-      "is required if `backup` is not set. Set `repository: { volume: { existingClaim: one-backup } }`, or the bucket that holds the backup.";
+      "is required if backups are disabled. Set `repository: { volume: { existingClaim: one-backup } }`, or the bucket that holds the backup.";
     problems.addWithoutValue("restore.repository", violation, "Required");
   }
   if (password === undefined && !hasPassword) {

@@ -5,6 +5,7 @@ import {
   resolveReplication,
 } from "../backupReplication";
 import { scheduleRule } from "../kubernetes";
+import type { StorageSettings } from "../storage";
 import {
   checkFields,
   type Problems,
@@ -18,12 +19,12 @@ import {
   type RepositorySettings,
   resolveRepository,
 } from "./repository";
+import { withFittingSize } from "./volume";
 
-/**
- * Scheduled restic backups of the front-end's database, one_key, credentials, SSH keys and active configuration. Use
- * `include` to back up datastore images as well.
- */
+/** Scheduled restic backups of the front-end's database, one_key, credentials, SSH keys, configuration and images. */
 export interface Backup {
+  /** Set to false to take no backups. Existing backups are kept. Default: true. */
+  enabled?: boolean;
   /**
    * Backup schedule, as a five-field cron expression in `timeZone`. Default: every 4 minutes, for an RPO of 5 minutes.
    * The exact minutes of all default schedules are derived from the namespace and name, so that front-ends that share a
@@ -32,7 +33,7 @@ export interface Backup {
   schedule?: string;
   /**
    * Additional data to back up. The only value is "datastores": images and files, which are large and therefore follow
-   * `datastoresSchedule`. Disks of running VMs (TYPE "SYSTEM_DS") are excluded. Default: none.
+   * `datastoresSchedule`. Disks of running VMs (TYPE "SYSTEM_DS") are excluded. Default: ["datastores"].
    */
   include?: string[];
   /** Schedule of datastore backups, in the format of `schedule`. Default: daily between 02:00 and 03:00. */
@@ -83,13 +84,20 @@ export const datastores = "datastores";
 const includeRule: Rule<string> = (value) =>
   value === datastores ? undefined : `is not supported. Use "${datastores}", or remove the entry.`;
 
-export function resolveBackup(problems: Problems, backup?: Backup): BackupSettings | undefined {
-  if (backup === undefined) return undefined;
+/** Validates `backup` and applies defaults. Returns undefined if backups are disabled. */
+export function resolveBackup(
+  problems: Problems,
+  backup: Backup = {},
+  storage: StorageSettings,
+): BackupSettings | undefined {
+  if (backup.enabled === false) return undefined;
+  const { volume, ...others } = backup.repository ?? { volume: {} };
+  const repository = { ...others, volume: volume && withFittingSize(volume, storage) };
   return {
     // Back up every 4 minutes, so that the RPO stays under 5 minutes including the time that a backup takes.
     schedule: "H/4 * * * *",
     datastoresSchedule: "H 2 * * *",
-    include: [],
+    include: [datastores],
     ...checkFields(problems, "backup", backup, {
       schedule: scheduleRule,
       datastoresSchedule: scheduleRule,
@@ -101,7 +109,7 @@ export function resolveBackup(problems: Problems, backup?: Backup): BackupSettin
       schedule: "H 3 * * *",
       ...checkFields(problems, "backup.verify", backup.verify ?? {}, { schedule: scheduleRule }),
     },
-    repository: resolveRepository(problems, "backup.repository", backup.repository),
+    repository: resolveRepository(problems, "backup.repository", repository),
     copy: resolveReplication(problems, "backup.copy", backup.copy),
     retention: resolveRetention(problems, backup.retention),
   };

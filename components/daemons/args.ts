@@ -83,7 +83,7 @@ export interface Services {
    * which those VMs reach OpenNebula.
    */
   oneks?: AdditionalRole;
-  /** Proxy that terminates TLS for the other services. Runs only if `tls` is set. */
+  /** Proxy that terminates TLS for the other services. Runs only with TLS. */
   tls?: Role;
   /** The SSH server for disk image transfers and VM backups. */
   sshd?: Role;

@@ -99,8 +99,8 @@ export function checkFederation(
   if (federation === undefined) return;
   if (tls?.selfSigned !== undefined) {
     const violation =
-      "uses a CA that other zones do not trust. Use a certificate from a public CA, or remove `federation`.";
-    problems.addWithoutValue("tls.selfSigned", violation, "Conflict");
+      "needs a choice with `federation`, because other zones don't trust the generated CA. Set `tls.issuer` or `tls.certificateSecret` for a certificate from a public CA, or `tls: { enabled: false }` to replicate unencrypted.";
+    problems.addWithoutValue("tls", violation, "Conflict");
   }
   if (configurationChanges.some(({ path }) => /^FEDERATION(\/|$)/i.test(path))) {
     const violation = "contains FEDERATION keys, which `federation` manages. Remove them.";

@@ -16,6 +16,8 @@ export interface DeclaredClaim {
   readonly retain: boolean;
   /** Manifest of a Job that gets the PVC bound, if no pod uses it during the update. */
   readonly consumer?: object | undefined;
+  /** If set, the update fails with this advice unless the PVC gets a volume. */
+  readonly remedy?: string;
 }
 
 /** Metadata and resource options that all objects of a front-end share. */

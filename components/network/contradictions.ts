@@ -172,10 +172,6 @@ function checkRoute(route: Route, settings: NetworkSettings): string | undefined
     const reason = explainClosedPort(route, settings);
     return reason && `${subject}, ${reason}`;
   }
-  // `checkOnegateScheme` reports a direct URL without TLS.
-  if (route.isSecure === false && port.isSecure && tproxy.enabled) {
-    return `${subject}, which accepts only TLS, but their OneGate URL uses HTTP. Use port 5030.`;
-  }
   if (route.isSecure === true && !port.isSecure) {
     return `${subject}, which doesn't use TLS, but \`onegateEndpoint\` is an https URL. Use an http URL, unless your own proxy terminates TLS.`;
   }
@@ -194,7 +190,7 @@ function explainClosedPort({ input, port }: Route, settings: NetworkSettings): s
     return `but with these \`services\` and \`tls\`, the port "${known.name}" isn't exposed. Enable it, or use another port.`;
   }
   if (settings.expose.hostNetwork) {
-    return "but with `tls` and `expose.hostNetwork`, only the TLS port is open. Add 10000 to the port.";
+    return "but with TLS and `expose.hostNetwork`, only the TLS port is open. Add 10000 to the port.";
   }
   const nodePort = settings.expose.nodePorts[known.name];
   const entry = `add a \`tproxy.entries\` item for it${known.name === "onegate" ? ", with `tproxy.onegate: false`" : ""}`;

@@ -217,7 +217,7 @@ export function checkProxiedDaemons(
       problems.add(`services.${key}.enabled`, true, violation, "Conflict");
     } else if (tls !== undefined && secured.length > 0) {
       const [port] = secured;
-      const violation = `creates VMs that send plain HTTP to port ${port} of the transparent proxy, but with \`tls\` that port accepts only TLS. Add an entry for ${port} to \`tproxy.entries\` that points to a custom proxy without TLS.`;
+      const violation = `creates VMs that send plain HTTP to port ${port} of the transparent proxy, but that port accepts only TLS. Add an entry for ${port} to \`tproxy.entries\` that points to a custom proxy without TLS, or set \`tls: { enabled: false }\`.`;
       problems.add(`services.${key}.enabled`, true, violation, "Conflict");
     }
   }

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { createDatabaseCheck, reportMigration } from "../database";
+import { reportMigration } from "../database";
 import { createDatastoreCheck, guardDatastoreRemoval } from "../extras";
 import { labelNamespace, withDependencies, withHooks } from "../kubernetes";
 import { commitHostAddresses, createStartJob, createStatefulSet } from "../pod";
@@ -24,7 +24,7 @@ export type RunningFrontEnd = ReturnType<typeof deployFrontEnd>;
 /** Creates the StatefulSet, the checks that it waits for, and the Job that waits for its pods to become ready. */
 export function deployFrontEnd(context: StepContext, resources: PodResources) {
   const { guards, runtime, settings } = context;
-  const { volumes, database, replicas } = resources.storage;
+  const { volumes, database, replicas, vmBackupVolume, backupVolume, checks } = resources.storage;
   const { network, endDrain } = resources.services;
   const { secrets, restore } = resources.credentials;
   const core = { runtime, volumes, database, network, secrets };
@@ -35,13 +35,13 @@ export function deployFrontEnd(context: StepContext, resources: PodResources) {
   const features = createPodFeatures({ ...context, scope, afterPreflight }, volumes, network, {
     replicas,
     restore,
+    vmBackupVolume,
   });
   const afterChecks = withDependencies(
     afterPreflight,
     labelNamespace(scope, settings, network.headlessService),
     ...features.prerequisites,
-    guards.checkVolumes(scope),
-    createDatabaseCheck(afterPreflight, runtime, settings, database),
+    ...checks,
     createDatastoreCheck(afterPreflight, runtime, settings, core),
   );
   const guarded = withHooks(afterChecks, guardDatastoreRemoval(afterChecks));
@@ -62,5 +62,5 @@ export function deployFrontEnd(context: StepContext, resources: PodResources) {
   guards.finish(context.scope, start);
   pulumi.all([start, ...network.services].map(({ id }) => id)).apply(endDrain);
   const workload = { statefulSet, addresses, start, afterStart };
-  return { ...workload, ...features, ...resources.credentials, network };
+  return { ...workload, ...features, ...resources.credentials, network, backupVolume };
 }

@@ -20,7 +20,6 @@ import {
 import type { FilesPart } from "../remotes";
 import { buildStartedMarkerPart, type PodVolumes } from "../storage";
 import { type Certificate, createTls } from "../tls";
-import { createVmBackupVolume } from "../vmBackup";
 import { createConfigurationFiles } from "./configuration";
 import type { StepContext } from "./context";
 
@@ -43,7 +42,7 @@ export function createPodFeatures(
   { scope, afterPreflight, runtime, settings }: StepContext,
   volumes: PodVolumes,
   network: Network,
-  { replicas, restore }: Record<"replicas" | "restore", PodPart>,
+  { replicas, restore, vmBackupVolume }: Record<"replicas" | "restore" | "vmBackupVolume", PodPart>,
 ): PodFeatures {
   const { patch, remotes, configFiles } = createConfigurationFiles(afterPreflight, settings);
   const hostAddresses = stageHostAddresses(afterPreflight, settings, network);
@@ -64,7 +63,7 @@ export function createPodFeatures(
     createFederation(settings, network),
     createMetrics(scope, runtime, settings, { volumes, tls, backupResult, copyResult }),
     createLdapCaVolume(scope, settings.login),
-    createVmBackupVolume(scope, settings),
+    vmBackupVolume,
     buildTimeZonePart(settings),
     buildViewsPart(settings),
     buildDrainPart(settings),

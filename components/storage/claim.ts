@@ -37,7 +37,7 @@ export function buildClaimSpec({ size, accessMode, storageClass }: VolumeSetting
 }
 
 /** Options of `createClaim`. */
-export interface ClaimArgs extends Pick<DeclaredClaim, "retain" | "consumer"> {
+export interface ClaimArgs extends Pick<DeclaredClaim, "retain" | "consumer" | "remedy"> {
   /** Volume settings. An `existingClaim` is used unchanged. */
   readonly volume: VolumeSettings;
   /** Path of the size input, for error messages. */
@@ -49,7 +49,7 @@ export function createClaim(
   scope: Scope,
   resource: string,
   metadata: ObjectMeta,
-  { volume, property, retain, consumer }: ClaimArgs,
+  { volume, property, ...declared }: ClaimArgs,
 ): pulumi.Output<string> {
   if (volume.existingClaim !== undefined) return pulumi.output(volume.existingClaim);
   const hooks = mergeHooks(
@@ -58,18 +58,18 @@ export function createClaim(
     beforeUpdate(`${resource}-keeps-its-size`, async (inputs) => {
       // The API server also rejects shrinking, but its message names neither the input nor a remedy.
       rejectShrinking(inputs, property);
-      await checkExpansion(scope, inputs.newInputs);
+      await checkExpansion(scope, inputs.newInputs, property);
       // Without a refresh, updating a retained PVC also recreates it if it was deleted.
       await checkNewClaim(scope, inputs.newInputs);
     }),
   );
   // Create before deleting, so that a replacement fails on the duplicate name instead of deleting the data.
   const opts = { ...scope.opts, deleteBeforeReplace: false, hooks };
-  const create = retain ? createRetainedClaim : createDeletableClaim;
+  const create = declared.retain ? createRetainedClaim : createDeletableClaim;
   const claim = create(resource, { metadata, spec: buildClaimSpec(volume) }, opts);
   const { name } = claim.metadata;
   const uid = claim.metadata.apply((live: { uid?: string }) => live.uid ?? "");
-  scope.claims.push({ name, uid, id: claim.id, retain, consumer });
+  scope.claims.push({ name, uid, id: claim.id, ...declared });
   return name;
 }
 
@@ -110,7 +110,11 @@ const sizePath = ["spec", "resources", "requests", "storage"];
 const classPath = ["spec", "storageClassName"];
 
 /** Rejects expanding a PVC whose StorageClass doesn't allow it. */
-export async function checkExpansion(frontEnd: LiveFrontEnd, claim: unknown): Promise<void> {
+export async function checkExpansion(
+  frontEnd: LiveFrontEnd,
+  claim: unknown,
+  property = "storage.size",
+): Promise<void> {
   const [name, size] = [getString(claim, "metadata", "name"), getString(claim, ...sizePath)];
   if (name === undefined || size === undefined) return;
   const { object: live } = await findLive(frontEnd, "PersistentVolumeClaim", name);
@@ -125,7 +129,7 @@ export async function checkExpansion(frontEnd: LiveFrontEnd, claim: unknown): Pr
   const command = shell`kubectl patch storageclass ${storageClass} -p ${'{"allowVolumeExpansion":true}'}`;
   const message =
     `PVC ${name} can't be expanded from ${current} to ${size}, because StorageClass ${storageClass} doesn't allow volume expansion. ` +
-    `Revert the size or, if the driver supports expansion, run: ${command}`;
+    `Set \`${property}\` to "${current}" or, if the driver supports expansion, run: ${command}`;
   if (!pulumi.runtime.isDryRun()) throw new GuardError("VolumeExpansionNotAllowed", message);
   void pulumi.log.warn(message);
 }

@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Cluster, type DeclaredClaim, getObjectPath, type Scope } from "../kubernetes";
+import { type Cluster, getObjectPath, type Scope } from "../kubernetes";
 import { awaitKnownString } from "../pulumiInternals";
-import { getString, getValue, packageName, pollUntil, shell } from "../util";
+import { getString, getValue, packageName, shell } from "../util";
+import { bindClaim, type LiveClaim } from "./binding";
 
 /** Annotation on a PersistentVolume with the reclaim policy that it had before the component set `Retain`. */
 const previousPolicy = `${packageName}/previous-reclaim-policy`;
@@ -22,7 +23,7 @@ export async function retainVolumes(scope: RetentionScope): Promise<string[]> {
   const results = scope.claims.map(async (declared) => {
     const name = await awaitKnownString(declared.name);
     if (name === undefined) return [];
-    const claim = await readBoundClaim(cluster, { name, namespace }, declared.consumer);
+    const claim = await bindClaim(cluster, { name, namespace }, declared);
     const warning = await (declared.retain ? retain : release)(cluster, claim);
     if (warning !== undefined) void pulumi.log.warn(warning, scope.opts.parent);
     return declared.retain && claim.volume !== undefined ? [claim.volume] : [];
@@ -33,7 +34,7 @@ export async function retainVolumes(scope: RetentionScope): Promise<string[]> {
 /** Retains the volume of a PVC. Returns a warning if its data would be lost with the namespace. */
 async function retain(cluster: Cluster, claim: LiveClaim): Promise<string | undefined> {
   const { name, volume, storageClass } = claim;
-  if (claim.isMissing && !pulumi.runtime.isDryRun()) {
+  if (claim.status === "missing" && !pulumi.runtime.isDryRun()) {
     return `The volume of PVC ${name} isn't retained, because the cluster that the guards read has no such PVC. If the provider selects its cluster through \`envVarMappings\` or a transform, set its \`kubeconfig\` instead.`;
   }
   const policy = await readPolicy(cluster, claim);
@@ -106,46 +107,4 @@ async function setPolicy(
     );
   const command = shell`kubectl patch pv ${volume} --type merge -p ${JSON.stringify({ spec })}`;
   return reason && `setting the reclaim policy ${policy} failed (${reason}). Run: ${command}`;
-}
-
-/** How long an update waits for a PVC to be bound. */
-export const bindingTimeoutSeconds = 120;
-
-/** The live state of a PVC in the cluster. */
-export interface LiveClaim {
-  readonly name: string;
-  readonly isMissing: boolean;
-  /** Name of the bound PersistentVolume. Undefined until the PVC exists and is bound. */
-  readonly volume: string | undefined;
-  readonly storageClass: string | undefined;
-}
-
-/**
- * Reads a PVC. If it still waits for its first consumer, an update runs `consumer` and waits for the volume. That Job
- * isn't a Pulumi resource: it would then rerun for every new image, and fail the update while a backup holds the volume.
- */
-async function readBoundClaim(
-  cluster: Cluster,
-  { name, namespace }: { readonly name: string; readonly namespace: string },
-  consumer: DeclaredClaim["consumer"],
-): Promise<LiveClaim> {
-  const read = async (): Promise<LiveClaim> => {
-    const { status, object } = await cluster.find("PersistentVolumeClaim", name, namespace);
-    const volume = getString(object, "spec", "volumeName");
-    // An empty name is kept, because it selects the static volumes without a class.
-    const className = getValue(object, "spec", "storageClassName");
-    const storageClass = typeof className === "string" ? className : undefined;
-    return { name, isMissing: status === "missing", volume, storageClass };
-  };
-  let claim = await read();
-  const isPending = claim.volume === undefined && claim.storageClass !== undefined;
-  if (!isPending || consumer === undefined || pulumi.runtime.isDryRun()) return claim;
-  const job = await awaitKnownString(pulumi.jsonStringify(consumer));
-  if (job === undefined) return claim;
-  const response = await cluster
-    .request("POST", getObjectPath("Job", undefined, namespace), JSON.parse(job))
-    .catch(() => undefined);
-  if (response === undefined || response.status >= 300) return claim;
-  await pollUntil(bindingTimeoutSeconds, 500, async () => (claim = await read()).volume);
-  return claim;
 }

@@ -48,7 +48,7 @@ export interface PublicUrlSettings {
 /** Inputs that are validated together with `publicUrl`. */
 export interface PublicUrlArgs extends Omit<PublicUrlSettings, "ingress"> {
   readonly ingress?: SunstoneIngress;
-  readonly tls?: object;
+  readonly tls?: { readonly enabled?: boolean };
   /** Annotations that apply to all objects. */
   readonly annotations?: Record<string, pulumi.Input<string>>;
 }
@@ -94,9 +94,9 @@ export function buildPublicUrlRule({
       return `must have only a scheme, host and port. Use "${url.origin}".`;
     }
     const isEncrypted =
-      tls !== undefined || ingress?.tlsSecret !== undefined || ingress?.issuer !== undefined;
+      tls?.enabled !== false || ingress?.tlsSecret !== undefined || ingress?.issuer !== undefined;
     return url.protocol === "http:" && isEncrypted
-      ? `must use HTTPS, because TLS is enabled. Use ${JSON.stringify(value.replace("http", "https"))}.`
+      ? `must use HTTPS, unless \`tls.enabled\` is false and no Ingress has a certificate. Use ${JSON.stringify(value.replace("http", "https"))}.`
       : undefined;
   };
 }

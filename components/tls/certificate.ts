@@ -18,7 +18,12 @@ import {
   getCertificateNames,
   type TlsNetworkSettings,
 } from "./certificateNames";
-import type { Certificate, SelfSignedSettings, TlsSettings } from "./settings";
+import {
+  caValidityDays,
+  type Certificate,
+  type SelfSignedSettings,
+  type TlsSettings,
+} from "./settings";
 
 /** Creates the certificate from its configured source, unless the user supplies a Secret. */
 export function createCertificate(
@@ -116,9 +121,6 @@ export function describeIssuerTimeout(
 // Clients have supported P-256 since 2014, and it costs the front-end a tenth of the CPU time of RSA.
 const keyArgs: tls.PrivateKeyArgs = { algorithm: "ECDSA", ecdsaCurve: "P256" };
 
-/** Validity of the self-signed CA: 20 years, because a new CA would have to be distributed to all clients. */
-const caValidityDays = 7300;
-
 /** Creates a long-lived CA, and a renewable server certificate that the CA signs. */
 function createSelfSigned(
   scope: Scope,
@@ -127,7 +129,7 @@ function createSelfSigned(
   names: CertificateNames,
 ): Certificate {
   const { name, opts } = scope;
-  const ca = createCa(`${resource}-ca`, name, validityDays, opts);
+  const ca = createCa(`${resource}-ca`, name, opts);
   const { privateKeyPem } = new tls.PrivateKey(resource, keyArgs, opts);
   const subject = { commonName: name };
   const request = new tls.CertRequest(resource, { privateKeyPem, subject, ...names }, opts);
@@ -161,7 +163,6 @@ function createSelfSigned(
 function createCa(
   resource: string,
   name: string,
-  validityDays: number,
   opts: pulumi.CustomResourceOptions,
 ): tls.SelfSignedCert {
   const { privateKeyPem } = new tls.PrivateKey(resource, keyArgs, opts);
@@ -172,8 +173,7 @@ function createCa(
     allowedUses: ["cert_signing", "crl_signing"],
     subject: { commonName: `OpenNebula ${name}` },
     validityPeriodHours: caValidityDays * 24,
-    // Renew the CA one certificate lifetime before it expires, so that no server certificate outlives the CA.
-    earlyRenewalHours: validityDays * 24,
+    earlyRenewalHours: 730 * 24,
   };
   return new tls.SelfSignedCert(resource, args, opts);
 }

@@ -12,22 +12,30 @@ import {
   type WithDefaults,
 } from "../validation";
 
-/** A certificate that the component issues and renews with a generated CA. */
+/** Validity of the generated CA: 20 years, because a new CA would have to be distributed to all clients. */
+export const caValidityDays = 7300;
+
+/** A certificate that the component issues with a generated CA. */
 export interface SelfSigned {
   /**
-   * Validity of the certificate in days, from 1 to 3650. In the last third of that period, `up --refresh` renews the
-   * certificate with the same CA, without a restart. Default: 730.
+   * Validity of the certificate in days, from 1 to 7300. In the last third of that period, `up --refresh` renews the
+   * certificate with the same CA, without a restart. Apple's systems accept at most 825. Default: 7300.
    */
   validityDays?: number;
 }
 
 /**
- * TLS 1.2 and 1.3 on all client ports. XML-RPC, gRPC, Sunstone, OneFlow and OneGate keep their port numbers and accept
- * only TLS. Set exactly one certificate source: `selfSigned`, `certificateSecret` or `issuer`. A new certificate takes
- * effect without a restart.
+ * TLS 1.2 and 1.3 on all client ports. XML-RPC, gRPC, Sunstone and OneFlow keep their port numbers and accept only TLS.
+ * OneGate also accepts HTTP. Set at most one certificate source: `selfSigned`, `certificateSecret` or `issuer`. A new
+ * certificate takes effect without a restart.
  */
 export interface Tls {
-  /** Issue the certificate with a generated CA. The `caCertificate` output contains the CA's certificate. */
+  /** Set to false to serve all ports without TLS, so that passwords cross the network unencrypted. Default: true. */
+  enabled?: boolean;
+  /**
+   * Issue the certificate with a generated CA, as without any source. The `caCertificate` output contains the CA's
+   * certificate. If this is set, `providerConfig` requires that the workstation trusts that CA.
+   */
   selfSigned?: SelfSigned;
   /** Name of a kubernetes.io/tls Secret in the namespace. You create and renew the Secret. */
   certificateSecret?: pulumi.Input<string>;
@@ -55,6 +63,8 @@ export interface Tls {
 export type SelfSignedSettings = Required<SelfSigned>;
 export interface TlsSettings extends WithDefaults<Tls, "names" | "publicNames" | "timeoutSeconds"> {
   readonly selfSigned?: SelfSignedSettings;
+  /** True if the user has chosen no certificate source, so that no client can be expected to trust the CA. */
+  readonly hasDefaultSource: boolean;
   readonly issuer?: IssuerSettings;
 }
 
@@ -70,10 +80,21 @@ export interface Certificate {
 
 const sources = ["selfSigned", "certificateSecret", "issuer"] as const;
 
-/** Validates `tls` and applies defaults. Returns undefined if TLS is disabled. */
-export function resolveTls(problems: Problems, tls: Tls | undefined): TlsSettings | undefined {
-  if (tls === undefined) return undefined;
-  checkSources(problems, tls);
+/** Validates `tls` and applies defaults. Returns undefined if TLS is disabled, as it is by default inside the cluster. */
+export function resolveTls(
+  problems: Problems,
+  input: Tls | undefined,
+  isExternal: boolean,
+): TlsSettings | undefined {
+  const tls = input ?? { enabled: isExternal };
+  if (tls.enabled === false) return undefined;
+  const present = sources.filter((source) => tls[source] !== undefined);
+  if (present.length > 1) {
+    const violation = `has several certificate sources (${present.join(", ")}). Set only one.`;
+    problems.addWithoutValue("tls", violation, "Conflict");
+  }
+  const hasDefaultSource = present.length === 0;
+  const selfSigned = hasDefaultSource ? {} : tls.selfSigned;
   const { certificateSecret, issuer, names = [], publicNames = false } = tls;
   if (certificateSecret !== undefined && getIfKnown(names)?.length !== 0) {
     const violation = "has no effect on the certificate in `tls.certificateSecret`. Omit it.";
@@ -92,17 +113,15 @@ export function resolveTls(problems: Problems, tls: Tls | undefined): TlsSetting
     ...tls,
     names,
     publicNames,
-    selfSigned: tls.selfSigned && {
-      validityDays: 730,
-      ...tls.selfSigned,
-    },
+    hasDefaultSource,
+    selfSigned: selfSigned && { validityDays: caValidityDays, ...selfSigned },
     issuer: issuer && resolveIssuer(problems, "tls.issuer", issuer),
   };
   return checkFields<TlsSettings>(problems, "tls", settings, {
     timeoutSeconds: wholeNumberRule("a valid timeout", 10, 3600, "seconds"),
     names: certificateNameRule,
     certificateSecret: objectNameRule,
-    selfSigned: { validityDays: wholeNumberRule("a valid period", 1, 3650, "days") },
+    selfSigned: { validityDays: wholeNumberRule("a valid period", 1, caValidityDays, "days") },
   });
 }
 
@@ -111,15 +130,3 @@ export const certificateNameRule: Rule<string> = (value) =>
   isIP(value) !== 0 || isDnsName(value.replace(/^\*\./, ""))
     ? undefined
     : 'must be a DNS name or an IP address without scheme or port, such as "cloud.example.net".';
-
-function checkSources(problems: Problems, tls: Tls): void {
-  const present = sources.filter((source) => tls[source] !== undefined);
-  if (present.length === 0) {
-    const violation =
-      "requires a certificate source. Set `selfSigned: {}`, `certificateSecret` or `issuer` under `tls`.";
-    problems.addWithoutValue("tls", violation, "Required");
-  } else if (present.length > 1) {
-    const violation = `has several certificate sources (${present.join(", ")}). Set only one.`;
-    problems.addWithoutValue("tls", violation, "Conflict");
-  }
-}

@@ -91,7 +91,7 @@ export class Guards {
       type: `${guardTypePrefix}VolumeRecord`,
       name: getVolumeRecordName(scope.name),
     };
-    // Check only the PVCs declared so far. Later ones, such as the backup PVC, depend on the pods and would deadlock.
+    // Check only the PVCs declared so far. The backup PVC depends on this check, and would deadlock.
     const podScope = { ...scope, claims: [...scope.claims] };
     const create = async (): Promise<pulumi.Output<pulumi.Resource[]> | pulumi.Resource[]> => {
       const [{ isDeployment }, start] = await Promise.all([this.connection, this.start.promise]);

@@ -158,7 +158,7 @@ function resolveVmRepository(
   const isShared =
     settings?.existingClaim !== undefined || settings?.accessMode === AccessMode.ReadWriteMany;
   if (settings !== undefined && replicas > 1 && !isShared) {
-    const violation = `cannot be mounted by ${replicas} replicas. Use "ReadWriteMany" with a StorageClass that supports it, or use \`s3\`.`;
+    const violation = `cannot be mounted by ${replicas} replicas. For a new volume, use "ReadWriteMany" with a StorageClass that supports it, or use \`s3\`. If the volume exists, follow "Move VM backups to a shared volume" in docs/operations/change-storage-class.md.`;
     problems.add(`${path}.volume.accessMode`, settings.accessMode, violation, "Conflict");
   }
   return { volume: settings, ...resolveBackupTarget(problems, path, { volume, s3 }) };

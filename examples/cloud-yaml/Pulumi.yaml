@@ -20,7 +20,6 @@ resources:
       hypervisors:
         - name: kvm1.example.net
       # These backups are on volumes in the cluster. To survive the loss of the cluster, set a bucket in `repository`.
-      backup: {}
       vmBackup: {}
   # Pulumi creates this provider's resources after the front-end is ready, and deletes them before the front-end.
   cloud:

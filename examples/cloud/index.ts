@@ -9,8 +9,7 @@ const frontEnd = new OpenNebula("one", {
   // The KVM host and the workstation that runs `pulumi up` both reach the front-end at the load balancer's address.
   expose: { type: ServiceType.LoadBalancer },
   hypervisors: [{ name: "kvm1.example.net" }],
-  // These backups are on volumes in the cluster. To survive the loss of the cluster, set a bucket in `repository`.
-  backup: {},
+  // Like the front-end's, these backups are on a volume. To survive the loss of the cluster, set a bucket in `repository`.
   vmBackup: {},
 });
 

@@ -27,7 +27,8 @@ const frontEnd = new OpenNebula("one", {
   ],
   enrolment: { preflight: true },
 
-  // Create this Secret before the first `pulumi up`, with the keys "username" and "password".
+  // Create this Secret before the first `pulumi up`, with the keys "username" and "password". If a private CA
+  // signs the server's certificate, add `caCertificate`.
   database: { host: "mariadb.example.net", existingSecret: "one-database" },
 
   // Sets any other key in OpenNebula's configuration files.
@@ -36,8 +37,7 @@ const frontEnd = new OpenNebula("one", {
   // Users log in with their LDAP password.
   login: { ldap: [{ hosts: ["ldap.example.net"], base: "dc=example,dc=net", userField: "uid" }] },
 
-  // These backups are on volumes in the cluster. To survive the loss of the cluster, set a bucket in `repository`.
-  backup: {},
+  // Like the front-end's, these backups are on a volume. To survive the loss of the cluster, set a bucket in `repository`.
   vmBackup: {},
 
   storage: { size: "500Gi" },

@@ -30,7 +30,6 @@ const frontEnd = new OpenNebula("one", {
   metrics: { operator: true, operatorLabels: { release: "prometheus" } },
 
   // These backups are on volumes in the cluster. To survive the loss of the cluster, set a bucket in `repository`.
-  backup: {},
   vmBackup: {},
 
   storage: { size: "500Gi" },

@@ -39,6 +39,7 @@ export function buildDrillArgs(args: FrontEndInputs, source: string): FrontEndIn
     storage: buildStorage(args),
     remotes: listKnownItems(args.remotes).filter(isSelfContained),
     configFiles: listKnownItems(args.configFiles).filter(isSelfContained),
+    backup: { enabled: false },
     showback: { enabled: false },
   };
   // A bundled database server replaces an external one, which must stay empty for a real failover.

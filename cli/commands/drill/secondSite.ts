@@ -74,9 +74,9 @@ export function rejectFirstSiteBuckets(args: FrontEndInputs, locations: readonly
 /** Throws if the second site would write to the repository that it restores from. Returns warnings. */
 export function checkOwnBackups(args: FrontEndInputs): string[] {
   rejectFirstSiteBuckets(args, [formatLocation(args.restore?.repository?.s3)]);
-  if (args.backup === undefined || args.vmBackup === undefined) {
+  if (args.backup?.repository === undefined || args.vmBackup === undefined) {
     return [
-      "The stack lacks `backup` or `vmBackup`, so the second site has no backups after a failover, and can't fail back.",
+      "The stack lacks `backup.repository` or `vmBackup`, so the second site has no backups outside its cluster after a failover, and can't fail back.",
     ];
   }
   return getKnownObject(args.backup)?.password !== undefined

@@ -256,7 +256,7 @@ function formatMissingFeatures({ inputs }: Registration): string {
   const has = (key: InputName): boolean => isSet(inputs[key]);
   const missing = [
     has("hypervisors") ? "" : "hosts for VMs (`hypervisors`)",
-    has("backup") ? "" : "backups (`backup`)",
+    has("vmBackup") ? "" : "VM backups (`vmBackup`)",
     has("expose") || has("ingress") || has("gateway") ? "" : "external access (`expose`)",
   ].filter((text) => text !== "");
   return missing.length === 0 ? "" : `\nStill missing: ${formatList(missing)}.\n`;

@@ -137,7 +137,7 @@ function formatEnrollment(job: JobStatus | undefined, now: number): string {
 }
 
 function formatBackup(backup: LastBackup | undefined, now: number): (string | undefined)[] {
-  if (backup === undefined) return ["none: backups aren't configured"];
+  if (backup === undefined) return ["none: backups are disabled"];
   const { snapshot = "", error, failed, verified, verifyWarning, verifyError, datastores } = backup;
   const failure =
     failed === undefined ? "the last backup failed" : `failed ${formatTimeAgo(failed, now)}`;

@@ -45,7 +45,7 @@ const inputUses: Record<keyof OpenNebulaArgs, InputUse> = {
   keyRotation: { drill: false, twin: false, migrate: false, plan: "value" },
   database: { drill: false, twin: false, migrate: false, plan: "value" },
   login: { drill: false, twin: false, migrate: false, plan: "value" },
-  backup: { drill: false, twin: false, migrate: false, plan: "feature" },
+  backup: { drill: false, twin: false, migrate: false, plan: "fields" },
   vmBackup: { drill: false, twin: false, migrate: false, plan: "feature" },
   showback: { drill: false, twin: false, migrate: false, plan: "fields" },
   terminatedVmRetentionDays: { drill: false, twin: false, migrate: false, plan: "value" },

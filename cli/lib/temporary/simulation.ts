@@ -68,7 +68,12 @@ async function withEvaluation<T>(
 ): Promise<T> {
   const cwd = mkdtempSync(join(tmpdir(), `${project}-`));
   try {
-    writeProject(cwd, { project, stack: "dev", name, args });
+    writeProject(cwd, {
+      project,
+      stack: "dev",
+      name,
+      args: { ...args, backup: { enabled: false } },
+    });
     const program = join(packageRoot(), "bin/cli/lib/temporary/program.js");
     return await use(await evaluateProgram({ cwd, program, withSecrets: true }, evaluate));
   } finally {

@@ -39,11 +39,11 @@ export function listLoopbackDaemons(settings: NetworkSettings): string[] {
   return [...new Set(daemons)];
 }
 
-// Returns true if a port still has unencrypted clients under TLS: other replicas, or an Ingress or a Gateway.
+// Returns true if a port still has unencrypted clients under TLS: other replicas, an Ingress or a Gateway, or guests.
 function hasPlainClients(port: Port, settings: NetworkSettings): boolean {
   if (port.daemon === "oned") return settings.replicas > 1;
   if (port.daemon === "fireedge") return hasIngressOrGateway(settings);
-  return isProxied(port, settings);
+  return port.daemon === "onegate";
 }
 
 function isProxied({ name }: Port, { tproxy }: NetworkSettings): boolean {

@@ -3,7 +3,7 @@ import { listRetainedGenerations } from "../../credentials";
 import { GuardError } from "../../util";
 import { formatViolation, type HookInputs, isSameAt } from "../../validation";
 import { hasLastUpdateFailed } from "./comparison";
-import { getInput, isSameInput } from "./inputPath";
+import { getInput, hasBackups, isSameInput } from "./inputPath";
 import { readGenerations } from "./keyRotation";
 
 const generations = "backupPasswordGenerations";
@@ -13,7 +13,7 @@ export function checkBackupPassword(inputs: HookInputs): void {
   checkGeneratedPassword(inputs);
   const { oldInputs, newInputs, oldOutputs } = inputs;
   const [previous, next] = [oldInputs, newInputs].map((args) => getInput(args, "backup.password"));
-  if (previous === undefined || getInput(newInputs, "backup") === undefined) return;
+  if (previous === undefined || ![oldInputs, newInputs].every(hasBackups)) return;
   // Skip the check if the repository changes too: the new one is empty or has unrelated backups.
   if (isSameInput("backup.repository", oldInputs, newInputs) === false) return;
   if (next === undefined) {
@@ -52,8 +52,7 @@ function checkGeneratedPassword({ oldInputs, newInputs }: HookInputs): void {
     const violation = `would delete password ${dropped} from the stack, but backups may be encrypted with it. Keep ${JSON.stringify(before)}, or continue with ${JSON.stringify([next, ...before.slice(0, 1)])}.`;
     throw new GuardError("BackupPasswordDropped", formatViolation(property, after, violation));
   }
-  const backup = getInput(newInputs, "backup");
-  const isGenerated = backup !== undefined && getInput(newInputs, "backup.password") === undefined;
+  const isGenerated = hasBackups(newInputs) && getInput(newInputs, "backup.password") === undefined;
   if (isGenerated || after.every((generation) => before.includes(generation))) return;
   const violation =
     "has no effect, because `backup` has no generated password. Revert it. To rotate a custom password, use `keyRotation.formerBackupPassword`.";

@@ -29,6 +29,11 @@ export function hasInput(inputs: unknown, path: InputPath): boolean {
   return (getInput(inputs, path) ?? undefined) !== undefined;
 }
 
+/** Returns true unless front-end backups are disabled. */
+export function hasBackups(inputs: unknown): boolean {
+  return getInput(inputs, "backup.enabled") !== false;
+}
+
 /** Returns whether an input is unchanged, or undefined if either value isn't known yet. */
 export function isSameInput(path: InputPath, before: unknown, after: unknown): boolean | undefined {
   return isSameAt(path.split("."), before, after);

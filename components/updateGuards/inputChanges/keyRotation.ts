@@ -3,7 +3,7 @@ import type { HypervisorState } from "../../hypervisors";
 import { getArray, getValue, GuardError } from "../../util";
 import { formatViolation, type HookInputs } from "../../validation";
 import { hasLastUpdateFailed } from "./comparison";
-import { getInput, getOutput } from "./inputPath";
+import { getInput, getOutput, hasBackups, hasInput } from "./inputPath";
 
 const keys = [
   { generations: "sshKeyGenerations", credential: "credentials.sshPrivateKey" },
@@ -12,8 +12,11 @@ const keys = [
 
 // The rotatable passwords. A new one can be activated at once, but the old one must stay valid for one update.
 const passwords = [
-  { generations: "databasePasswordGenerations", owner: "database.bundled" },
-  { generations: "backupPasswordGenerations", owner: "backup" },
+  {
+    generations: "databasePasswordGenerations",
+    isUsed: (inputs: unknown) => hasInput(inputs, "database.bundled"),
+  },
+  { generations: "backupPasswordGenerations", isUsed: hasBackups },
 ] as const;
 
 /** Rejects activating a key that hasn't been distributed to the hypervisors yet. */
@@ -45,8 +48,8 @@ export function checkMonitorKeyGeneration({ oldInputs, newInputs }: HookInputs):
 
 /** Rejects removing a password that may still be in use. */
 export function checkPasswordRotation({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
-  for (const { generations, owner } of passwords) {
-    if ([oldInputs, newInputs].some((inputs) => getInput(inputs, owner) === undefined)) continue;
+  for (const { generations, isUsed } of passwords) {
+    if (![oldInputs, newInputs].every(isUsed)) continue;
     const before = readGenerations(oldInputs, generations);
     const [active] = before;
     const after = readGenerations(newInputs, generations);

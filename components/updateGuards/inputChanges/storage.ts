@@ -2,7 +2,14 @@ import { getDataClaimName } from "../../kubernetes";
 import { GuardError } from "../../util";
 import { type HookInputs, isSameAt } from "../../validation";
 import { hasLastUpdateFailed } from "./comparison";
-import { getInput, getOutput, hasInput, type InputPath, isSameInput } from "./inputPath";
+import {
+  getInput,
+  getOutput,
+  hasBackups,
+  hasInput,
+  type InputPath,
+  isSameInput,
+} from "./inputPath";
 
 /** The arguments of a hook, and the PVCs that may be removed because they were never bound. */
 export interface RemovalInputs extends HookInputs {
@@ -85,18 +92,28 @@ interface ClaimInputs {
   readonly volume: InputPath;
   readonly existingClaim?: InputPath;
   readonly immutable: readonly InputPath[];
+  /** Returns true if the volume exists although its input is omitted. */
+  readonly isImplied?: (inputs: unknown) => boolean;
 }
 
 const claimInputs: readonly ClaimInputs[] = [
   ...(
     [
-      "storage",
-      "storage.datastores",
-      "backup.repository.volume",
-      "vmBackup.repository.volume",
+      ["storage", () => true],
+      ["storage.datastores", () => false],
+      [
+        "backup.repository.volume",
+        (inputs: unknown) => hasBackups(inputs) && !hasInput(inputs, "backup.repository"),
+      ],
+      [
+        "vmBackup.repository.volume",
+        (inputs: unknown) =>
+          hasInput(inputs, "vmBackup") && !hasInput(inputs, "vmBackup.repository"),
+      ],
     ] as const
-  ).map((volume): ClaimInputs => ({
+  ).map(([volume, isImplied]): ClaimInputs => ({
     volume,
+    isImplied,
     existingClaim: `${volume}.existingClaim`,
     immutable: [`${volume}.storageClass`, `${volume}.accessMode`],
   })),
@@ -111,10 +128,10 @@ export function checkImmutableClaimFields({ oldInputs, newInputs }: HookInputs):
   // Skip the check if the namespace changes, because all PVCs are then created anew.
   if (isSameInput("namespace", oldInputs, newInputs) === false) return;
   const isDeletable = getInput(oldInputs, "storage.retain") === false;
-  for (const { volume, existingClaim, immutable } of claimInputs) {
+  for (const { volume, existingClaim, immutable, isImplied } of claimInputs) {
     const isManaged = [oldInputs, newInputs].every(
       (inputs) =>
-        (volume === "storage" || hasInput(inputs, volume)) &&
+        (isImplied?.(inputs) === true || hasInput(inputs, volume)) &&
         !(existingClaim && hasInput(inputs, existingClaim)),
     );
     const changed = immutable.find((path) => {

@@ -127,14 +127,12 @@ describe("the tutorial, from an empty directory to a guest that reports READY", 
 
   it("logs in to Sunstone", async () => {
     const output = await type(readBlock("Log in to Sunstone"));
-    const [, origin = "", password = ""] =
-      /(http:\/\/\S+)\/fireedge\/sunstone[^]*Password +(\S+)/.exec(output) ?? [];
-    const login = await fetch(`${origin.replace("one.example.net", address)}/fireedge/api/auth`, {
-      method: "POST",
-      headers: { "Content-Type": "application/json" },
-      body: JSON.stringify({ user: "oneadmin", token: password }),
-    });
-    expect(login.status, output).to.equal(200);
+    const [, origin = "", password = "", ca = ""] =
+      /(https:\/\/\S+)\/fireedge\/sunstone[^]*Password +(\S+)\nCA +(.+)/.exec(output) ?? [];
+    const login = JSON.stringify({ user: "oneadmin", token: password });
+    await type(
+      `curl -fsS --cacert '${ca}' ${origin}/fireedge/api/auth -H 'Content-Type: application/json' -d '${login}'`,
+    );
   });
 
   it("starts a VM whose guest reports READY", async function () {

@@ -229,6 +229,9 @@ export class TestFrontEnd {
       namespace: this.namespace,
       image: { reference: image.reference },
       storage: { size: "1Gi" },
+      // The tests of these features enable them.
+      tls: { enabled: false },
+      backup: { enabled: false },
       credentials: {
         oneadminPassword: this.password,
         sshPrivateKey: this.sshKey.privateKey,

@@ -136,6 +136,7 @@ export class EngineProject {
   static async withFrontEnd(
     name: string,
     image?: Readonly<Record<string, string>>,
+    config: Readonly<Record<string, string>> = withoutTls,
   ): Promise<EngineProject> {
     const repository = await startRepository();
     const project = await EngineProject.create("test");
@@ -147,6 +148,7 @@ export class EngineProject {
         ((await hasDockerProvider()) ? buildImageConfig(repository) : await getTestImageConfig())),
       "expose.type": "LoadBalancer",
       "storage.size": "2Gi",
+      ...config,
     });
     return project;
   }
@@ -177,6 +179,9 @@ export class EngineProject {
       .join("\n");
   }
 }
+
+/** For stacks whose tests call the API in plaintext. */
+export const withoutTls = { "tls.enabled": "false" };
 
 function copySources(checkout: string, directory: string): void {
   for (const path of sources) {

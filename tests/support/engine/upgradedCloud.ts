@@ -8,7 +8,7 @@ import { compileCommit } from "../image/release";
 import { buildImageOfCommit } from "../image/testImage";
 import { requireInitialized } from "../mocha/requireInitialized";
 import { skipBecause } from "../mocha/skip";
-import { EngineProject, getTestImageConfig } from "./engineProject";
+import { EngineProject, getTestImageConfig, withoutTls } from "./engineProject";
 import { readLoadBalancerIp } from "./planEffects";
 
 type Config = Readonly<Record<string, string>>;
@@ -49,7 +49,7 @@ export class UpgradedCloud {
   /** Selects the current component and image for the next update. */
   async useCurrentRelease(): Promise<void> {
     this.project.installSources(packageRoot());
-    await this.project.configure(await getTestImageConfig());
+    await this.project.configure({ ...(await getTestImageConfig()), ...withoutTls });
   }
 
   /** Selects the earlier release's image for the next update. */
@@ -84,7 +84,7 @@ export class UpgradedCloud {
   private async deploy(config: Config): Promise<void> {
     this.previousImage = (await buildImageOfCommit(this.release)).reference;
     const image = { "image.reference": this.previousImage };
-    const project = await EngineProject.withFrontEnd(this.name, image);
+    const project = await EngineProject.withFrontEnd(this.name, image, {});
     this.deployed = project;
     project.installSources(await compileCommit(this.release));
     await project.configureSecret("credentials.oneadminPassword", this.password);

@@ -19,6 +19,8 @@ interface Feature {
   readonly reasons?: readonly InputPath[];
   /** Matches the name suffixes of the feature's objects. */
   readonly objects: RegExp;
+  /** For a feature that needs no input, the name suffix of the CronJob whose creation enables it. */
+  readonly defaultJob?: string;
   readonly enabled: Description;
   readonly disabled: Description;
   /**
@@ -37,7 +39,11 @@ const features: readonly Feature[] = [
   {
     groups: ["backup"],
     objects: /^-(backup(-(copy|verify|datastores|watchdog|result|password.*))?|copy-result)$/,
-    enabled: ["front-end backups are enabled"],
+    defaultJob: "-backup",
+    enabled: [
+      "front-end backups are enabled",
+      "store the `backupPassword` output outside the cluster",
+    ],
     disabled: ["front-end backups are disabled", backupsKept],
     changes: {
       "backup.include+": ["backups now include images and files"],
@@ -123,8 +129,17 @@ export const featuresRule: PlanRule = (change) =>
 
 function describeFeature(change: FrontEndChange, feature: Feature): PlanItem | undefined {
   const steps = findFeatureSteps(change, feature);
-  if (steps.length === 0 || !hasChangedInputs(change, ...feature.groups)) return undefined;
-  const [transition, description] = classifyChange(change, feature, steps);
+  const isNew = steps.some(
+    ({ kind, name, operation }) =>
+      kind === "CronJob" &&
+      operation === "create" &&
+      name === `${change.name}${feature.defaultJob}`,
+  );
+  if (steps.length === 0 || !(isNew || hasChangedInputs(change, ...feature.groups)))
+    return undefined;
+  const [transition, description] = isNew
+    ? (["enabled", feature.enabled] as const)
+    : classifyChange(change, feature, steps);
   if (description === undefined) return undefined;
   const [summary, ...details] = description;
   const isLoss = transition === feature.loss || transition.endsWith("-");

@@ -1,5 +1,7 @@
 import { portTable } from "../../../../components/daemons";
 import { formatList } from "../../util/format";
+import { isObject } from "../../util/json";
+import { getPlainString } from "../../util/serialized";
 import type { PlanStep } from "../compare/step";
 import { getFieldChanges, type FrontEndChange, getObjectName } from "../frontEnd";
 import { type PlanRule, type PlanItem, type PlanItems, createItem } from "../item";
@@ -48,12 +50,37 @@ function describeCertificate(change: FrontEndChange): PlanItem | undefined {
   const caOperation = related.find(({ kind }) => kind === "SelfSignedCert")?.operation;
   const hasNewCa = caOperation === "replace" || (isIssued && caOperation === "delete");
   const { summary, action, isRenewal } = classifyCertificateChange(related, caOperation, hasNewCa);
-  const details = action === undefined ? [] : [action];
+  const lost = listLostNames(related);
+  const loss =
+    lost.length === 0
+      ? []
+      : [`it no longer covers ${formatList(lost)}`, "add to `tls.names` what clients still use"];
+  const details = [...(action === undefined ? [] : [action]), ...loss];
   if (isRenewal && !causesDowntime(change)) details.push("open connections are unaffected");
   const text = explainChange(change, summary, details, "tls");
   const keys = steps.filter((step) => step.kind === "PrivateKey" && isTlsKey(change, step));
-  const item = createItem("CertificateChanged", text, [...related, ...keys], hasNewCa);
-  return { ...item, restartNote: action ?? summary };
+  const item = createItem(
+    "CertificateChanged",
+    text,
+    [...related, ...keys],
+    hasNewCa || lost.length > 0,
+  );
+  const [covered, advice] = loss;
+  const lossNote = covered && `${summary}, and ${covered}. ${advice}`;
+  return { ...item, restartNote: action ?? lossNote ?? summary };
+}
+
+/** Lists the names and addresses that only the previous certificate has. Lists none while a new one is unknown. */
+function listLostNames(steps: readonly PlanStep[]): string[] {
+  const [before = [], after = []] = (["before", "after"] as const).map((side) =>
+    steps.flatMap((step) => {
+      const inputs = step[side]?.inputs ?? {};
+      const request = isObject(inputs["spec"]) ? inputs["spec"] : inputs;
+      return [request["dnsNames"] ?? [], request["ipAddresses"] ?? []].flat().map(getPlainString);
+    }),
+  );
+  if (after.length === 0 || after.includes(undefined)) return [];
+  return before.filter((name) => name !== undefined).filter((name) => !after.includes(name));
 }
 
 /** Returns true if a key belongs to the TLS certificate or its CA. */

@@ -15,12 +15,11 @@ import {
   warn,
 } from "../check";
 
-const backupVolume = "backup.repository.volume";
-
 // The input that configures each PVC other than the data PVC, by the suffix of the PVC's name.
 const properties: readonly (readonly [ending: string, property: InputPath])[] = [
   [claimSuffix.datastores, "storage.datastores"],
-  ["-backup", backupVolume],
+  ["-vm-backup", "vmBackup.repository.volume"],
+  ["-backup", "backup.repository.volume"],
   ["-database-0", "database.bundled"],
 ];
 
@@ -89,11 +88,6 @@ function checkClassSettings(
   storageClass: StorageClass,
 ): PreflightFinding {
   const name = getName(storageClass) ?? "";
-  if (property === backupVolume && storageClass.reclaimPolicy === "Delete") {
-    return warn(
-      `The backups on PVC ${pvc} are lost if the namespace is deleted, because StorageClass ${name} has the reclaim policy Delete. Set backup.repository to a location outside the cluster, such as a bucket, or set ${backupVolume}.storageClass to a class with Retain.`,
-    );
-  }
   const text = `PVC ${pvc} uses StorageClass ${name}`;
   const hint = `Choose a ${property}.size that leaves space for growth.`;
   return storageClass.allowVolumeExpansion === true

@@ -90,7 +90,7 @@ describe("a cert-manager Certificate", () => {
 
   it("has a longer default timeout with `publicNames`", () => {
     const timeout = (publicNames: boolean) =>
-      resolveTls(new Problems(), { issuer: { name: "a" }, publicNames })?.timeoutSeconds;
+      resolveTls(new Problems(), { issuer: { name: "a" }, publicNames }, true)?.timeoutSeconds;
     expect([timeout(false), timeout(true)]).to.deep.equal([60, 300]);
   });
 
