@@ -7,6 +7,7 @@ import {
   buildSecretVolume,
   createSecret,
   getResourcePrefix,
+  getContentOptions,
   type Scope,
 } from "../kubernetes";
 import { encodeValue, getSyntax } from "./encoding";
@@ -30,7 +31,8 @@ export function createPatch(scope: Scope, changes: readonly ResolvedSetting[], c
     ...(component && { names: joinLines([...plain, ...secret].map(({ input }) => input)) }),
   };
   const args = { metadata: buildAutonamedMetadata(scope, component), data };
-  const { name } = new k8s.core.v1.ConfigMap(`${prefix}-settings`, args, scope.opts).metadata;
+  const { name } = new k8s.core.v1.ConfigMap(`${prefix}-settings`, args, getContentOptions(scope))
+    .metadata;
   const volumes = [
     { name: "settings", configMap: { name } },
     ...(secret.length === 0 ? [] : [createSecretVolume(scope, secret, component)]),

@@ -2,11 +2,11 @@ import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { annotate } from "./metadata";
-import type { Scope } from "./scope";
+import { getContentOptions, type Scope } from "./scope";
 
 /** Creates a ConfigMap of long files, such as scripts. Pulumi's diffs show a changed checksum instead of the content. */
 export function createFilesConfigMap(
-  { opts }: Pick<Scope, "opts">,
+  scope: Pick<Scope, "opts">,
   resource: string,
   metadata: k8s.types.input.meta.v1.ObjectMeta,
   data: pulumi.Input<Record<string, pulumi.Input<string>>>,
@@ -23,7 +23,7 @@ export function createFilesConfigMap(
     ...(binaryData && { binaryData }),
   };
   return new k8s.core.v1.ConfigMap(resource, args, {
-    ...opts,
+    ...getContentOptions(scope),
     hideDiffs: binaryData ? ["data", "binaryData"] : ["data"],
   });
 }

@@ -79,3 +79,11 @@ export function getLookupOptions({ opts }: Pick<Scope, "opts">): pulumi.CustomRe
 export function getReplaceableOptions({ opts, isRetained }: Scope): pulumi.CustomResourceOptions {
   return isRetained ? { ...opts, retainOnDelete: false, deletedWith: opts.parent } : opts;
 }
+
+/**
+ * Returns the options of a ConfigMap or Secret whose new name restarts the pods that read it. The provider's
+ * `enableConfigMapMutable` and `enableSecretMutable` would otherwise update it in place.
+ */
+export function getContentOptions({ opts }: Pick<Scope, "opts">): pulumi.CustomResourceOptions {
+  return { ...opts, replaceOnChanges: ["data", "binaryData", "stringData"] };
+}

@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { buildAutonamedMetadata } from "./metadata";
-import type { Scope } from "./scope";
+import { getContentOptions, type Scope } from "./scope";
 
 type EnvVar = k8s.types.input.core.v1.EnvVar;
 type Volume = k8s.types.input.core.v1.Volume;
@@ -24,7 +24,7 @@ export function createSecret(
 ): pulumi.Output<string> {
   const stringData = Object.fromEntries(listDefined(files));
   const args = { metadata: buildAutonamedMetadata(scope, component), stringData };
-  return new k8s.core.v1.Secret(resource, args, scope.opts).metadata.name;
+  return new k8s.core.v1.Secret(resource, args, getContentOptions(scope)).metadata.name;
 }
 
 /**

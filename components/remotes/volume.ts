@@ -6,6 +6,7 @@ import {
   buildMount,
   createFilesConfigMap,
   getResourcePrefix,
+  getContentOptions,
   type Scope,
 } from "../kubernetes";
 import type { PodPart } from "../pod";
@@ -115,7 +116,7 @@ function storeFiles(
     stringData: pulumi.secret(data),
     ...(binaryData && { data: binaryData }),
   };
-  const secret = new k8s.core.v1.Secret(resource, args, scope.opts);
+  const secret = new k8s.core.v1.Secret(resource, args, getContentOptions(scope));
   return { kind: "secret", name: secret.metadata.name, items };
 }
 
