@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { OpenNebulaArgs } from "./args";
+import { requireRandomNames } from "./autonaming";
 import type { LastBackup } from "./backup";
 import type { Endpoints } from "./daemons";
 import type { HypervisorState } from "./hypervisors";
@@ -77,6 +78,7 @@ export class OpenNebula extends pulumi.ComponentResource implements GuardedOutpu
    */
   constructor(name: string, args: OpenNebulaArgs, opts?: pulumi.ComponentResourceOptions) {
     const settings = resolveSettings(name, args);
+    requireRandomNames(name);
     const guards = new Guards(settings);
     super(componentType, name, markSecretArgs(args), guards.addToOptions(opts));
     const component = initializeComponent(this, { settings, guards }, opts);

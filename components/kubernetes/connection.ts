@@ -7,7 +7,7 @@ import {
   isStartedByEngine,
   readResourceState,
 } from "../pulumiInternals";
-import { getErrorMessage, getValue, tryOrUndefined } from "../util";
+import { getErrorMessage, getValue, GuardError, tryOrUndefined } from "../util";
 import { Cluster } from "./cluster";
 
 /** Whether this run of the program is a real deployment, and its connection to the cluster. */
@@ -23,12 +23,21 @@ type GetSetting = (name: string) => unknown;
 /** Connects to the cluster of a component's Kubernetes provider. If that fails, it warns and returns no client. */
 export async function connectToCluster(component: pulumi.Resource): Promise<Connection> {
   if (!isEngineAttached() || (await isOfflineEvaluation())) return { isDeployment: false };
+  let getSetting: GetSetting | undefined;
   try {
-    const getSetting = await readProviderSettings(component);
+    getSetting = await readProviderSettings(component);
     if (!getSetting || getSetting("renderYamlToDirectory")) return { isDeployment: true };
     return { isDeployment: true, cluster: await openCluster(getSetting) };
   } catch (error) {
     const reason = getErrorMessage(error).replace(/\.$/, "");
+    const skips =
+      getSetting?.("skipUpdateUnreachable") ?? process.env["PULUMI_K8S_SKIP_UPDATE_UNREACHABLE"];
+    if (skips === true || skips === "true") {
+      throw new GuardError(
+        "ClusterUnreachable",
+        `The cluster can't be read (${reason}), and with skipUpdateUnreachable, Pulumi would report changes that it hasn't made. Restore access to the cluster, or remove that setting of the Kubernetes provider.`,
+      );
+    }
     // Don't attach the warning to the component: its registration waits for this connection, which would deadlock.
     void pulumi.log.warn(
       `The checks that read the cluster are skipped, and volumes aren't protected against the deletion of their namespace: ${reason}.`,

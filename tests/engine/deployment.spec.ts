@@ -54,6 +54,25 @@ describe("front-end deployed by the Pulumi engine", () => {
     ]);
   });
 
+  it("rejects names without a random part before anything changes", async () => {
+    await project.configure({ "pulumi:autonaming.mode": "verbatim" });
+    expect(await project.stack.up().then(() => "", String)).to.contain(
+      "pulumi:autonaming omits them",
+    );
+    await project.configure({ "pulumi:autonaming.mode": "default" });
+  });
+
+  it("restarts for a new password although the provider may update Secrets in place", async () => {
+    await project.configure({ "kubernetes:enableSecretMutable": "true" });
+    await project.configureSecret("credentials.oneadminPassword", `${password}-2`);
+    expect(
+      await recordResourceChanges((options) => project.stack.preview(options)),
+    ).to.include.members([
+      `replace Secret ${namespace}-credentials`,
+      `update StatefulSet ${namespace}`,
+    ]);
+  });
+
   it("retains the data volume on `destroy`", async () => {
     const pvc = ["pvc", `data-${namespace}-0`, "-n", namespace];
     const before = await readJsonPath("{.metadata.uid}", ...pvc);
