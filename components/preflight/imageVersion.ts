@@ -28,7 +28,7 @@ export function describeOtherVersion(
 ): string {
   const rolesOption =
     roles.length === 0 ? [] : ["--build-arg", `OPENNEBULA_ROLES=${roles.join(" ")}`];
-  const command = shell`docker build --build-arg OPENNEBULA_VERSION=${version} ${[...rolesOption, "-t", "NAME", getPackagedBuildDirectory()]}`;
+  const command = shell`docker build --platform linux/amd64 --build-arg OPENNEBULA_VERSION=${version} ${[...rolesOption, "-t", "NAME", getPackagedBuildDirectory()]}`;
   const violation = `wasn't built from this version of opennebula-kubernetes, and may lack its security fixes. Use \`image.build\`, or run \`${command}\`, push the image, and set its digest here.`;
   return formatViolation("image.reference", image, violation);
 }

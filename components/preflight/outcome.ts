@@ -1,5 +1,5 @@
 import { waitFor } from "../kubernetes";
-import { compareVersions, getArray, getValue } from "../util";
+import { compareVersions, getValue } from "../util";
 import { formatViolation } from "../validation";
 import { otherVersionToken } from "./imageVersion";
 import { preflightExitCode } from "./podSpec";
@@ -67,9 +67,8 @@ export const waitForOutcome = waitFor(
   `$[?@.phase == "Succeeded" || @.phase == "Failed" || @.initContainerStatuses[?@.restartCount > 0] || @['containerStatuses','initContainerStatuses'][?@.state.waiting.message && !search(@.state.waiting.message, "${transientErrors}")]]`,
 );
 
-/** Returns an error message if the preflight has rejected an input, or its container for one of `images` failed to run. */
+/** Returns an error message if the preflight has rejected an input, or one of its containers failed to run. */
 export function findContainerFailure(
-  images: readonly unknown[],
   { spec, status }: PreflightPodState,
   inputPaths: Readonly<Record<string, string>>,
   describeOtherVersion: (image: string) => string,
@@ -80,7 +79,6 @@ export function findContainerFailure(
       const message = (terminated.message ?? "").trim();
       return `${message === otherVersionToken ? describeOtherVersion(image) : message} ${noPodStopped}`;
     }
-    if (!images.includes(image)) continue;
     const reason =
       waiting?.message ??
       (terminated?.exitCode
@@ -126,17 +124,6 @@ export function listReportedWarnings(pod: PreflightPodState): string[] {
 
 /** Last sentence of every preflight error, which tells the user that the running front-end is unaffected. */
 export const noPodStopped = "No running pod was stopped.";
-
-/** Lists the container images in the inputs of a workload, such as a Pod, StatefulSet, Job or CronJob. */
-export function listWorkloadImages(inputs: unknown): unknown[] {
-  const spec = getValue(inputs, "spec");
-  const templates = [spec, getValue(spec, "jobTemplate", "spec")].map((workload) =>
-    getValue(workload, "template", "spec"),
-  );
-  return [spec, ...templates]
-    .flatMap((pod) => [...getArray(pod, "initContainers"), ...getArray(pod, "containers")])
-    .map((container) => getValue(container, "image"));
-}
 
 const versionLabel = "app.kubernetes.io/version";
 

@@ -22,7 +22,6 @@ import {
   findMigratorsFailure,
   findSidecarFailure,
   listReportedWarnings,
-  listWorkloadImages,
   type PreflightPodState,
   waitForOutcome,
 } from "./outcome";
@@ -78,9 +77,8 @@ export function createPreflight(
     return [pod, ...readExistingObjects(scope, pod, settings)];
   });
   const check = beforeChange(`${scope.name}-needs-its-test-pod`, ({ oldInputs, newInputs }) => {
-    const images = listWorkloadImages(newInputs);
     const violation =
-      findContainerFailure(images, result, inputPaths, (image) =>
+      findContainerFailure(result, inputPaths, (image) =>
         describeOtherVersion(image, scope.version, runtime.roles),
       ) ??
       findSidecarFailure(result) ??

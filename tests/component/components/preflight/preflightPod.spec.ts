@@ -6,7 +6,6 @@ import {
 } from "../../../../components/preflight/imageVersion";
 import {
   findSidecarFailure,
-  listWorkloadImages,
   findContainerFailure,
   listReportedWarnings,
 } from "../../../../components/preflight/outcome";
@@ -88,15 +87,14 @@ describe("the preflight pod", () => {
   const inputPaths = { "front-end": "image.reference" };
   const describeImage = (reference: string) =>
     describeOtherVersion(reference, "7.4.1", ["oneform", "oneks"]);
-  const findFailure = (state: object, images = [image]): string | undefined =>
+  const findFailure = (state: object): string | undefined =>
     findContainerFailure(
-      images,
       { spec, status: { containerStatuses: [{ name: "front-end", state }] } },
       inputPaths,
       describeImage,
     );
 
-  it("blocks workloads that use a failing image, with the cause that the cluster reports", () => {
+  it("blocks the update for a failing image, with the cause that the cluster reports", () => {
     const message = `failed to pull "${image}": manifest unknown`;
     expect(findFailure({ waiting: { reason: "ErrImagePull", message } })).to.equal(
       `image.reference: "${image}" can't run in this cluster: ${message}. No running pod was stopped.`,
@@ -111,9 +109,9 @@ describe("the preflight pod", () => {
       "OOMKilled",
     );
     const timedOut = { phase: "Failed", message: "Pod was active longer than the deadline" };
-    expect(
-      findContainerFailure([image], { spec, status: timedOut }, inputPaths, describeImage),
-    ).to.contain("deadline");
+    expect(findContainerFailure({ spec, status: timedOut }, inputPaths, describeImage)).to.contain(
+      "deadline",
+    );
     const missing = 'tls.certificateSecret: the namespace has no Secret "cert".\n';
     expect(findFailure({ terminated: { exitCode: 66, message: missing } })).to.match(
       /^tls.cert.*"cert"/,
@@ -131,11 +129,9 @@ describe("the preflight pod", () => {
     );
   });
 
-  it("doesn't block on success, an unknown status, or an image that a transform replaced", () => {
+  it("doesn't block on success, or an unknown status", () => {
     expect(findFailure({ terminated: { exitCode: 0, reason: "Completed" } })).to.equal(undefined);
-    expect(findContainerFailure([image], {}, inputPaths, describeImage)).to.equal(undefined);
-    const waiting = { reason: "ErrImagePull", message: "not found" };
-    expect(findFailure({ waiting }, ["mirror.example.net/one:7.4.1"])).to.equal(undefined);
+    expect(findContainerFailure({}, inputPaths, describeImage)).to.equal(undefined);
   });
 
   it("gives the command that rebuilds an image of another version", () => {
@@ -143,7 +139,7 @@ describe("the preflight pod", () => {
     expect(findFailure({ terminated }))
       .to.contain(`image.reference: "${image}" wasn't built from this version`)
       .and.contain(
-        `docker build --build-arg OPENNEBULA_VERSION=7.4.1 --build-arg 'OPENNEBULA_ROLES=oneform oneks' -t NAME ${shell`${process.cwd()}/docker`}`,
+        `docker build --platform linux/amd64 --build-arg OPENNEBULA_VERSION=7.4.1 --build-arg 'OPENNEBULA_ROLES=oneform oneks' -t NAME ${shell`${process.cwd()}/docker`}`,
       );
   });
 
@@ -155,17 +151,6 @@ describe("the preflight pod", () => {
       "image: kvm-save.sed",
       "settings[0]: b/k",
     ]);
-  });
-
-  it("finds every image of a workload", () => {
-    const template = { spec: { initContainers: [{ image: "a" }], containers: [{ image: "b" }] } };
-    expect(listWorkloadImages({ spec: { template } })).to.deep.equal(["a", "b"]);
-    expect(listWorkloadImages({ spec: { jobTemplate: { spec: { template } } } })).to.deep.equal([
-      "a",
-      "b",
-    ]);
-    expect(listWorkloadImages(template), "the placeholder pod").to.deep.equal(["a", "b"]);
-    expect(listWorkloadImages({ data: {} })).to.deep.equal([]);
   });
 });
 
