@@ -42,8 +42,11 @@ wait_for_front_end() {
   local start=$SECONDS
   write_identity
   until run_in_front_end true </dev/null 2>"$TMPDIR/ssh.log"; do
-    ((SECONDS - start < WAIT_SECONDS)) ||
+    if ((SECONDS - start >= WAIT_SECONDS)); then
+      getent ahosts "$OPENNEBULA_FRONT_END" >/dev/null ||
+        stop "$OPENNEBULA_FRONT_END doesn't resolve. Set clusterDomain to the cluster's DNS domain, and check that the front-end's pod exists."
       stop "oneadmin can't log in to $OPENNEBULA_FRONT_END over SSH: $(cause "$TMPDIR/ssh.log") Check the log of the front-end's sshd container, and whether it has restarted since its Secrets changed."
+    fi
     say "waiting until oneadmin can log in to $OPENNEBULA_FRONT_END over SSH"
     sleep 5
   done
