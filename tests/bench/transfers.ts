@@ -1,6 +1,6 @@
 import { UserCloud } from "../long/engine/hosts/userCloud";
 import { coreServices, lowCpuServices } from "../support/cluster/replicaSettings";
-import { compileCommit, previousRelease } from "../support/image/release";
+import { baseline, compileCommit } from "../support/image/release";
 import { buildImageOfCommit, getTestImage, type TestImage } from "../support/image/testImage";
 import { Cleanup } from "../support/mocha/cleanup";
 import { projectRoot } from "../support/projectFiles";
@@ -11,8 +11,6 @@ import type { Benchmark } from "./run";
 /** The operations in which a host needs a login or returns files, beside the previous release. */
 export const part: Benchmark = { runs: 5, measure };
 
-// The variable selects another commit to compare with.
-const baseline = process.env["OPENNEBULA_TEST_BASELINE"] ?? previousRelease;
 const operations = ["`onevm deploy`", "Cold migration", "VM backup", "Undeployment"];
 
 // Polls in the pod, as vmStart.ts does. A tenant owns the VM, so that the drivers make all their checks.

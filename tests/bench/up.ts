@@ -1,6 +1,11 @@
+import { once } from "node:events";
+import http from "node:http";
+import https from "node:https";
+import { text } from "node:stream/consumers";
 import { median } from "simple-statistics";
+import { buildUserInfoCall } from "../image/support/xmlRpc";
 import { UserCloud } from "../long/engine/hosts/userCloud";
-import { compileCommit, previousRelease } from "../support/image/release";
+import { baseline, compileCommit } from "../support/image/release";
 import { buildImageOfCommit, getTestImage, type TestImage } from "../support/image/testImage";
 import { deleteNamespace } from "../support/kubernetes/kubectl";
 import { Cleanup } from "../support/mocha/cleanup";
@@ -8,50 +13,73 @@ import { projectRoot } from "../support/projectFiles";
 import { formatFigure, measureRounds, measureSeconds, repeat } from "./figure";
 import type { Benchmark } from "./run";
 
-/** The first `pulumi up` with a prebuilt image and a host, and one without changes, beside those of the previous release. */
+/** The first `pulumi up` with a prebuilt image and a host, one without changes, and an API call, beside an earlier commit. */
 export const part: Benchmark = { runs: 3, measure };
 
 const namespace = "bench-up";
+const figures = [
+  ["s", "first `pulumi up`"],
+  ["s", "`pulumi up` without changes"],
+  ["ms", "API call on a kept connection"],
+] as const;
 
 async function measure(runs: number): Promise<readonly string[]> {
   const image = await getTestImage();
   if (image.isStub) {
     throw new Error("up needs real OpenNebula packages: see contributing/testing.md.");
   }
-  const earlierImage = await buildImageOfCommit(previousRelease);
-  const earlierCheckout = await compileCommit(previousRelease);
-  const unchanged = { current: new Array<number>(), earlier: new Array<number>() };
-  const first = await measureRounds(runs, {
-    current: () => deploy(projectRoot, image, unchanged.current),
-    earlier: () => deploy(earlierCheckout, earlierImage, unchanged.earlier),
+  const earlierImage = await buildImageOfCommit(baseline);
+  const earlierCheckout = await compileCommit(baseline);
+  const [current, earlier]: [number[][], number[][]] = [[], []];
+  await measureRounds(runs, {
+    current: async () => current.push(await deploy(projectRoot, image)),
+    earlier: async () => earlier.push(await deploy(earlierCheckout, earlierImage)),
   });
-  const baseline = `release ${previousRelease}`;
-  return [
-    formatFigure("s", ["first `pulumi up`", first.current], [baseline, first.earlier]),
-    formatFigure(
-      "s",
-      ["`pulumi up` without changes", unchanged.current],
-      [baseline, unchanged.earlier],
-    ),
-  ];
+  return figures.map(([unit, name], index) => {
+    const select = (rounds: number[][]) => rounds.map((values) => values[index] ?? NaN);
+    return formatFigure(unit, [name, select(current)], [`commit ${baseline}`, select(earlier)]);
+  });
 }
 
-/** Returns the duration of a first update, and appends that of a later one to `unchanged`. */
-async function deploy(
-  checkout: string,
-  { reference }: TestImage,
-  unchanged: number[],
-): Promise<number> {
+/** Returns a value for each of `figures`. */
+async function deploy(checkout: string, { reference }: TestImage): Promise<number[]> {
   const remains = new Cleanup();
   try {
     const cloud = await UserCloud.create(remains, namespace);
     await cloud.project.install(checkout);
-    const seconds = await measureSeconds(() => cloud.up({ image: { reference } }));
-    const repeatUpdate = () => measureSeconds(() => cloud.up({}, "--expect-no-changes"));
-    unchanged.push(median(await repeat(3, repeatUpdate)));
-    return seconds;
+    const first = await measureSeconds(() => cloud.up({ image: { reference } }));
+    return [
+      first,
+      await measureSeconds(() => cloud.up({}, "--expect-no-changes")),
+      await timeCalls(cloud),
+    ];
   } finally {
     await remains.run();
     await deleteNamespace(namespace);
   }
+}
+
+/** Returns the median duration of a small call in milliseconds, with TLS if the front-end has a CA. */
+async function timeCalls(cloud: UserCloud): Promise<number> {
+  const { oneadminPassword = "", caCertificate: ca } = await cloud.readOutputs();
+  const { Agent, request } = ca ? https : http;
+  const agent = new Agent({ keepAlive: true, ca });
+  const options = {
+    host: cloud.address,
+    port: 2633,
+    path: "/RPC2",
+    method: "POST",
+    headers: { "content-type": "text/xml" },
+    agent,
+  };
+  const call = async () => {
+    const [response] = (await once(
+      request(options).end(buildUserInfoCall(oneadminPassword)),
+      "response",
+    )) as [http.IncomingMessage];
+    if (!(await text(response)).includes("<boolean>1<")) throw new Error("oned rejected the call.");
+  };
+  const seconds = await repeat(2000, () => measureSeconds(call));
+  agent.destroy();
+  return median(seconds) * 1000;
 }

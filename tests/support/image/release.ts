@@ -7,8 +7,11 @@ import { projectRoot } from "../projectFiles";
 import { runCommand, runForOutput } from "../util/runCommand";
 import { createTempDir } from "../util/tempDir";
 
-/** The commit of the previous release. Upgrade tests start from it, and benchmarks compare with it. */
+/** The commit of the previous release. Upgrade tests start from it. */
 export const previousRelease = "60ba8b1b";
+
+/** The commit with which benchmarks compare. The variable selects another one than the previous release. */
+export const baseline = process.env["OPENNEBULA_TEST_BASELINE"] ?? previousRelease;
 
 /** The oldest release whose Pulumi state, data volume and backups every later release must open. */
 export const oldestRelease = "76ec1bd1";

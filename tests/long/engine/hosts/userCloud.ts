@@ -113,6 +113,18 @@ export class UserCloud {
     return this.project.succeed(["pulumi", "up", "--yes", ...options]);
   }
 
+  /** Returns the stack's outputs that are text. */
+  async readOutputs(): Promise<Record<string, string | undefined>> {
+    const json = await this.project.succeed([
+      "pulumi",
+      "stack",
+      "output",
+      "--json",
+      "--show-secrets",
+    ]);
+    return JSON.parse(json) as Record<string, string>;
+  }
+
   run(script: string): Promise<string> {
     return execInPod({ namespace: this.namespace, pod: "one-0", container: "oned" }, script);
   }
