@@ -94,6 +94,7 @@ export function resolveBackup(
   const { volume, ...others } = backup.repository ?? { volume: {} };
   const repository = { ...others, volume: volume && withFittingSize(volume, storage) };
   return {
+    enabled: true,
     // Back up every 4 minutes, so that the RPO stays under 5 minutes including the time that a backup takes.
     schedule: "H/4 * * * *",
     datastoresSchedule: "H 2 * * *",

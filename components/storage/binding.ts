@@ -11,7 +11,7 @@ import {
   type Step,
 } from "../kubernetes";
 import { awaitKnownString } from "../pulumiInternals";
-import { getArray, getString, getValue, pollUntil, shell } from "../util";
+import { getArray, getString, getValue, GuardError, pollUntil, shell } from "../util";
 
 /** How long an update waits for a PVC to be bound. */
 export const bindingTimeoutSeconds = 120;
@@ -76,7 +76,7 @@ export async function bindClaim(
       return claim.volume !== undefined || isDone();
     };
     if (!(await pollUntil(seconds, 500, poll)))
-      throw new pulumi.RunError(await describeUnboundClaim(cluster, claim, remedy));
+      throw new GuardError("VolumeNotProvided", await describeUnboundClaim(cluster, claim, remedy));
   };
   await waitFor(classlessTimeoutSeconds, () => claim.storageClass !== undefined);
   const job = consumer && (await awaitKnownString(pulumi.jsonStringify(consumer)));

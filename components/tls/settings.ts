@@ -109,6 +109,7 @@ export function resolveTls(
     );
   }
   const settings = {
+    enabled: true,
     timeoutSeconds: publicNames ? 300 : 60,
     ...tls,
     names,

@@ -133,7 +133,10 @@ function describeResize(change: FrontEndChange, pvc: PlanStep): PlanItems {
     if (!(from < to)) return undefined;
     const summary = `PVC ${name} is expanded from ${before} to ${after}`;
     const details = ["its StorageClass must allow volume expansion"];
-    const text = explainChange(change, summary, details, getInputGroup(pvc));
+    // The default size of the backup volume follows `storage`.
+    const group = getInputGroup(pvc);
+    const groups = group === "backup" ? (["backup", "storage"] as const) : [group];
+    const text = explainChange(change, summary, details, ...groups);
     return createItem("PvcExpanded", text, [pvc]);
   });
 }

@@ -18,9 +18,12 @@ function isTlsPort(target: unknown): boolean {
 }
 
 function describeProtocol(service: PlanStep): PlanItems {
+  // OneGate's port accepts both protocols.
   const changed = getFieldChanges(service, "spec.ports").filter(
     ({ path, before, after }) =>
-      path.endsWith(".targetPort") && isTlsPort(before) !== isTlsPort(after),
+      path.endsWith(".targetPort") &&
+      !path.includes("[onegate]") &&
+      isTlsPort(before) !== isTlsPort(after),
   );
   return [true, false].map((hasTls) => {
     const ports = changed
@@ -52,22 +55,13 @@ function describeCertificate(change: FrontEndChange): PlanItem | undefined {
   const { summary, action, isRenewal } = classifyCertificateChange(related, caOperation, hasNewCa);
   const lost = listLostNames(related);
   const loss =
-    lost.length === 0
-      ? []
-      : [`it no longer covers ${formatList(lost)}`, "add to `tls.names` what clients still use"];
+    lost.length === 0 ? [] : [`the TLS certificate no longer covers ${formatList(lost)}`];
   const details = [...(action === undefined ? [] : [action]), ...loss];
   if (isRenewal && !causesDowntime(change)) details.push("open connections are unaffected");
   const text = explainChange(change, summary, details, "tls");
   const keys = steps.filter((step) => step.kind === "PrivateKey" && isTlsKey(change, step));
-  const item = createItem(
-    "CertificateChanged",
-    text,
-    [...related, ...keys],
-    hasNewCa || lost.length > 0,
-  );
-  const [covered, advice] = loss;
-  const lossNote = covered && `${summary}, and ${covered}. ${advice}`;
-  return { ...item, restartNote: action ?? lossNote ?? summary };
+  const item = createItem("CertificateChanged", text, [...related, ...keys], hasNewCa);
+  return { ...item, restartNote: action ?? loss[0] ?? summary };
 }
 
 /** Lists the names and addresses that only the previous certificate has. Lists none while a new one is unknown. */
