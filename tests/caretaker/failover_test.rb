@@ -38,19 +38,18 @@ class FailoverTest < Minitest::Test
     assert_equal [2, 0], [oned.find('vm', 10).fields['LOCK']['OWNER'], oned.booted.count('vm13')]
   end
 
-  def test_the_first_backup_starts_a_chain_with_volatile_disks_and_the_last_one_continues_it
+  def test_the_first_backup_starts_a_chain_and_the_last_one_continues_it
     add_vm(10)
-    oned.find('vm', 10).template['DISK'] << { 'DISK_ID' => 1, 'TYPE' => 'fs', 'SIZE' => 1 }
-    settings = -> { oned.find('backupjob', 100).template.values_at('MODE', 'BACKUP_VOLATILE') }
+    mode = -> { oned.find('backupjob', 100).template['MODE'] }
     assert step('prepare')[:needsCopy]
     run_backups
-    assert_equal [%w[INCREMENT YES], 'active'], [settings.call, states[10]]
+    assert_equal %w[INCREMENT active], [mode.call, states[10]]
     oned.calls.clear
     refute step('stop')[:needsCopy]
     run_backups
-    assert_empty(oned.calls.select { |name, _, text| name == 'backupjob.update' && text.match?(/MODE|VOLATILE|<RESET>YES|<BACKUP_VMS><!/) })
+    assert_empty(oned.calls.select { |name, _, text| name == 'backupjob.update' && text.match?(/MODE|<RESET>YES|<BACKUP_VMS><!/) })
     step('seal')
-    assert_equal %w[FULL NO], settings.call
+    assert_equal 'FULL', mode.call
   end
 
   def test_leaves_the_mode_of_ceph_and_lvm_disks_to_the_operator_and_plans_a_full_backup_of_a_raw_disk
@@ -127,7 +126,7 @@ class FailoverTest < Minitest::Test
   def test_cancels_the_failover_of_an_earlier_release
     add_vm(10, state: MachineState::POWEROFF)
     @site.cloud.call('vm.lock', 10, 4, false)
-    record.replace(state: 'stopped', volatile: 'NO', vms: { 10 => { running: true, lock: 2, job: nil, since: 1, backup: 2 } })
+    record.replace(state: 'stopped', vms: { 10 => { running: true, lock: 2, job: nil, since: 1, backup: 2 } })
     assert_empty step('cancel')[:failures]
     assert_equal({ 10 => 'active 2' }, states)
   end

@@ -21,6 +21,13 @@ class RoundsTest < Minitest::Test
     assert_equal 2, changes.size
   end
 
+  def test_a_job_without_volatile_disks_gets_them_and_begins_new_chains
+    type('settings')
+    template('backupjob', 100)['BACKUP_VOLATILE'] = 'NO'
+    type('settings')
+    assert_equal %w[YES YES], template('backupjob', 100).values_at('BACKUP_VOLATILE', 'RESET')
+  end
+
   def test_nobody_elses_job_datastore_or_network_is_taken_whatever_is_written_there
     theirs = { 'MANAGED_BY' => 'opennebula-kubernetes', 'BACKUP_PLACE' => 's3 vms', 'BACKUP_VMS' => '' }
     kinds = %w[backupjob datastore vn]

@@ -22,6 +22,7 @@ const intended: readonly (readonly [path: RegExp, reason: string])[] = [
     / > (hostScript|prepareCommand|login > script)$/,
     "The host setup script no longer undoes old AppArmor settings.",
   ],
+  [/ > OPENNEBULA_HIDDEN_ROLES$/, "Running guests keep their HTTP URL for OneGate."],
   [/^types > .* > sshAgent$/, "The shared SSH agent is gone. Its only setting had no effect."],
   [/^types > .* > (plain|language)$/, "More inputs accept Outputs in the SDKs."],
   [
@@ -71,7 +72,7 @@ describe("today's code, compared with the previous release", () => {
     expect(programs).to.have.length.above(30);
     const differences: string[] = [];
     for (const program of programs) {
-      const observe = (of: Release) => observeProgram(of, program);
+      const observe = (of: Release) => observeProgram(of, program, of === current);
       differences.push(...(await compare(program.title, observe)));
     }
     expect(differences).to.deep.equal([]);

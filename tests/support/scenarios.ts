@@ -207,5 +207,6 @@ export const scenarios: Readonly<Record<string, OpenNebulaArgs>> = {
       accessMode: "ReadWriteOncePod",
       retain: false,
     },
+    backup: { enabled: false },
   },
 };

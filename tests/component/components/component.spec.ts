@@ -37,8 +37,11 @@ describe("OpenNebula component", () => {
     }
   });
 
-  it("deploys the base resources with only version and image", async () => {
-    const { errors, resources, warnings } = await deploy(minimal);
+  it("deploys the base resources with only version and image, apart from backups", async () => {
+    const { errors, resources, warnings } = await deploy({
+      ...minimal,
+      backup: { enabled: false },
+    });
     expect(resources.map(formatResourceTitle)).to.have.members([
       ...["OpenNebula one", "NamespacePatch one-namespace-exists", "NamespacePatch one-namespace"],
       ...["PersistentVolumeClaimPatch one-data", "Pod one-trial"],
@@ -87,7 +90,7 @@ describe("OpenNebula component", () => {
     const { errors, resources } = await deploy(args, { preview: true });
     expect(errors).to.deep.equal([]);
     const objects = resources.filter(({ type }) => type.startsWith("kubernetes:"));
-    expect(objects).to.have.length(23);
+    expect(objects).to.have.length(38);
   });
 
   it("coexists with a second instance in the same stack", async () => {

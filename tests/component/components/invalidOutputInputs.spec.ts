@@ -49,7 +49,7 @@ const cases: readonly (readonly [gated: readonly string[], ...Case[]])[] = [
     ["image.build.password", "", "empty", { image: { build } }],
   ],
   [
-    ["PersistentVolumeClaimPatch", "StatefulSet"],
+    ["PersistentVolumeClaimPatch one-data", "StatefulSet"],
     ["storage.size", "big", "not a valid size"],
     ["storage.storageClass", "A", "object name"],
   ],
@@ -102,7 +102,10 @@ describe("an invalid value in an Output", () => {
     const secret = settings.map((setting) => ({ ...setting, value: pulumi.secret("canary") }));
     const violation =
       /settings: \/etc\/one\/oned\.conf A: the value \(not shown\) is a Pulumi secret/;
-    await expectRejected({ settings: secret }, violation, ["ConfigMap", "StatefulSet"]);
+    await expectRejected({ settings: secret }, violation, [
+      "ConfigMap one-settings",
+      "StatefulSet",
+    ]);
   });
 });
 

@@ -17,6 +17,7 @@ const diagramArgs = {
   tls: { certificateSecret: "certificate" },
   publicUrl: "https://cloud.example.net",
   metrics: {},
+  backup: { enabled: false },
 };
 
 describe("the deployment diagram", () => {

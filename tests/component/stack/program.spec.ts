@@ -124,7 +124,8 @@ describe("the built-in stack's configuration", () => {
     const { properties = {} } = getArgsSpec();
     const none = await resolveArgs({});
     for (const [key, { type = "object" }] of Object.entries(properties)) {
-      if (type !== "object" || key === "image" || key === "login") continue;
+      // A stack file restores nothing unless it says what.
+      if (type !== "object" || ["image", "login", "restore"].includes(key)) continue;
       const inProgram = await resolveArgs({ [key]: {} }).catch(() => undefined);
       const { args } = await stackConfig({ [key]: {} });
       // An empty object that the component rejects may be dropped here.
@@ -181,7 +182,13 @@ describe("the built-in stack's program", () => {
     const { result } = await deployStack({});
     expect(result).to.have.all.keys(Object.keys(readSchema().outputs));
     for (const [name, output] of Object.entries(result)) {
-      const hidden = ["oneadminPassword", "providerConfig", "prepareCommand", "hostScript"];
+      const hidden = [
+        "oneadminPassword",
+        "backupPassword",
+        "providerConfig",
+        "prepareCommand",
+        "hostScript",
+      ];
       const isSecret = hidden.includes(name);
       expect(await pulumi.isSecret(output), name).to.equal(isSecret);
     }

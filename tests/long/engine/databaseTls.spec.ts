@@ -31,13 +31,17 @@ describe("TLS to an external database", function () {
 
   async function expectRejection(values: Record<string, string>, cause: string): Promise<void> {
     const [uid, { configText }] = [await readPodUid(), cloud.project];
-    await cloud.project.configure(values);
+    if (Object.keys(values).length > 0) await cloud.project.configure(values);
     expect(await captureFailure(() => cloud.project.stack.up())).to.contain(cause);
     expect(await readPodUid(), "the pod keeps running").to.equal(uid);
     cloud.project.configText = configText;
   }
 
   before(() => cloud.useCurrentRelease());
+
+  it("requires a public CA by default, before any pod stops", async () => {
+    await expectRejection({}, "isn't signed by a trusted CA");
+  });
 
   it("names a wrong CA before any pod stops", async () => {
     const other = await new TestCa("other").issue([host]);

@@ -5,7 +5,6 @@ import { compileCommit, previousRelease } from "../../support/image/release";
 import { buildImageOfCommit, getTestImage } from "../../support/image/testImage";
 import { kubectl, readJsonPath, waitForJob } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
-import { skipAfterFailure } from "../../support/mocha/skip";
 import { useTools } from "../../support/mocha/tools";
 import { eventually } from "../../support/util/eventually";
 import { readManualCommands } from "../../support/util/manualCommands";
@@ -19,7 +18,6 @@ const tenantPassword = "Password-of-alice";
 // The tests share one deployment and run in order.
 describe("The README's program of the previous release, with today's defaults", function () {
   this.timeout(1_800_000);
-  skipAfterFailure(this);
   useTools("tcpdump");
   const remains = new Cleanup();
   let cloud: UserCloud;
@@ -49,10 +47,7 @@ describe("The README's program of the previous release, with today's defaults", 
 
   async function up(...args: Parameters<UserCloud["up"]>): Promise<void> {
     await cloud.up(...args);
-    const outputs = JSON.parse(await type("pulumi stack output --json --show-secrets")) as Record<
-      string,
-      string
-    >;
+    const outputs = await cloud.readOutputs();
     access = {
       address: cloud.address,
       password: outputs["oneadminPassword"] ?? "",
@@ -74,7 +69,7 @@ describe("The README's program of the previous release, with today's defaults", 
     );
   }
 
-  /** Returns the traffic to the load balancer's address during a call. */
+  /** Returns the API's traffic on the network during a call. */
   async function captureCall(): Promise<string> {
     let isCapturing = true;
     const capture = runCommand("timeout", [
@@ -86,8 +81,7 @@ describe("The README's program of the previous release, with today's defaults", 
       "-p",
       "-l",
       "-A",
-      "host",
-      cloud.address,
+      "tcp and (port 2633 or port 12633) and not net 127.0.0.0/8",
     ]).finally(() => (isCapturing = false));
     await eventually(
       "the capture has ended",
@@ -141,13 +135,13 @@ describe("The README's program of the previous release, with today's defaults", 
     await up();
     await expectRunningGuest();
     expect(await captureCall())
-      .to.contain(".2633:")
+      .to.contain(".12633:")
       .and.not.to.contain(access.password);
   });
 
   it("names a client's address in `undo`", async () => {
     const id = await callAsTenant("template.allocate", "NAME=mine CPU=1 MEMORY=32");
-    
+
     await eventually(
       "`undo` has seen the template",
       async () => (await cloud.run("zgrep -l mine /var/lib/one/undo/* || true")) !== "",
@@ -155,7 +149,9 @@ describe("The README's program of the previous release, with today's defaults", 
       2000,
     );
     await callAsTenant("template.delete", Number(id), false);
-    expect(await type("opennebula-kubernetes undo")).to.match(/mine.* by alice .* from (?!127)\d+\./);
+    expect(await type("opennebula-kubernetes undo")).to.match(
+      /mine.* by alice, .* from (?!127)\d+\./,
+    );
   });
 
   it("restores the VMs and images after the data volume is deleted", async () => {
@@ -200,9 +196,9 @@ describe("The README's program of the previous release, with today's defaults", 
       );
     };
     const isMeasured = async () =>
-      /<TOTAL_MB>[1-9]/.test(await cloud.run("onedatastore show -x 100"));
+      /<TOTAL_MB>[1-9]/.test(await cloud.run("onedatastore show -x vm-backup"));
     await eventually("the backup datastore is monitored", isMeasured, 400);
-    await callAsTenant("vm.backup", id, 100, false);
+    await cloud.run(`onevm backup ${id} -d vm-backup --user alice --password ${tenantPassword}`);
     await eventually(
       "the backup has both disks",
       async () => (await listBackedUpDisks()) === "2",

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { callAsOneadmin } from "../../image/support/xmlRpc";
 import { buildEngineEnv, useInstalledEngine } from "../../support/engine/engineProject";
+import { readCaCertificate } from "../../support/engine/planEffects";
 import { getTestImage } from "../../support/image/testImage";
 import { removeNamespace } from "../../support/kubernetes/kubectl";
 import { useTools } from "../../support/mocha/tools";
@@ -43,7 +44,11 @@ describe("the YAML example, with Pulumi's YAML language host", () => {
       oneadminPassword: string;
     };
     const address = new URL(outputs.endpoints.xmlrpc).hostname;
-    const access = { address, password: outputs.oneadminPassword };
+    const access = {
+      address,
+      password: outputs.oneadminPassword,
+      caCertificate: await readCaCertificate(namespace),
+    };
     expect(await callAsOneadmin(access, "user.info", 0)).to.contain("oneadmin");
     await runPulumi("preview", "--expect-no-changes");
   });

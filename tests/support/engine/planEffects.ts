@@ -69,6 +69,12 @@ export function readLoadBalancerIp(name: string): Promise<string> {
   return readJsonPath("{.status.loadBalancer.ingress[0].ip}", "service", name, "-n", name);
 }
 
+/** Returns the certificate of the generated CA of the only front-end in a namespace. */
+export async function readCaCertificate(namespace: string): Promise<string> {
+  const secrets = ["secrets", "-n", namespace, "--field-selector=type=kubernetes.io/tls"];
+  return atob(await readJsonPath(String.raw`{.items[0].data.ca\.crt}`, ...secrets));
+}
+
 /** Polls the API continuously and measures the longest outage. */
 export class ApiPoller {
   private longestOutageMs = 0;

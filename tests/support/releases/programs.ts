@@ -13,6 +13,7 @@ import {
   tryParseJson,
 } from "../../../cli/lib/util/json";
 import { componentType, packageName } from "../../../components/util";
+import { OpenNebula, type OpenNebulaArgs } from "../../../index";
 import { type RecordedResource, runWithMocks } from "../mocks";
 import { resolveOutput } from "../pulumi/sdkInternals";
 import { minimal } from "../scenarios";
@@ -67,13 +68,22 @@ function toProgram(inputs: string): Program {
   };
 }
 
+/** Today's component with the changelog's opt-outs, which keep a program as it was. */
+class OptedOutFrontEnd extends OpenNebula {
+  constructor(name: string, args: OpenNebulaArgs, opts?: pulumi.ComponentResourceOptions) {
+    const { tls = { enabled: false }, backup = { enabled: false } } = args;
+    super(name, { ...args, tls, backup: { include: [], ...backup } }, opts);
+  }
+}
+
 /** Deploys a program against the mocks. Throws if it fails. */
-async function deployProgram(release: Release, { source }: Program) {
+async function deployProgram(release: Release, { source }: Program, isUpgraded: boolean) {
+  const exports = isUpgraded
+    ? { ...release.exports, OpenNebula: OptedOutFrontEnd }
+    : release.exports;
   const module = { exports: {} };
   const importModule = (name: string): unknown =>
-    name === packageName || name.startsWith("..")
-      ? release.exports
-      : createRequire(__filename)(name);
+    name === packageName || name.startsWith("..") ? exports : createRequire(__filename)(name);
   const { resources, errors } = await runWithMocks((): unknown =>
     compileFunction(source, ["module", "require"]).call(undefined, module, importModule),
   );
@@ -82,8 +92,12 @@ async function deployProgram(release: Release, { source }: Program) {
 }
 
 /** Returns a program's outputs, and what the daemons and their clients get. */
-export async function observeProgram(release: Release, program: Program): Promise<object> {
-  const { resources, exported } = await deployProgram(release, program);
+export async function observeProgram(
+  release: Release,
+  program: Program,
+  isUpgraded: boolean,
+): Promise<object> {
+  const { resources, exported } = await deployProgram(release, program, isUpgraded);
   const outputs = Object.entries(exported).filter(([, value]) => pulumi.Output.isInstance(value));
   const objects = resources
     .filter(({ type, name }) => type.startsWith("kubernetes:") && !name.endsWith("-settings"))

@@ -21,7 +21,7 @@ describe("an accepted input that doesn't take effect as written", () => {
     ],
     [{ storage: { existingClaim: "mine", size: "1Ti" } }, "storage.size has no effect"],
     [{ services: { hem: { enabled: false, logLevel: 3 } } }, "services.hem.logLevel has no effect"],
-    [{ services: { tls: { resources: { requests: { cpu: "1" } } } } }, "without `tls`"],
+    [{ services: { tls: { resources: { requests: { cpu: "1" } } } } }, "without TLS"],
     [
       {
         services: { oneflow: { enabled: false } },

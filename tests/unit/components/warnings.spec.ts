@@ -210,7 +210,7 @@ const cases: Record<string, Case> = {
     ),
   },
   "a publicUrl on a port that nothing listens on": {
-    text: /^publicUrl: .*"http:\/\/cloud\.example\.net:2616".*`ingress`/,
+    text: /^publicUrl: .*"https:\/\/cloud\.example\.net:2616".*`ingress`/,
     given: [{ ...loadBalancer, publicUrl: "https://cloud.example.net" }],
     silent: [
       { ...loadBalancer, publicUrl: "https://cloud.example.net:2616" },

@@ -10,7 +10,7 @@ describe("the first `up` with `retain: false` in an existing namespace", () => {
   let stack: DesiredState;
 
   before(async () => {
-    stack = await evaluateFrontEnd({ backup: undefined, storage: { retain: false } });
+    stack = await evaluateFrontEnd({ backup: { enabled: false }, storage: { retain: false } });
   });
 
   const managedLabels = { "app.kubernetes.io/managed-by": "opennebula-kubernetes" };

@@ -118,7 +118,7 @@ const cases: readonly (readonly [
   [
     "another origin of an input, beside a known change",
     'deploy({ hostname: readStack().getOutput("«a|b»"), storage: { size: "«1|2»Gi" } })',
-    "UnknownValue? PvcExpanded FrontEndRestart?",
+    "UnknownValue? PvcExpanded PvcExpanded FrontEndRestart?",
   ],
   [
     "a request for another load balancer address",

@@ -1,4 +1,5 @@
 import { rootCertificates } from "node:tls";
+import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { listResourcesOfType, deploy, type RecordedResource } from "../../../support/mocks";
 import { itDeploys } from "../../../support/pulumi/deploymentCases";
@@ -23,8 +24,8 @@ const lastBackup = { time: "2026-01-02T03:04:05Z", snapshot: "0a1b2c3d", size: 7
 describe("front-end backups", () => {
   it("don't change any other object of the front-end", async () => {
     const [without, { resources }] = [
+      await deploy({ ...minimal, backup: { enabled: false } }),
       await deploy(minimal),
-      await deploy({ ...minimal, backup: {} }),
     ];
     const frontEnd = resources.filter(({ name }) => !/-(last-)?backup/.test(name));
     const getKubernetesInputs = (list: readonly RecordedResource[]) =>
@@ -128,8 +129,23 @@ describe("front-end backups", () => {
         },
       },
     },
+    "include the images by default, on a retained volume that fits them": {
+      args: { storage: { size: "30Gi", datastores: { size: pulumi.output("1T") } } },
+      objects: {
+        "CronJob one-backup-datastores": {},
+        "PersistentVolumeClaimPatch one-backup": { "spec.resources.requests.storage": "952Gi" },
+      },
+    },
+    "can be disabled": {
+      args: { backup: { enabled: false } },
+      objects: {
+        "CronJob one-backup": undefined,
+        "PersistentVolumeClaimPatch one-backup": undefined,
+      },
+      outputs: { backupPassword: "" },
+    },
     "access a bucket through an existing ServiceAccount, without an access key": {
-      args: { backup: { repository: { s3: keyless } } },
+      args: { backup: { repository: { s3: keyless }, include: [] } },
       objects: {
         "ServiceAccount one-backup": undefined,
         "RoleBinding one-backup-existing": {

@@ -81,7 +81,6 @@ describe("VM backups", () => {
     },
     "are disabled by default": {
       objects: { "CronJob one-vm-backup": undefined, "Secret one-vm-backup": undefined },
-      outputs: { backupPassword: "" },
     },
     "use a ReadWriteMany volume for several replicas": {
       args: {

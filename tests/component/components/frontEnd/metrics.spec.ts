@@ -6,7 +6,7 @@ const scrape = "metadata.annotations.prometheus.io/scrape";
 describe("the metrics input", () => {
   itDeploys({
     "adds an exporter container and a Service with Prometheus scrape annotations": {
-      args: { metrics: {} },
+      args: { metrics: {}, backup: { enabled: false } },
       objects: {
         "StatefulSet one": {
           "containers.metrics.args": ["metrics"],

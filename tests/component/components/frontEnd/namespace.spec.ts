@@ -28,9 +28,12 @@ describe("the namespace", () => {
         },
       },
     },
-    "is deleted by `destroy` with `retain: false`": { args: { storage }, objects: deleted },
+    "is deleted by `destroy` with `retain: false`": {
+      args: { storage, backup: { enabled: false } },
+      objects: deleted,
+    },
     "is retained if it contains the backup PVC": {
-      args: { storage, backup: {} },
+      args: { storage },
       objects: { ...retained, "PersistentVolumeClaim one-data": {} },
     },
     "is retained if it contains the VM backup PVC": {
@@ -77,7 +80,7 @@ describe("a change of `storage.retain`", () => {
   ] as const) {
     it(`keeps the namespace and PVCs through aliases (retain: ${retain})`, async () => {
       const storage = { retain, datastores: { size: "1Gi" } };
-      const deployment = await deploy({ ...minimal, storage });
+      const deployment = await deploy({ ...minimal, storage, backup: { enabled: false } });
       for (const [type, name] of [
         ["Namespace", "one-namespace"],
         ["PersistentVolumeClaim", "one-data"],
@@ -111,7 +114,12 @@ describe("a change of `storage.retain`", () => {
 });
 
 describe("an existing namespace with `retain: false`", () => {
-  const args = { ...minimal, namespace: "team", storage: { retain: false } };
+  const args = {
+    ...minimal,
+    namespace: "team",
+    storage: { retain: false },
+    backup: { enabled: false },
+  };
   const namespace = { name: "team", labels: { team: "cloud" } };
 
   // The provider fails to create an object that already exists. A foreign namespace therefore never enters the state,

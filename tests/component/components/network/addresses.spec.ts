@@ -62,7 +62,7 @@ const cases: Record<
   "node ports": [{ expose: { type: "NodePort" }, monitorPort: 31124 }, { host: pod }],
   "a load balancer": [
     loadBalancer,
-    { host: "192.0.2.1", monitor: "192.0.2.1", gate: "http://192.0.2.1:5030" },
+    { host: "192.0.2.1", monitor: "192.0.2.1", gate: "https://192.0.2.1:5030" },
   ],
   "a load balancer that has a DNS name": [
     loadBalancer,
@@ -72,7 +72,7 @@ const cases: Record<
   "a load balancer on localhost": [loadBalancer, { host: "localhost" }, { hostname: "localhost" }],
   "an IPv6 load balancer": [
     { ...loadBalancer, hostname },
-    { host: hostname, monitor: "fd00::1", gate: "http://[fd00::1]:5030" },
+    { host: hostname, monitor: "fd00::1", gate: "https://[fd00::1]:5030" },
     ipv6,
   ],
   "automatic detection by OpenNebula": [
@@ -93,7 +93,7 @@ const cases: Record<
   ],
   "external IPs and no transparent proxy": [
     { expose: external },
-    { gate: "http://192.0.2.5:5030" },
+    { gate: "https://192.0.2.5:5030" },
   ],
   "external IPs and a load balancer": [
     { expose: { ...external, ...loadBalancer.expose } },

@@ -72,7 +72,7 @@ describe("the front-end's Services", () => {
       },
     },
     "are identical except for protocol in the split layout, so that they can share an address": {
-      args: { expose: { ...loadBalancer.expose, layout: "split" } },
+      args: { expose: { ...loadBalancer.expose, layout: "split" }, tls: { enabled: false } },
       objects: Object.fromEntries(
         Object.entries({ one: tcp, "one-udp": udp }).map(([name, servicePorts]) => [
           `Service ${name}`,

@@ -73,7 +73,7 @@ export class ReadmeCloud {
       // Only requests: three replicas must fit on the test bed's node.
       services: lowCpuServices,
     });
-    this.set(`backup: { include: ["datastores"], password: config.getSecret("backup.password") },
+    this.set(`backup: { password: config.getSecret("backup.password") },
       image: {
         build: {
           registry: config.require("registry"),

@@ -31,6 +31,7 @@ describe("The GitOps guide", function () {
       readManualCommands("guides/gitops.md", "Create the Secrets, 2"),
       readManualCommands("guides/gitops.md", "Create the Secrets, 3"),
       readManualCommands("guides/gitops.md", "Create the Secrets, 4"),
+      readManualCommands("guides/gitops.md", "Create the Secrets, 5"),
       readManualCommands("guides/gitops.md", "Apply manifests, 2"),
     ].map(translateForClone);
     // The copy of the repository has no link for its own command.

@@ -70,6 +70,7 @@ export class BusyCloud {
         credentials: { sshPrivateKey: sampleKeys.pkcs1.privateKey, oneadminPassword: password },
         storage: { size: "2Gi", datastores: { size: "2Gi", accessMode: "ReadWriteMany" } },
         services: exposedServices,
+        tls: { enabled: false },
         settings: [...slowProbes(30, "STATE_VM", "EXEC_VM"), parallelActions],
         ...args,
       },

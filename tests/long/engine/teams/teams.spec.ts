@@ -91,7 +91,7 @@ describe("Two teams on a real host", function () {
     await waitForImages();
     const commands = readManualCommands("guides/teams.md", "Use the OpenNebula CLI as a member");
     await run(
-      `unset ONE_AUTH; export HOME=$(mktemp -d)\n${commands.replace("192.0.2.50", address)}`,
+      `unset ONE_AUTH; export HOME=$(mktemp -d)\n${commands.replace("https://192.0.2.50", `http://${address}`)}`,
     );
     await waitFor(0, /RUNNING/);
     expect(await server.exec("iptables", "-S")).to.match(/one-0-0-o -m mac ! --mac-source/);

@@ -6,7 +6,7 @@ import { callAsOneadmin } from "../../../image/support/xmlRpc";
 import { ObjectLockStore } from "../../../support/backups/objectLockStore";
 import { coreServices } from "../../../support/cluster/replicaSettings";
 import { useInstalledEngine } from "../../../support/engine/engineProject";
-import { readLoadBalancerIp } from "../../../support/engine/planEffects";
+import { readCaCertificate, readLoadBalancerIp } from "../../../support/engine/planEffects";
 import { getTestbedCommand } from "../../../support/hosts/testbed";
 import { getTestImage } from "../../../support/image/testImage";
 import { readJsonPath, removeNamespace } from "../../../support/kubernetes/kubectl";
@@ -146,7 +146,11 @@ describe("A bundle on the newest Node.js and Pulumi SDK", function () {
     );
     const print = readManualCommands("operations/pulumi-state.md", "Use local state").trim();
     const password = (await type(`${print} 2>/dev/null`, project, enter)).trim();
-    const access = { address: await readLoadBalancerIp(name), password };
+    const access = {
+      address: await readLoadBalancerIp(name),
+      password,
+      caCertificate: await readCaCertificate(name),
+    };
     expect(await callAsOneadmin(access, "user.info", 0)).to.contain("oneadmin");
     expect(
       await readJsonPath("{.spec.containers[0].image}", "pod", "-n", name, `${name}-0`),

@@ -2,7 +2,7 @@ import { cpSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { callAsOneadmin } from "../../../image/support/xmlRpc";
-import { readLoadBalancerIp } from "../../../support/engine/planEffects";
+import { readCaCertificate, readLoadBalancerIp } from "../../../support/engine/planEffects";
 import { findInstallCommand } from "../../../support/engine/releaseRepository";
 import { getTestImage } from "../../../support/image/testImage";
 import { removeNamespace } from "../../../support/kubernetes/kubectl";
@@ -57,9 +57,15 @@ for (const { runtime, tool, program, compile } of languages) {
     it("deploys a front-end whose outputs log in, and then has no changes", async () => {
       await type("pulumi stack init test && pulumi up --yes");
       const address = await readLoadBalancerIp(name);
-      expect(await type("pulumi stack output --json")).to.contain(`http://${address}:2633/RPC2`);
+      expect(await type("pulumi stack output --json")).to.contain(`https://${address}:2633/RPC2`);
       const password = (await type("pulumi stack output --show-secrets oneadminPassword")).trim();
-      expect(await callAsOneadmin({ address, password }, "user.info", 0)).to.contain("oneadmin");
+      expect(
+        await callAsOneadmin(
+          { address, password, caCertificate: await readCaCertificate(name) },
+          "user.info",
+          0,
+        ),
+      ).to.contain("oneadmin");
       await type("pulumi preview --expect-no-changes");
     });
   });

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { callOned } from "../../../image/support/xmlRpc";
 import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
+import { readCaCertificate } from "../../../support/engine/planEffects";
 import { findInstallCommand } from "../../../support/engine/releaseRepository";
 import { getTestImage } from "../../../support/image/testImage";
 import { execInPod, removeNamespace } from "../../../support/kubernetes/kubectl";
@@ -85,7 +86,13 @@ describe("examples/cloud, with OpenNebula's Terraform provider", function () {
     const { xmlrpc } = JSON.parse(await type("pulumi stack output --json endpoints")) as {
       xmlrpc: string;
     };
-    const { value } = await callOned(new URL(xmlrpc).hostname, "one.user.info", [session, -1]);
+    const { value } = await callOned(
+      new URL(xmlrpc).hostname,
+      "one.user.info",
+      [session, -1],
+      10,
+      await readCaCertificate(namespace),
+    );
     expect(value).to.contain("GNAME&gt;users&lt;");
   });
 
@@ -93,7 +100,7 @@ describe("examples/cloud, with OpenNebula's Terraform provider", function () {
     await type("pulumi preview --expect-no-changes");
     project.write(
       "index.ts",
-      readProgram().replace("backup: {},", '$& timeZone: "Europe/Berlin",'),
+      readProgram().replace("vmBackup: {},", '$& timeZone: "Europe/Berlin",'),
     );
     await type("pulumi up --yes");
     const pod = { namespace, pod: "one-0", container: "oned" };

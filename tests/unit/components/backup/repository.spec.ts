@@ -73,7 +73,7 @@ describeValidation("backup bucket credentials", (args) => args, {
   valid: [
     { backup: { repository: { s3: account }, include: ["datastores"] } },
     {
-      backup: { repository: { s3: account } },
+      backup: { repository: { s3: account }, include: [] },
       restore: { repository: { s3: otherAccount }, password },
     },
   ],

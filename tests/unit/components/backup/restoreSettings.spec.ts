@@ -31,14 +31,10 @@ describeValidation(
   "restore from the backup repository",
   (overrides) => ({ restore: {}, ...overrides }),
   {
-    valid: [
-      { backup: { repository: bucketRepository, password } },
-      { backup: {} },
-      { backup: { password } },
-    ],
+    valid: [{ backup: { repository: bucketRepository, password } }, {}, { backup: { password } }],
     invalid: [
       [{ backup: { repository: bucketRepository } }, "Required", "restore.password"],
-      [{ restore: { password } }, "Required", "restore.repository"],
+      [{ restore: { password }, backup: { enabled: false } }, "Required", "restore.repository"],
     ],
   },
 );

@@ -27,7 +27,8 @@ describeValidation("federation", (args) => ({ credentials, ...args }), {
       "Conflict",
       "keyRotation.serveradminGeneration",
     ],
-    [{ federation: slave, tls: { selfSigned: {} } }, "Conflict", "tls.selfSigned"],
+    [{ federation: slave, tls: { selfSigned: {} } }, "Conflict", "tls"],
+    [{ federation: slave, expose: { type: "LoadBalancer" } }, "Conflict", "tls"],
     [
       {
         federation: slave,

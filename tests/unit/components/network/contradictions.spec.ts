@@ -187,7 +187,6 @@ describe("Contradictions between the hosts' addresses and other inputs", () => {
     ],
     "HTTP to OneGate's TLS port": [
       { tls, tproxy: { enabled: true, onegate: false, entries: [toEntry(15_030, 5030)] } },
-      "tproxy.entries[0]",
     ],
     "a plain port that TLS closes on the node": [
       { tls, expose: { hostNetwork: true }, tproxy: { enabled: true, entries: [toEntry(2633)] } },

@@ -88,8 +88,8 @@ describe("the loopback-only daemons", () => {
     const listDaemons = (args: Partial<OpenNebulaArgs>) =>
       listLoopbackDaemons(resolveTestSettings(args)).join(" ");
     expect(listDaemons({})).to.equal("");
-    expect(listDaemons({ tls })).to.equal("oned fireedge oneflow onegate");
+    expect(listDaemons({ tls })).to.equal("oned fireedge oneflow");
     expect(listDaemons({ tls, tproxy })).to.equal("oned fireedge oneflow");
-    expect(listDaemons({ tls, replicas: 3, storage })).to.equal("fireedge oneflow onegate");
+    expect(listDaemons({ tls, replicas: 3, storage })).to.equal("fireedge oneflow");
   });
 });

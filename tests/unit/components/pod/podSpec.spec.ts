@@ -103,7 +103,7 @@ describe("the front-end pod", () => {
     );
     const { prepare = 0, ...others } = Object.fromEntries(counts.filter(([, count]) => count > 0));
     expect(prepare).to.be.above(5);
-    expect(others).to.deep.equal({ oned: 7, onegate: 1 });
+    expect(others).to.deep.equal({ oned: 8, onegate: 1 });
     expect(JSON.stringify(fullPod)).not.to.contain("canary");
   });
 

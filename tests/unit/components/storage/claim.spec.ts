@@ -102,7 +102,7 @@ describe("the reclaim policy of a volume", () => {
     const scope = {
       ...buildLiveFrontEnd(stub),
       opts: {},
-      claims: [{ name, uid: name, id: name, retain, consumer }],
+      claims: [{ name, uid: name, id: name, retain, consumer, remedy: consumer && "Opt out." }],
     };
     const result = await runGuard(() => retainVolumes(scope), { preview });
     const patches = stub.bodies.filter((_, index) => stub.requests[index]?.startsWith("PATCH"));

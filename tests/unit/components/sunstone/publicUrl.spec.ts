@@ -4,7 +4,7 @@ import { describeRule } from "../../../support/validation/ruleCases";
 
 const publicUrl = "https://cloud.example.net";
 
-describeRule("publicUrl", buildPublicUrlRule({}), {
+describeRule("publicUrl", buildPublicUrlRule({ tls: { enabled: false } }), {
   allowed: [publicUrl, "https://cloud.example.net/", "http://cloud:8080"],
   refused: [
     "",

@@ -14,13 +14,14 @@ const build = (args: JsonObject) => buildDrillArgs({ ...secondSite, ...args }, "
 
 describe("buildDrillArgs", () => {
   it("omits the inputs that write to repositories, fence hosts or claim public names", () => {
-    const omitted = ["backup", "vmBackup", "recovery", "federation", "ingress", "tls", "replicas"];
+    const omitted = ["vmBackup", "recovery", "federation", "ingress", "tls", "replicas"];
     const args = build({
       ...Object.fromEntries(omitted.map((key) => [key, {}])),
       hypervisors: [{ name: "dr1", powerControl: { address: "bmc1" } }],
     });
     expect(args).to.not.have.any.keys(omitted);
     expect(args).to.deep.include({ version: "7.4.0", hypervisors: [{ name: "dr1" }] });
+    expect(args.backup).to.deep.equal({ enabled: false });
     expect(args).to.have.nested.property("services.hem.enabled", false);
   });
 

@@ -24,6 +24,8 @@ describe("A drill's check of the second site's own backups", () => {
   it("warns about missing backups and a generated password only", () => {
     expect(checkOwnBackups(args)).to.deep.equal([]);
     expect(checkOwnBackups({ restore: args.restore }).join()).to.contain("no backups");
-    expect(checkOwnBackups({ ...args, backup: {} }).join()).to.contain("backup.password");
+    expect(
+      checkOwnBackups({ ...args, backup: { repository: locate("second") } }).join(),
+    ).to.contain("backup.password");
   });
 });

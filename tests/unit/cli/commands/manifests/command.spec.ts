@@ -113,15 +113,17 @@ describe("what start prints", () => {
     const found = await evaluateFunction(() => new OpenNebula("one", minimal));
     const text = formatOverview(found, "out");
     expect(text).to.match(/OpenNebula +7\.4\.0, one in namespace one, 1 pod\n/);
-    expect(text).to.contain("Volumes      data-one-0 (20Gi)\n");
-    expect(text).to.contain("Still missing: hosts for VMs (`hypervisors`), backups (`backup`)");
+    expect(text).to.contain("Volumes      data-one-0 (20Gi) and one-backup (40Gi)\n");
+    expect(text).to.contain(
+      "Still missing: hosts for VMs (`hypervisors`), VM backups (`vmBackup`)",
+    );
     expect(text).to.contain("npx opennebula-kubernetes up ");
     expect(text.trimEnd().split("\n")).to.have.lengthOf.at.most(15);
   });
 
   it("says which address a load balancer gives, and leaves out what isn't missing", async () => {
     const expose = { type: "LoadBalancer" } as const;
-    const args = { ...minimal, expose, backup: {}, hypervisors: [{ name: "kvm1" }] };
+    const args = { ...minimal, expose, vmBackup: {}, hypervisors: [{ name: "kvm1" }] };
     const text = formatOverview(await evaluateFunction(() => new OpenNebula("one", args)), "out");
     expect(text).to.contain("port 2616 of the address that the cluster gives to Service one");
     expect(text)

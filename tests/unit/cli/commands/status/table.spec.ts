@@ -139,7 +139,7 @@ describe("status table", () => {
   for (const [overrides, line] of [
     [none, /^Pod +doesn't exist$/m],
     [none, /^Last enrollment +none$/m],
-    [none, /^Last backup +none: backups aren't configured$/m],
+    [none, /^Last backup +none: backups are disabled$/m],
     [none, /^Drift +none: the cluster matches the stack configuration$/m],
     [{ hypervisors: { hosts: [], outdated: undefined } }, /^Hypervisors +none$/m],
     [{ hypervisors: { hosts: [], outdated: "why" } }, /\(from the last .* didn't respond: why\)/],

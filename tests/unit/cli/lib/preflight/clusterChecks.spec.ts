@@ -158,11 +158,6 @@ describePreflightCheck("storage", checkStorage, [
   [pvc({}, "one-datastores"), slow, /Set storage\.datastores\.storageClass\./],
   [pvc({}, "one-backup"), slow, /Set backup\.repository\.volume\.storageClass\./],
   [
-    pvc({ storageClassName: "gone-with-it" }, "one-backup"),
-    buildKubeObject("StorageClass", "gone-with-it", { reclaimPolicy: "Delete" }),
-    /^warning .*one-backup are lost if the namespace is deleted.* such as a bucket/,
-  ],
-  [
     pvc({ storageClassName: "kept" }, "one-backup"),
     buildKubeObject("StorageClass", "kept", {
       reclaimPolicy: "Retain",

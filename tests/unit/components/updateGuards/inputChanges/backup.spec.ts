@@ -9,7 +9,10 @@ const generated = (...backupPasswordGenerations: number[]) => ({
   backup: {},
   keyRotation: { backupPasswordGenerations },
 });
-const withoutBackup = ({ keyRotation }: { readonly keyRotation: object }) => ({ keyRotation });
+const withoutBackup = ({ keyRotation }: { readonly keyRotation: object }) => ({
+  backup: { enabled: false },
+  keyRotation,
+});
 
 describeGuard("the backup password guard", checkBackupPassword, {
   rejects: [
@@ -24,7 +27,7 @@ describeGuard("the backup password guard", checkBackupPassword, {
     {
       code: "BackupPasswordRemoved",
       facts: ["backup.password: "],
-      updates: [[custom("first"), { backup: {} }]],
+      updates: [[custom("first"), {}]],
     },
     {
       code: "BackupPasswordRotationUnfinished",
@@ -44,7 +47,7 @@ describeGuard("the backup password guard", checkBackupPassword, {
       facts: ["backupPasswordGenerations: [2,1]"],
       updates: [
         [{}, withoutBackup(generated(2, 1))],
-        [custom("first"), { ...custom("first"), ...withoutBackup(generated(2, 1)) }],
+        [custom("first"), { ...custom("first"), keyRotation: generated(2, 1).keyRotation }],
       ],
     },
   ],
@@ -53,7 +56,7 @@ describeGuard("the backup password guard", checkBackupPassword, {
     [generated(2, 1), generated(2)],
     [generated(7, 6), generated(7)],
     [generated(2), withoutBackup(generated(2))],
-    [generated(2), { ...custom("first"), ...withoutBackup(generated(2)) }],
+    [generated(2), { ...custom("first"), keyRotation: generated(2).keyRotation }],
     [{}, custom("first")],
     [custom("first"), custom("first")],
     [custom("first"), custom("second", "first")],
@@ -61,7 +64,7 @@ describeGuard("the backup password guard", checkBackupPassword, {
     // Reverts a change.
     [custom("second", "first"), custom("first"), {}],
     [custom("first"), custom("second", undefined, { s3: { bucket: "other" } })],
-    [custom("first"), {}],
+    [custom("first"), { backup: { enabled: false } }],
     [undefined, undefined],
   ],
 });

@@ -30,7 +30,10 @@ for (const [kind, owner] of [
       [withGenerations(2, 1), withGenerations(2, 1), {}],
       [withGenerations(1), withGenerations(2, 1)],
       [withGenerations(2, 1), withGenerations(2)],
-      [{ keyRotation: { [kind]: [1] } }, { keyRotation: { [kind]: [2] } }],
+      [
+        { keyRotation: { [kind]: [1] } },
+        { backup: { enabled: false }, keyRotation: { [kind]: [2] } },
+      ],
     ],
   });
 }

@@ -37,16 +37,16 @@ describe("A gate", () => {
     });
     await once(daemon.listen(port, "127.0.0.1"), "listening");
     const { code, stderr } = await scripts.script(`. $LIBRARY/load edge/gate
-      list_gate_addresses() { echo 127.0.0.2; }
+      list_gate_addresses() { echo 127.0.1.1; }
       print_gate_configuration ${port}/${protocol}/64 | sed '${setUp}' >/tmp/gate.cfg`);
     expect(code, stderr).to.equal(0);
     const args = ["-db", "-f", scripts.path("/tmp/gate.cfg")];
-    await processes.start("haproxy", args, () => isPortOpen("127.0.0.2", port));
+    await processes.start("haproxy", args, () => isPortOpen("127.0.1.1", port));
   }
 
   /** Returns the HTTP status, or "closed" if the connection ends without a response. */
   function call(secret = "secret", path = "/fireedge/api/auth"): Promise<unknown> {
-    const options = { host: "127.0.0.2", port, path, method: "POST", auth: secret, agent: false };
+    const options = { host: "127.0.1.1", port, path, method: "POST", auth: secret, agent: false };
     return new Promise((resolve) => {
       request(options, (response) => {
         resolve(response.resume().statusCode);

@@ -17,9 +17,9 @@ describe("The addresses of a gate", () => {
   }
 
   it("include IPv6 for gRPC, and in a cluster whose primary IP family it is", async () => {
-    const all = ["127.0.0.2", "127.0.1.1", "192.0.2.1", "::"];
-    expect(await listAddresses("xml-rpc")).to.deep.equal(all.slice(0, 3));
-    expect(await listAddresses("grpc", "has_ipv6() { false; }")).to.deep.equal(all.slice(0, 3));
+    const all = ["127.0.1.1", "192.0.2.1", "::"];
+    expect(await listAddresses("xml-rpc")).to.deep.equal(all.slice(0, 2));
+    expect(await listAddresses("grpc", "has_ipv6() { false; }")).to.deep.equal(all.slice(0, 2));
     expect(await listAddresses("grpc")).to.deep.equal(all);
     expect(await listAddresses("xml-rpc", "KUBERNETES_SERVICE_HOST=2001:db8::9")).to.deep.equal(
       all,
@@ -31,9 +31,9 @@ describe("The addresses of a gate", () => {
     expect(stdout.split("\n")).to.include("127.0.0.1").and.not.include("127.255.255.255");
   });
 
-  it("are only the TLS proxy's if the daemon's clients must use TLS", async () => {
+  it("are none besides the TLS proxy's if the daemon's clients must use TLS", async () => {
     const hide = (roles: string) => `echo ${roles} >/run/one/hidden-roles`;
-    expect(await listAddresses("grpc", hide("oneflow oned"))).to.deep.equal(["127.0.0.2"]);
-    expect(await listAddresses("grpc", hide("oneflow"))).to.have.length(4);
+    expect(await listAddresses("grpc", hide("oneflow oned"))).to.deep.equal([""]);
+    expect(await listAddresses("grpc", hide("oneflow"))).to.have.length(3);
   });
 });
