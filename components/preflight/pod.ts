@@ -101,10 +101,12 @@ function readExistingObjects(
   const getId = (object: pulumi.Input<string>): pulumi.Output<string> =>
     pulumi.all([namespace, object, preflight.metadata.uid]).apply((id) => `${id[0]}/${id[1]}`);
   const { PersistentVolumeClaim, ServiceAccount } = k8s.core.v1;
+  // The component creates its own backup PVC after the preflight.
+  const source = restore?.usesBackupRepository === true ? backup : restore;
   const objects = [
     ["data-claim", PersistentVolumeClaim, storage.existingClaim],
     ["datastores-claim", PersistentVolumeClaim, storage.datastores?.existingClaim],
-    ["restore-claim", PersistentVolumeClaim, restore?.repository.volume?.existingClaim],
+    ["restore-claim", PersistentVolumeClaim, source?.repository.volume?.existingClaim],
     ["backup-account", ServiceAccount, backup?.repository.s3?.existingServiceAccount],
     ["restore-account", ServiceAccount, restore?.repository.s3?.existingServiceAccount],
   ] as const;

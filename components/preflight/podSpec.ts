@@ -44,7 +44,7 @@ export interface PreflightPodSettings extends RequiredObjectSettings {
   readonly image: { readonly build?: object };
   readonly internetProxy?: ProxySettings;
   readonly backup?: RepositoryOwner;
-  readonly restore?: RepositoryOwner;
+  readonly restore?: RepositoryOwner & { readonly usesBackupRepository: boolean };
   readonly database?: object | { readonly bundled: { readonly reference: pulumi.Input<string> } };
 }
 

@@ -2,6 +2,7 @@ import { createBackupPasswords, createRestore, createVmBackupPassword } from "..
 import { createCredentialSecrets } from "../configuration";
 import { createCredentials } from "../credentials";
 import { listMigratorsMounts } from "../image";
+import { withDependencies } from "../kubernetes";
 import type { StepContext } from "./context";
 import type { Storage } from "./storage";
 
@@ -15,7 +16,9 @@ export function provideCredentials(context: StepContext, storage: Storage) {
   const generatedVmPassword = createVmBackupPassword(scope, settings.vmBackup);
   const migratorsMounts = listMigratorsMounts(settings);
   const restoreTarget = { ...storage, backupPasswords, migratorsMounts };
-  const restore = createRestore(afterPreflight, runtime, settings, restoreTarget);
+  // After the loss of the namespace, the backups are readable only once their PVC exists again.
+  const afterBackupVolume = withDependencies(afterPreflight, storage.backupVolume.check);
+  const restore = createRestore(afterBackupVolume, runtime, settings, restoreTarget);
   const credentials = createCredentials(scope, settings, restore.credentials);
   const secrets = createCredentialSecrets(scope, settings, credentials);
   return { credentials, secrets, restore, backupPasswords, generatedVmPassword };

@@ -63,20 +63,15 @@ export async function bindClaim(
   { consumer, remedy }: Pick<DeclaredClaim, "consumer" | "remedy">,
 ): Promise<LiveClaim> {
   let claim = await readClaim(cluster, reference);
-  if (
-    claim.status !== "found" ||
-    claim.volume !== undefined ||
-    remedy === undefined ||
-    pulumi.runtime.isDryRun()
-  )
-    return claim;
+  const isPending = claim.status === "found" && claim.volume === undefined;
+  if (!isPending || remedy === undefined || pulumi.runtime.isDryRun()) return claim;
   const waitFor = async (seconds: number, isDone: () => boolean): Promise<void> => {
     const poll = async () => {
       claim = await readClaim(cluster, reference);
       return claim.volume !== undefined || isDone();
     };
-    if (!(await pollUntil(seconds, 500, poll)))
-      throw new GuardError("VolumeNotProvided", await describeUnboundClaim(cluster, claim, remedy));
+    if (await pollUntil(seconds, 500, poll)) return;
+    throw new GuardError("VolumeNotProvided", await describeUnboundClaim(cluster, claim, remedy));
   };
   await waitFor(classlessTimeoutSeconds, () => claim.storageClass !== undefined);
   const job = consumer && (await awaitKnownString(pulumi.jsonStringify(consumer)));
@@ -84,8 +79,8 @@ export async function bindClaim(
   const response = await cluster
     .request("POST", getObjectPath("Job", undefined, reference.namespace), JSON.parse(job))
     .catch(() => undefined);
-  if (response !== undefined && response.status < 300)
-    await waitFor(bindingTimeoutSeconds, () => false);
+  if (response === undefined || response.status >= 300) return claim;
+  await waitFor(bindingTimeoutSeconds, () => false);
   return claim;
 }
 
@@ -106,8 +101,9 @@ async function describeUnboundClaim(
   { name, namespace, storageClass }: LiveClaim,
   remedy: string,
 ): Promise<string> {
-  if (storageClass === undefined)
+  if (storageClass === undefined) {
     return `PVC ${name} has no volume, because the cluster has no default StorageClass. ${remedy}`;
+  }
   const { object } = await cluster.get(getObjectPath("Event", undefined, namespace));
   const event = parseEvents(getArray(object, "items"))
     .filter((found) => found.kind === "PersistentVolumeClaim" && found.name === name)

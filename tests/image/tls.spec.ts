@@ -124,8 +124,8 @@ describe("TLS termination", () => {
       await send(12474, "/service"),
     ]) {
       expect(response.status).to.equal(400);
-      for (const text of [response.statusText, await response.text()])
-        expect(text).to.contain("Use https://");
+      expect(response.statusText).to.contain("Use https://");
+      expect(await response.text()).to.contain("Use https://");
     }
     const grpc = await oned.run(
       "curl",

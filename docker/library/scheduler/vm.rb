@@ -18,7 +18,6 @@ module Scheduler
 
     def migration? = read('RESCHED') == '1'
     def locked? = read('LOCK/LOCKED').to_i.positive?
-    def omits_disks_by_default? = read('BACKUPS/BACKUP_CONFIG/BACKUP_VOLATILE').empty? && @element.xpath('TEMPLATE/DISK/TYPE').any? { |type| type.text.casecmp?('fs') }
     def user = Integer(read('UID'))
     def owner = [user, Integer(read('GID'))]
     def created_at = Integer(read('STIME'))
@@ -26,6 +25,11 @@ module Scheduler
     def host = read('HISTORY_RECORDS/HISTORY/HID').to_i
     def datastore = read('HISTORY_RECORDS/HISTORY/DS_ID').to_i
     def group = @element.at_xpath('TEMPLATE/VMGROUP/VMGROUP_ID')&.text&.to_i
+
+    # @return [Boolean] true if the VM has a volatile data disk, and no backup setting for it
+    def omits_disks_by_default?
+      read('BACKUPS/BACKUP_CONFIG/BACKUP_VOLATILE').empty? && @element.xpath('TEMPLATE/DISK/TYPE').any? { |type| type.text.casecmp?('fs') }
+    end
 
     # @return [Array(Integer, Integer)] CPU and memory, in the units of a host's capacity
     def demand = [(read('TEMPLATE/CPU').to_f * 100).floor, read('TEMPLATE/MEMORY').to_i * 1024]

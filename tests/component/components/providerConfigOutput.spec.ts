@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { OpenNebula } from "../../../index";
+import { OpenNebula, type OpenNebulaArgs } from "../../../index";
 import { Provider } from "../../fixtures/opennebula";
 import { deploy, getOnlyResource, runWithMocks } from "../../support/mocks";
 import { isKnown, resolveOutput } from "../../support/pulumi/sdkInternals";
@@ -37,6 +37,17 @@ describe("the providerConfig output", () => {
       expect(config).to.include.keys(required);
     });
   }
+
+  it("skips verification only for a CA that the user hasn't chosen", async () => {
+    const readFlag = async (tls: OpenNebulaArgs["tls"]) => {
+      const { result } = await deploy({ ...minimal, expose: { type: "LoadBalancer" }, tls });
+      return (await resolveOutput(result.providerConfig)).insecure;
+    };
+    expect(await readFlag(undefined)).to.equal(true);
+    for (const tls of [{ selfSigned: {} }, { certificateSecret: "own" }, { enabled: false }]) {
+      expect(await readFlag(tls)).to.equal(undefined);
+    }
+  });
 
   it("is unknown until the front-end has started, even if all of its values are known", async () => {
     const credentials = { oneadminPassword: "known-before" };

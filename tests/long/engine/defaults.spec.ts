@@ -3,7 +3,12 @@ import { callAs, callAsOneadmin, type OnedAccess } from "../../image/support/xml
 import { lowCpuServices, waitForLeaderPod } from "../../support/cluster/replicaSettings";
 import { compileCommit, previousRelease } from "../../support/image/release";
 import { buildImageOfCommit, getTestImage } from "../../support/image/testImage";
-import { kubectl, readJsonPath, waitForJob } from "../../support/kubernetes/kubectl";
+import {
+  deleteNamespace,
+  kubectl,
+  readJsonPath,
+  waitForJob,
+} from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
 import { useTools } from "../../support/mocha/tools";
 import { eventually } from "../../support/util/eventually";
@@ -154,7 +159,7 @@ describe("The README's program of the previous release, with today's defaults", 
     );
   });
 
-  it("restores the VMs and images after the data volume is deleted", async () => {
+  it("restores the VMs and images after the namespace and the data volume are deleted", async () => {
     const readImage = () =>
       cloud.run("sha256sum <$(oneimage show guest -x | xmllint --xpath 'string(//SOURCE)' -)");
     const checksum = await readImage();
@@ -170,10 +175,13 @@ describe("The README's program of the previous release, with today's defaults", 
       "-p",
       '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}',
     ]);
-    await kubectl(["-n", namespace, "delete", "statefulset/one", "pvc/data-one-0"], {
-      seconds: 400,
-    });
+    await deleteNamespace(namespace);
     await kubectl(["wait", "--for=delete", `pv/${volume}`]);
+    const reattach = readManualCommands(
+      "backup/disaster-recovery.md",
+      "Recover from a deleted namespace",
+    );
+    await type(reattach.replace("one/data-one-0", "one/one-backup").replace(/^npx .*/m, ""));
     await up({ restore: { snapshot: "latest" }, vmBackup: { schedule: "0 0 1 1 *" } }, "--refresh");
     expect(await readImage()).to.equal(checksum);
     await expectRunningGuest();

@@ -135,8 +135,8 @@ function describeFeature(change: FrontEndChange, feature: Feature): PlanItem | u
       operation === "create" &&
       name === `${change.name}${feature.defaultJob}`,
   );
-  if (steps.length === 0 || !(isNew || hasChangedInputs(change, ...feature.groups)))
-    return undefined;
+  const hasReason = isNew || hasChangedInputs(change, ...feature.groups);
+  if (steps.length === 0 || !hasReason) return undefined;
   const [transition, description] = isNew
     ? (["enabled", feature.enabled] as const)
     : classifyChange(change, feature, steps);

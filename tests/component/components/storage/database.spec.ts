@@ -127,6 +127,24 @@ describe("the bundled database", () => {
 describe("an external database", () => {
   const storage = { datastores: { accessMode: "ReadWriteMany" } } as const;
   itDeploys({
+    "must have a certificate from a public CA by default": {
+      args: { database: external },
+      objects: Object.fromEntries(
+        Object.entries({ [job]: "database-check", "StatefulSet one": "prepare" }).map(
+          ([object, container]) => [
+            object,
+            {
+              [`containers.${container}.env.OPENNEBULA_DB_CA`]:
+                "/etc/ssl/certs/ca-certificates.crt",
+            },
+          ],
+        ),
+      ),
+    },
+    "needs no TLS with `requireTls: false`": {
+      args: { database: { ...external, requireTls: false } },
+      objects: { "StatefulSet one": { "containers.prepare.env.OPENNEBULA_DB_CA": undefined } },
+    },
     "is checked by a Job that mounts the Secret as optional, so that it can report a missing one": {
       args: { database: external },
       objects: {

@@ -45,6 +45,14 @@ describeGuard("the guard for immutable PVC fields", checkImmutableClaimFields, {
       facts: ["backup.repository.volume.storageClass: "],
       updates: [[backups(fast), backups({ storageClass: "slow" })]],
     },
+    {
+      code: "ImmutableVolumeField",
+      facts: ["ackup.repository.volume.accessMode: ", "change-storage-class.md"],
+      updates: [
+        [{}, backups({ accessMode: "ReadWriteMany" })],
+        [{ vmBackup: {} }, { vmBackup: backups({ accessMode: "ReadWriteMany" }).backup }],
+      ],
+    },
   ],
   accepts: [
     [{}, {}],
