@@ -9,7 +9,6 @@ import {
   asksForMove,
   type Assignment,
   getServicePath,
-  isRequested,
   listRollbackEdits,
   readLastAssignment,
   readRecordedAssignment,
@@ -18,22 +17,12 @@ import {
   selectIngressAddress,
 } from "./assignment";
 import { warnAboutAssignment } from "./assignmentWarnings";
+import { decide, graceSeconds, isAssigned } from "./decision";
 import { ServiceType } from "./expose";
 import { findRefusal, readChangeTime, type Refusal } from "./refusal";
 
-/** Timeouts in seconds. */
-const timeouts = {
-  /** For an address after the Service has changed. This is also the provider's default. */
-  assignment: 600,
-  /** For a refusal to end, because the same update may free the address or extend the pool. */
-  refusal: 30,
-  /** For a move by a load balancer that may be ignoring the annotation. */
-  move: 60,
-  /** For a move by a load balancer that has fulfilled the previous request. */
-  expectedMove: 300,
-  /** For a load balancer to react to a change of the Service. */
-  reaction: 3,
-};
+/** Seconds for an address after the Service has changed. This is also the provider's default. */
+const defaultTimeout = 600;
 
 /** Determines the real address of one Service of type LoadBalancer. */
 export class AddressWatch {
@@ -43,7 +32,7 @@ export class AddressWatch {
   private readonly startTime: number;
   private readTime: number;
   private refusalTime: number | undefined;
-  private hasReported = false;
+  private status: string | undefined;
 
   /** `declared` has the `metadata` with which Pulumi has applied the Service. */
   constructor(
@@ -63,10 +52,10 @@ export class AddressWatch {
     if (getValue(live, "spec", "type") !== ServiceType.LoadBalancer) return undefined;
     const address = selectIngressAddress(live);
     const previous = readLastAssignment(live);
-    if (this.isMovePending(address, previous)) return undefined;
-    if (address !== undefined) return address;
+    if (isAssigned({ address, request: this.request, previous })) return address;
+    if (previous === undefined || asksForMove(this.request, previous)) return undefined;
     const isReverted = !isDeepStrictEqual(this.request, readRequest(live));
-    return isReverted || !(await this.hasReadyPod(live)) ? previous?.address : undefined;
+    return isReverted || !(await this.hasReadyPod(live)) ? previous.address : undefined;
   }
 
   /** Waits until the Service has its address. Throws if the load balancer refuses it, or assigns none in time. */
@@ -79,34 +68,40 @@ export class AddressWatch {
     const live = await this.readService();
     if (live === undefined) return undefined;
     const [address, previous] = [selectIngressAddress(live), readRecordedAssignment(live)];
-    const isMoving = this.isMovePending(address, previous);
-    if (address !== undefined && !isMoving) {
-      // Other changes can cost the address too, such as a port that is taken on a shared address.
-      const isStale = address === previous?.address && !this.hasHadTime(timeouts.reaction, live);
-      return isStale ? undefined : this.accept(address, previous);
+    const state = { address, previous, request: this.request };
+    const isPending = !isAssigned(state);
+    const refusal = isPending ? await findRefusal(this.cluster, live) : undefined;
+    this.refusalTime = refusal?.isDefinite ? (this.refusalTime ?? this.now()) : undefined;
+    const decision = decide({
+      ...state,
+      hasRefusal: refusal !== undefined,
+      refusedFor: this.countSeconds(this.refusalTime ?? this.now()),
+      hasReadyPod: isPending && previous !== undefined && (await this.hasReadyPod(live)),
+      waited: this.countSeconds(this.startTime),
+      sinceChange: this.countSeconds(readChangeTime(live)),
+      timeout: this.timeout,
+    });
+    if (decision === "fail") throw this.createError(address, previous, refusal);
+    if (decision === "wait") {
+      if (isPending) await this.reportWait(previous, refusal);
+      return undefined;
     }
-    await this.reportWait(previous);
-
-    const refusal = await findRefusal(this.cluster, live);
-    if (this.isFinal(refusal, previous)) throw this.createError(address, previous, refusal);
-    if (previous !== undefined && refusal === undefined) {
-      if (address !== undefined) return this.checkUnmoved(previous);
-      if (!isMoving && (await this.isWithdrawn(live))) return this.acceptWithdrawn(previous);
+    if (address === undefined) return previous && this.acceptWithdrawn(previous);
+    if (decision === "unmoved") {
+      void pulumi.log.warn(
+        `expose.annotations: Service ${this.name} still has the address ${address} after ${this.timeout} s, so the update uses that address. Check that your load balancer supports ${Object.keys(this.request).join(" and ")}. If the address changes later, run \`up\` again.`,
+      );
     }
-    const isOverdue = this.hasPassed(this.timeout, readChangeTime(live));
-    if (isOverdue && this.hasPassed(timeouts.refusal)) {
-      throw this.createError(address, previous, refusal);
-    }
-    return undefined;
+    return this.accept(address, previous, decision === "accept");
   }
 
   private async readService(): Promise<unknown> {
     const { object } = await this.cluster.get(getServicePath(this.declared));
     if (object !== undefined) this.readTime = this.now();
-    if (!this.hasPassed(timeouts.refusal, this.readTime)) return object;
+    if (this.countSeconds(this.readTime) < graceSeconds) return object;
     throw new CodedError(
       "LoadBalancerAddressMissing",
-      `expose: failed to read the address of Service ${this.name} for ${timeouts.refusal} s. Check the Service with \`${this.describeCommand}\`, and run \`up --refresh\`.`,
+      `expose: failed to read the address of Service ${this.name} for ${graceSeconds} s. Check the Service with \`${this.describeCommand}\`, and run \`up --refresh\`.`,
     );
   }
 
@@ -116,64 +111,32 @@ export class AddressWatch {
 
   private get timeout(): number {
     const path = ["metadata", "annotations", "pulumi.com/timeoutSeconds"];
-    return Number(getString(this.declared, ...path)) || timeouts.assignment;
+    return Number(getString(this.declared, ...path)) || defaultTimeout;
   }
 
-  private hasPassed(seconds: number, since = this.startTime): boolean {
-    return this.now() - since >= seconds * 1000;
+  private countSeconds(since: number): number {
+    return (this.now() - since) / 1000;
   }
 
-  /** Returns true if the Service's last change is this old. The wait's own duration limits the effect of clock skew. */
-  private hasHadTime(seconds: number, live: unknown): boolean {
-    return this.hasPassed(seconds) || this.hasPassed(seconds, readChangeTime(live));
-  }
-
-  private isMovePending(address: string | undefined, previous: Assignment | undefined): boolean {
-    if (previous === undefined || !asksForMove(this.request, previous)) return false;
-    return address === undefined || address === previous.address;
-  }
-
-  // A cloud may take several attempts to create a load balancer, and no running front-end depends on that one yet.
-  private isFinal(refusal: Refusal | undefined, previous: Assignment | undefined): boolean {
-    const counts = refusal !== undefined && (refusal.isDefinite || previous !== undefined);
-    this.refusalTime = counts ? (this.refusalTime ?? this.now()) : undefined;
-    return counts && this.hasPassed(timeouts.refusal, this.refusalTime);
-  }
-
-  private async accept(address: string, previous: Assignment | undefined): Promise<string> {
+  private async accept(
+    address: string,
+    previous: Assignment | undefined,
+    warns: boolean,
+  ): Promise<string> {
     const assignment = { address, request: this.request };
-    if (!isDeepStrictEqual(assignment, previous)) {
-      await recordAssignment(this.cluster, this.declared, assignment);
-    }
-    if (address !== previous?.address) {
-      await warnAboutAssignment(this.cluster, this.name, assignment);
-    }
+    if (isDeepStrictEqual(assignment, previous)) return address;
+    await recordAssignment(this.cluster, this.declared, assignment);
+    if (warns) await warnAboutAssignment(this.cluster, this.name, assignment);
     return address;
   }
 
-  private async reportWait(previous: Assignment | undefined): Promise<void> {
-    if (this.hasReported || !this.hasPassed(1)) return;
-    this.hasReported = true;
-    const status = `Waiting for the load balancer's address of Service ${this.name}`;
-    void pulumi.log.info(status, undefined, undefined, true);
+  private async reportWait(previous?: Assignment, refusal?: Refusal): Promise<void> {
+    const status = `Waiting for the load balancer's address of Service ${this.name}${refusal ? `: ${refusal.message}` : ""}`;
+    if (status === this.status || this.countSeconds(this.startTime) < 1) return;
     // The event of an earlier refusal expires after an hour.
-    await recordAssignment(this.cluster, this.declared, previous);
-  }
-
-  private async checkUnmoved(previous: Assignment): Promise<string | undefined> {
-    const seconds = isRequested(previous) ? timeouts.expectedMove : timeouts.move;
-    if (!this.hasPassed(seconds)) return undefined;
-    void pulumi.log.warn(
-      `expose.annotations: Service ${this.name} still has the address ${previous.address} after ${seconds} s, so the update uses that address. Check that your load balancer supports ${Object.keys(this.request).join(" and ")}. If the address changes later, run \`up\` again.`,
-    );
-    return this.accept(previous.address, previous);
-  }
-
-  // Some load balancers withdraw the address while no pod is ready, and this update may be what repairs the pod.
-  private async isWithdrawn(live: unknown): Promise<boolean> {
-    const isSettled =
-      this.hasPassed(timeouts.reaction) && this.hasPassed(timeouts.move, readChangeTime(live));
-    return isSettled && !(await this.hasReadyPod(live));
+    if (this.status === undefined) await recordAssignment(this.cluster, this.declared, previous);
+    this.status = status;
+    void pulumi.log.info(status, undefined, undefined, refusal === undefined);
   }
 
   private acceptWithdrawn({ address }: Assignment): string {
@@ -223,6 +186,6 @@ export class AddressWatch {
 export function createMissingAddressError(service: string): CodedError {
   return new CodedError(
     "LoadBalancerAddressMissing",
-    `expose.type: "LoadBalancer" requires a load balancer, but none assigned an address to Service ${service}. Install one (MetalLB, kube-vip or your cloud provider's), or use "NodePort" and set \`hostname\` and \`monitorAddress\`.`,
+    `expose.type: "LoadBalancer" requires a load balancer, but none assigned an address to Service ${service}. Install one (MetalLB, kube-vip or your cloud provider's) and give it addresses, or use "NodePort" and set \`hostname\` and \`monitorAddress\`.`,
   );
 }

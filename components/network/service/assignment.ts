@@ -13,8 +13,9 @@ export interface Assignment {
   readonly request: AddressRequest;
 }
 
-/** Matches the annotations that request an address. Every load balancer has its own, so only the end of a key counts. */
-export const addressKey = /(ips|ipv4|address(es|-pool)?|eip-allocations|pip-name)$/i;
+/** Matches the annotations that request an address or a pool. Most load balancers have had several prefixes. */
+export const addressKey =
+  /\/(loadBalancerIPs|address-pool|(lb-ipam-|reserved-)?ips|load-balancer-ip-addresses)$|^purelb\.io\/addresses$|-(ipv4|ipv4-addresses|eip-allocations|pip-name)$/i;
 
 /** Annotation with a Service's last assignment. Pulumi's state can't hold it, because a failed update overwrites that. */
 const recordKey = "opennebula-kubernetes/last-assignment";
@@ -113,7 +114,7 @@ function listsAddress(value: string | undefined, address: string): boolean {
 }
 
 /** Returns true if an address was requested by its value, which suggests that the load balancer reads the annotation. */
-export function isRequested({ address, request }: Assignment): boolean {
+function isRequested({ address, request }: Assignment): boolean {
   return Object.values(request).some((value) => listsAddress(value, address));
 }
 
@@ -123,10 +124,13 @@ export function findIgnoredKey(assignment: Assignment): string | undefined {
   return Object.entries(assignment.request).find(([, value]) => isIPv4(value))?.[0];
 }
 
-/** Returns true if a request asks for something that the previous assignment didn't provide. */
+/** Returns true if a request asks for something new, through an annotation that the load balancer hasn't ignored before. */
 export function asksForMove(request: AddressRequest, previous: Assignment): boolean {
   return Object.entries(request).some(
-    ([key, value]) => value !== previous.request[key] && !listsAddress(value, previous.address),
+    ([key, value]) =>
+      value !== previous.request[key] &&
+      !listsAddress(value, previous.address) &&
+      key !== findIgnoredKey(previous),
   );
 }
 

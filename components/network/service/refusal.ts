@@ -11,8 +11,13 @@ export interface Refusal {
 
 /** MetalLB's event reasons. */
 const definiteReasons = ["AllocationFailed", "LoadBalancerFailed"];
-/** The event reasons of cloud controller managers, including kube-vip's, and of the AWS Load Balancer Controller. */
-const retriedReasons = ["SyncLoadBalancerFailed", "FailedBuildModel", "FailedDeployModel"];
+/** The event reasons of cloud controller managers, including kube-vip's, of GKE and of the AWS Load Balancer Controller. */
+const retriedReasons = [
+  "SyncLoadBalancerFailed",
+  "SyncExternalLoadBalancerFailed",
+  "FailedBuildModel",
+  "FailedDeployModel",
+];
 const ciliumCondition = "cilium.io/IPAMRequestSatisfied";
 
 /** Returns when Pulumi last changed a live object, by the API server's clock, in milliseconds since the epoch. */
@@ -40,9 +45,18 @@ export async function findRefusal(
   const query = new URLSearchParams({ fieldSelector: `involvedObject.uid=${uid}` }).toString();
   const { object } = await cluster.get(`${getObjectPath("Event", undefined, namespace)}?${query}`);
   const changeTime = readChangeTime(service);
-  const event = parseEvents(getArray(object, "items"))
+  const events = parseEvents(getArray(object, "items"));
+  if (events.length === 0) return findMissingPool(cluster);
+  const event = events
     .filter(({ reason }) => [...definiteReasons, ...retriedReasons].includes(reason))
     .filter(({ time }) => time >= changeTime)
     .at(-1);
   return event && { message: event.message, isDefinite: definiteReasons.includes(event.reason) };
+}
+
+// MetalLB ignores Services until it has a configuration, which the same update may still create.
+async function findMissingPool(cluster: Cluster): Promise<Refusal | undefined> {
+  const { object } = await cluster.get("/apis/metallb.io/v1beta1/ipaddresspools?limit=1");
+  const isEmpty = object !== undefined && getArray(object, "items").length === 0;
+  return isEmpty ? { message: "MetalLB has no IPAddressPool", isDefinite: false } : undefined;
 }

@@ -1,3 +1,4 @@
+import { isIPv4 } from "node:net";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { getListeningPorts, type Port, type Protocol } from "../../daemons";
@@ -18,7 +19,7 @@ import { beforeChange, beforeUpdate, mergeHooks } from "../../validation";
 import type { NetworkSettings } from "../settings";
 import { hasIngressOrGateway, findPasswordlessAuth } from "../trustedProxy";
 import { listAnnotationWarnings } from "./annotations";
-import { recordLastAssignment, removeAssignment } from "./assignment";
+import { addressKey, recordLastAssignment, removeAssignment } from "./assignment";
 import { hasExternalIps, type ExposeSettings, ServiceLayout, ServiceType } from "./expose";
 import { listExternalPorts } from "./externalPorts";
 import { findAwsUdpWarning, listNodeSshWarnings, claimsNewAddresses } from "./loadBalancer";
@@ -46,11 +47,21 @@ export function buildExternalServiceSpec(
       ...toServicePort(port, port.target),
       nodePort: getNodePort(port, expose),
     })),
+    ipFamilies: selectIpFamilies(expose),
     externalIPs: hasExternalIps(expose) ? expose.externalIPs : undefined,
     loadBalancerClass,
     loadBalancerSourceRanges,
     externalTrafficPolicy,
   };
+}
+
+/** Selects IPv4 for a Service that requests an IPv4 address. In an IPv6-first cluster, it would be IPv6 only. */
+function selectIpFamilies({ annotations, externalIPs }: ExposeSettings): ServiceSpec["ipFamilies"] {
+  const requests = Object.entries(annotations).filter(([key]) => addressKey.test(key));
+  const addresses = [externalIPs, ...requests.map(([, value]) => value)];
+  const select = (values: readonly (string | string[])[]) =>
+    values.flat().some(isIPv4) ? ["IPv4"] : undefined;
+  return pulumi.unsecret(pulumi.output(addresses).apply(select));
 }
 
 /** Creates the Service that provides the pods' DNS names. Hosts and replicas must resolve unready pods too. */

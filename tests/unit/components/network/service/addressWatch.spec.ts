@@ -18,6 +18,7 @@ class TimedService {
   isPodReady = true;
   events: object[] = [];
   nodeLabels: object[] = [{}];
+  pools: object[] = [{}];
   /** HTTP status of requests for the Service, by method. */
   statuses: Record<string, number> = {};
   private time = 0;
@@ -32,6 +33,7 @@ class TimedService {
       }
       return respond(this.object, status);
     }
+    if (path.includes("/ipaddresspools")) return respond({ items: this.pools });
     const conditions = [{ type: "Ready", status: this.isPodReady ? "True" : "False" }];
     const nodes = this.nodeLabels.map((labels) => ({ metadata: { labels } }));
     const others = path.endsWith("/nodes") ? nodes : [{ status: { conditions } }];
@@ -50,9 +52,9 @@ class TimedService {
     };
   }
 
-  async apply(address?: string): Promise<void> {
+  async apply(address?: string, name = key): Promise<void> {
     await recordLastAssignment(this.cluster, this.object);
-    this.request = address === undefined ? {} : { [key]: address };
+    this.request = address === undefined ? {} : { [name]: address };
     this.changeTime = this.time += 1000;
   }
 
@@ -191,6 +193,43 @@ describe("The wait for a load balancer's address", () => {
     service.isPodReady = false;
     expect(await service.preview(first)).to.equal(first);
     expect(await service.up()).to.include({ address: first });
+  });
+
+  it("lets a cloud retry a move, and reports its reason at the timeout", async () => {
+    await deploy(first);
+    await service.apply(second);
+    service.refuse("SyncExternalLoadBalancerFailed");
+    expect(await service.up({ 200: second })).to.include({ address: second });
+    await service.apply(typo);
+    service.refuse("SyncExternalLoadBalancerFailed");
+    expect((await service.up()).error).to.contain("not in the pool");
+  });
+
+  for (const [name, seconds] of [
+    ["service.beta.kubernetes.io/azure-pip-name", 200],
+    ["networking.gke.io/load-balancer-ip-addresses", 200],
+    ["example.net/contact-address", 3],
+  ] as const) {
+    it(`waits ${seconds} s for a slow load balancer after a change of ${name}`, async () => {
+      await deploy();
+      await service.apply("cloud", name);
+      expect(await service.up({ 200: second })).to.deep.include({ seconds, warnings: [] });
+    });
+  }
+
+  it("uses the old address with a warning if a move never happens", async () => {
+    await deploy(first);
+    await service.apply(second);
+    const { address, seconds, warnings } = await service.up();
+    expect([address, seconds, warnings.length]).to.deep.equal([first, 600, 1]);
+  });
+
+  it("names a MetalLB without a pool, which the same update may still create", async () => {
+    service.pools = [];
+    await service.apply(first);
+    expect((await service.up()).error).to.contain("MetalLB has no IPAddressPool");
+    await service.apply(second);
+    expect(await service.up({ 100: second })).to.include({ address: second });
   });
 
   it("lets a cloud retry a new load balancer, but gives up on a definite refusal", async () => {
