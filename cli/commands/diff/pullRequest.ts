@@ -3,6 +3,7 @@ import { setTimeout } from "node:timers/promises";
 import * as v from "valibot";
 import type { CommentLimit } from "../../lib/plan/markdown";
 import { UsageError, getRequestErrorMessage } from "../../lib/util/errors";
+import { fetchUrl, type Response } from "../../lib/util/http";
 import { readJsonResponse, limits } from "../../lib/util/limits";
 import { checkShape, matchShape, maybe, maybeString, stringOrEmpty } from "../../lib/util/shape";
 
@@ -179,7 +180,7 @@ async function sendRequest(
   content?: object,
   attempts = 3,
 ): Promise<unknown> {
-  const response = await fetch(url, {
+  const response = await fetchUrl(url, {
     method,
     headers: { ...headers, "content-type": "application/json" },
     ...(content && { body: JSON.stringify(content) }),

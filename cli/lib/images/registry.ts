@@ -5,6 +5,7 @@ import * as v from "valibot";
 import { splitNameAndTag } from "../../../components/image";
 import { ProcessRunner } from "../pulumi/cli/subprocess";
 import { getRequestErrorMessage } from "../util/errors";
+import { fetchUrl, type Response } from "../util/http";
 import { tryParseJson } from "../util/json";
 import { readJsonResponse } from "../util/limits";
 import { matchShape, maybe, maybeString, recordOf } from "../util/shape";
@@ -85,12 +86,12 @@ export class RegistryClient {
     const scheme = this.isInsecure ? "http" : "https";
     const registry = new URL(`${scheme}://${host === "docker.io" ? "registry-1.docker.io" : host}`);
     const url = new URL(path, registry);
-    const headers = new Headers({ accept: manifestTypes });
+    const headers: Record<string, string> = { accept: manifestTypes };
     // An upload may continue on another server, which must not receive these credentials.
     if (this.authorization !== undefined && url.origin === registry.origin) {
-      headers.set("authorization", this.authorization);
+      headers["authorization"] = this.authorization;
     }
-    return fetch(url, { method, headers, signal: AbortSignal.timeout(15_000) });
+    return fetchUrl(url, { method, headers, signal: AbortSignal.timeout(15_000) });
   }
 
   private async authorize(challenge: string): Promise<string | undefined> {
@@ -98,8 +99,8 @@ export class RegistryClient {
     if (!/^bearer /i.test(challenge)) return basic;
     const url = getTokenUrl(challenge, this.isInsecure);
     url.searchParams.set("scope", `repository:${this.repository.path}:${this.actions}`);
-    const headers = new Headers(basic === undefined ? {} : { authorization: basic });
-    const response = await fetch(url, { headers, signal: AbortSignal.timeout(15_000) });
+    const headers = basic === undefined ? undefined : { authorization: basic };
+    const response = await fetchUrl(url, { headers, signal: AbortSignal.timeout(15_000) });
     if (!response.ok) return undefined;
     const body = matchShape(tokenShape, await readJsonResponse(response));
     return `Bearer ${body?.token ?? body?.access_token ?? ""}`;

@@ -61,7 +61,10 @@ export function checkAliasExpansion(content: unknown): void {
 }
 
 /** Parses a JSON response. Throws if the body exceeds the size limit. */
-export async function readJsonResponse(response: Response): Promise<unknown> {
+export async function readJsonResponse(response: {
+  readonly url: string;
+  readonly body: AsyncIterable<Uint8Array> | null;
+}): Promise<unknown> {
   const chunks: Uint8Array[] = [];
   let length = 0;
   const body: AsyncIterable<Uint8Array> | readonly Uint8Array[] = response.body ?? [];
