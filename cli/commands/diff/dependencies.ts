@@ -2,10 +2,13 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { buildProgramEnvironment } from "../../lib/evaluate/runtime/languages";
+import { packageName } from "../../../components/util";
+import { buildProgramEnvironment, resolveEntryPoint } from "../../lib/evaluate/runtime/languages";
+import { detectToolchain, locateUvEnvironment } from "../../lib/evaluate/runtime/python";
 import { warn } from "../../lib/terminal/output";
 import { tryOrUndefined, UsageError } from "../../lib/util/errors";
 import { omitGitVariables } from "../../lib/util/git";
+import { type Project, readProject } from "../../lib/yaml/project";
 
 /** A checkout of another commit, and the working tree that it is compared with. */
 export interface CommitCheckout {
@@ -38,38 +41,55 @@ const nodeInstallers: Readonly<Record<string, Command>> = {
 // Yarn 2 and later take different options, and are recognized by `__metadata` in the lock file.
 const newerYarn: Command = ["yarn", "install", "--immutable", "--mode=skip-build"];
 
-const isWindows = process.platform === "win32";
-const python = isWindows ? "venv\\Scripts\\python.exe" : "venv/bin/python";
+// As a git dependency, this package is compiled by an install script.
+const gitDependency = new RegExp(`"node_modules/${packageName}": \\{[^}]*"resolved": "git\\+`);
+const npmWithScripts: Command = ["npm", "ci", "--allow-git=root", "--no-audit", "--no-fund"];
 
-const ecosystems: readonly PackageEcosystem[] = [
-  {
-    locks: [...Object.keys(nodeInstallers), "package.json"],
-    directories: ["node_modules"],
-    install: (lock, text) => {
-      const command = /^__metadata:/m.test(text) ? newerYarn : nodeInstallers[lock];
-      return command === undefined ? [] : [command];
-    },
+const isWindows = process.platform === "win32";
+
+const node: PackageEcosystem = {
+  locks: [...Object.keys(nodeInstallers), "package.json"],
+  directories: ["node_modules"],
+  install: (lock, text) => {
+    if (gitDependency.test(text)) return [npmWithScripts];
+    const command = /^__metadata:/m.test(text) ? newerYarn : nodeInstallers[lock];
+    return command === undefined ? [] : [command];
   },
-  {
+};
+
+function describePip(environment = "venv"): PackageEcosystem {
+  const python = path.join(environment, isWindows ? "Scripts/python.exe" : "bin/python");
+  return {
     locks: ["requirements.txt"],
-    directories: ["venv", ".venv"],
+    directories: [environment, ".venv"],
     install: () => [
-      [isWindows ? "python" : "python3", "-m", "venv", "venv"],
+      [isWindows ? "python" : "python3", "-m", "venv", environment],
       [python, "-m", "pip", "install", "-q", "-r", "requirements.txt"],
     ],
-  },
-];
+  };
+}
 
 /**
- * Provides the dependencies of each directory from the repository root down to `projectDir`. Links the working tree's
- * dependencies if they are the same, and installs the commit's otherwise. Workspace packages always match the commit.
+ * Provides the dependencies of each directory from the repository root down to `projectDir` and to the program. Links the
+ * working tree's dependencies if they are the same, and installs the commit's otherwise. Workspace packages always match
+ * the commit.
  */
 export function provideDependencies(commit: CommitCheckout, projectDir: string): void {
-  const parts = projectDir === "" ? [] : projectDir.split(path.sep);
-  const directories = ["", ...parts.map((_, i) => path.join(...parts.slice(0, i + 1)))];
-  const needed = listWorkspacePackages(commit.root, projectDir);
+  // The evaluation reports an invalid project file.
+  const project = tryOrUndefined(() => readProject(path.join(commit.checkoutDir, projectDir)));
+  const main = project && path.relative(commit.checkoutDir, resolveEntryPoint(project).folder);
+  const targets = [...new Set([projectDir, main ?? projectDir])].filter((each) =>
+    isInCheckout(commit, each),
+  );
+  const directories = [...new Set(targets.flatMap(listAncestors))].filter((directory) =>
+    fs.existsSync(path.join(commit.checkoutDir, directory)),
+  );
+  const needed = targets.flatMap((target) => listWorkspacePackages(commit.root, target));
   const changed = listChangedPackages(commit, needed);
-  for (const ecosystem of ecosystems) {
+  const { virtualenv = "venv" } = project?.options ?? {};
+  // An environment outside the checkout is the user's own.
+  const pip = isInCheckout(commit, virtualenv) ? [describePip(virtualenv)] : [];
+  for (const ecosystem of [node, ...pip]) {
     const installed = directories.filter((directory) =>
       linkOrInstall(commit, ecosystem, directory, changed),
     );
@@ -82,6 +102,36 @@ export function provideDependencies(commit: CommitCheckout, projectDir: string):
   // Link the working tree's `sdks` directories, because the output of `pulumi package add` is rarely committed.
   for (const directory of directories) link(commit, path.join(directory, "sdks"));
   for (const workspace of needed) build(commit, workspace);
+  if (project?.language === "python") installLocked(commit, project);
+}
+
+function isInCheckout({ checkoutDir }: CommitCheckout, location: string): boolean {
+  return `${path.resolve(checkoutDir, location)}${path.sep}`.startsWith(checkoutDir + path.sep);
+}
+
+/** Lists the directories from the repository root down to a relative directory. */
+function listAncestors(directory: string): string[] {
+  const parts = directory === "" ? [] : directory.split(path.sep);
+  return ["", ...parts.map((_, i) => path.join(...parts.slice(0, i + 1)))];
+}
+
+/** Installs with uv or Poetry. The working tree's environment can't be linked, because it imports that tree's packages. */
+function installLocked(commit: CommitCheckout, project: Project): void {
+  const { folder } = resolveEntryPoint(project);
+  const toolchain = detectToolchain(project, folder);
+  const environment = locateUvEnvironment(project, folder);
+  const env = {
+    ...buildProgramEnvironment(process.env, true),
+    VIRTUAL_ENV: undefined,
+    CONDA_PREFIX: undefined,
+    UV_PROJECT_ENVIRONMENT: environment,
+    POETRY_VIRTUALENVS_CREATE: "true",
+    POETRY_VIRTUALENVS_IN_PROJECT: "true",
+  };
+  if (toolchain === "poetry") run(["poetry", "install", "-n"], folder, commit.ref, env);
+  if (toolchain === "uv" && isInCheckout(commit, environment) && !fs.existsSync(environment)) {
+    run(["uv", "sync"], folder, commit.ref, env);
+  }
 }
 
 /** Lists the workspace packages that differ, or that depend on a package that differs. */
@@ -120,7 +170,10 @@ function linkOrInstall(
   const commands = install(lock, text);
   // Tell the user about the installation, which can take a minute without any other output.
   if (commands.length > 0) warn(`Installing the dependencies of ${commit.ref}.\n`);
-  for (const command of commands) run(command, cwd, commit.ref);
+  const env = commands.includes(npmWithScripts)
+    ? buildProgramEnvironment(process.env, true)
+    : process.env;
+  for (const command of commands) run(command, cwd, commit.ref, env);
   return commands.length > 0;
 }
 

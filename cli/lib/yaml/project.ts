@@ -17,6 +17,7 @@ const runtimeOptionsShape = v.object({
   nodeargs: lenientString,
   typescript: v.fallback(v.optional(v.boolean()), undefined),
   tsconfig: lenientString,
+  toolchain: lenientString,
   virtualenv: lenientString,
   binary: lenientString,
 });

@@ -12,6 +12,7 @@ import type { Project } from "../../yaml/project";
 import type { EvaluationContext } from "../monitor/mockMonitor";
 import { buildRunnerEnvironment, buildSdkEnvironment, findSdkRunner } from "../monitor/sdk";
 import { maskedCredential } from "../resources/secrets";
+import { findInterpreter } from "./python";
 
 /** A program to run, with its stack and options. */
 export interface ProgramLaunch extends EvaluationContext {
@@ -162,13 +163,8 @@ function checkTypeScriptVersion(program: string): void {
 }
 
 function buildPythonCommand({ project, cwd, program, traces }: ProgramLaunch): RuntimeCommand {
-  const environment = project.options.virtualenv;
-  const virtualenvs = environment === undefined ? [".venv", "venv"] : [environment];
-  const interpreters = virtualenvs.map((location) =>
-    path.resolve(project.directory, location, "bin", "python"),
-  );
   return {
-    file: interpreters.find((location) => existsSync(location)) ?? "python3",
+    file: findInterpreter(project, cwd),
     args: [
       "-u",
       path.join(packageRoot(), "cli/lib/evaluate/runtime/program.py"),

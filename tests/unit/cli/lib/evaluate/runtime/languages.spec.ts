@@ -80,6 +80,11 @@ describe("buildProgramCommand", () => {
       "other/bin/python",
       ...["./other/bin/python", "-u", python, ".", "."],
     ],
+    [
+      "{ name: python, options: { toolchain: uv } }",
+      ".venv/bin/python",
+      ...["./.venv/bin/python", "-u", python, ".", "."],
+    ],
   ] as const) {
     it(`runs ${expected[0]} for ${runtime}${file && ` with ${file}`}`, () => {
       if (file !== "") folder.write(file);
@@ -88,6 +93,11 @@ describe("buildProgramCommand", () => {
       expect(argv).to.deep.equal(expected);
     });
   }
+
+  it("doesn't fall back to the system's Python if the toolchain's environment is missing", () => {
+    folder.write("uv.lock");
+    expect(expectError(() => command("python"), "ProgramNotFound").message).to.contain("uv sync");
+  });
 
   it("runs Bun with the SDK's runner", () => {
     folder.write("index.ts");
