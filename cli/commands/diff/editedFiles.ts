@@ -49,6 +49,7 @@ export function listEditedFiles(before: string, after: string, stack: string): E
           !documentation.test(name) &&
           mayBeRead() &&
           !isEquivalent(name, read()),
+        isData: !sourceFiles.test(name) && !dependencyFiles.test(name),
         hasCallbacks: () => read().some((text = "") => /\.apply/i.test(text)),
       };
     });

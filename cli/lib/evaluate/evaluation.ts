@@ -131,21 +131,34 @@ async function evaluateWithConfig(
   const output = quiet ? openSync(devNull, "w") : (options.output ?? 2);
   const { deployed, assumesUnset, environment: assumed = "required" } = options;
   const context = { key, deployed, assumesUnset, needsOutputs: hasEarlierComponent(launch) };
-  const run = async (environment: OfflineContext["environment"]) => {
-    const setting = { [offlineContextKey.join(":")]: JSON.stringify({ ...context, environment }) };
+  const run = async (assumptions: OfflineContext) => {
+    const setting = {
+      [offlineContextKey.join(":")]: JSON.stringify({ ...context, ...assumptions }),
+    };
     const result = await runner({ ...launch, config: { ...launch.config, ...setting } }, output);
     return quiet ? { ...result, errorOutput: "" } : result;
   };
-  const first = await run(config.hasEnvironment ? assumed : undefined);
+  const environment = config.hasEnvironment ? assumed : undefined;
+  const first = await run({ environment });
   const error = findError(first, config, traces);
+  const { setting: missing, awaited } = (first.findings ?? new ProgramRecord()).notes;
   // The program may fail only because an optional setting, which an ESC environment provides, appears to be unset.
-  const missing = first.findings?.notes.setting.size ?? 0;
-  const result = error && missing > 0 && missing <= maxAssumedSettings ? await run("all") : first;
+  const lacksSettings = missing.size > 0 && missing.size <= maxAssumedSettings;
+  let result = error && lacksSettings ? await run({ environment: "all" }) : first;
+  // It may also fail on the placeholder of an awaited value for which it has a default.
+  const usesDefaults = awaited.size > 0 && findError(result, config, traces) !== undefined;
+  if (usesDefaults) result = await run({ environment, assumesUnset: true });
   if (error && findError(result, config, traces)) throw new UsageError("ProgramFailed", error);
   const { findings = new ProgramRecord() } = result;
   for (const text of listSecrets(result, config)) findings.secrets.add(text);
   warn(redactSecrets(result.errorOutput, findings.secrets));
-  return { ...buildEvaluation(launch, config, findings), errorWithoutSettings: error };
+  if (!usesDefaults) {
+    return { ...buildEvaluation(launch, config, findings), errorWithoutSettings: error };
+  }
+  findings.warnings.push(
+    `The program fails on placeholders, so it was evaluated without these awaited values: ${formatShortList([...awaited].sort())}. A deployment may differ.`,
+  );
+  return buildEvaluation(launch, config, findings);
 }
 
 /** Returns true if a program loads a release of this package that rejects unknown values outside of Outputs. */

@@ -12,6 +12,7 @@ import {
   type PlanRule,
   sortItems,
 } from "./item";
+import { describeCollisions } from "./rules/collisions";
 import { credentialsRule } from "./rules/credentials";
 import { daemonsRule, featuresRule } from "./rules/features";
 import { hypervisorsRule, recoveryRule } from "./rules/hypervisors";
@@ -201,6 +202,7 @@ export function buildPlanSections(
   }));
   const rest = sortItems([
     describeProtected(others),
+    ...describeCollisions(others, after),
     ...others.filter(({ operation }) => operation !== "rename").map(describeOther),
     describeRenames(others),
     describeEncryptedConfig(before, after),

@@ -59,9 +59,9 @@ export function computeIdentityHash(
   { type, inputs, changesInPlace, lifecycle }: Registration,
   key: string,
 ): string {
-  const { ignoreChanges = [] } = lifecycle ?? {};
+  const { ignoreChanges = [], replaceOnChanges = [] } = lifecycle ?? {};
   const plain = mapObject(inputs, revealSecrets);
-  const fields = listImmutableFields(plain, changesInPlace);
+  const fields = [...listImmutableFields(plain, changesInPlace), ...replaceOnChanges];
   const parts = type.startsWith("kubernetes:")
     ? fields.map((field) => [field, getValue(plain, ...field.split(".")) ?? null] as const)
     : isGeneratedResource(type)

@@ -19,6 +19,8 @@ export interface EditedFile {
   /** False for files that the program doesn't read, and if only comments or formatting differ. */
   readonly mayAffectProgram: () => boolean;
   readonly hasCallbacks: () => boolean;
+  /** True for a file other than code, stack settings and lock files. */
+  readonly isData?: boolean;
 }
 
 /** What differs between the files of two revisions. */
@@ -152,11 +154,21 @@ function formatSettingsError({ errorWithoutSettings: error }: StackSnapshot): st
 }
 
 /** Lists the edits that may have effects which the plan lacks. If the plan is empty, any doubt is enough. */
-function listUnjudgedEdits({ before, after }: Comparison, edits: Edits, isEmpty: boolean) {
+function listUnjudgedEdits({ before, after, kept }: Comparison, edits: Edits, isEmpty: boolean) {
   const isPartial = edits.hasSharedFiles || [before, after].some(hasOtherParts);
   if (isEmpty) return listProgramEdits(edits).filter((file) => isPartial || file.hasCallbacks());
   if ([before, after].some((side) => side.skipsCallbacks)) return listProgramEdits(edits);
   // Only Node.js programs report whether all callbacks ran.
   const mayHaveSkipped = isPartial && after.skipsCallbacks === undefined;
-  return mayHaveSkipped ? listProgramEdits(edits).filter((file) => file.hasCallbacks()) : [];
+  // A provider may follow a reference from one file to another, as Kustomize does.
+  const hasReader = kept.some(
+    ({ after: resource }) =>
+      resource.frontEnd === undefined &&
+      !resource.type.startsWith("pulumi:") &&
+      mayReadFiles(resource),
+  );
+  if (!mayHaveSkipped && !hasReader) return [];
+  return listProgramEdits(edits).filter(
+    (file) => (hasReader && file.isData) || (mayHaveSkipped && file.hasCallbacks()),
+  );
 }

@@ -231,6 +231,13 @@ describe("an offline plan says what is uncertain", () => {
     });
   }
 
+  it("and uses the default of an awaited value whose placeholder the program can't parse", async () => {
+    const plan = await planEdit(
+      'create("a", { size: JSON.parse((await readStack().getOutputValue("size")) ?? "«1|2»") })',
+    );
+    expect(plan.steps.map(({ operation }) => operation)).to.deep.equal(["update"]);
+  });
+
   it("and assumes the same ESC settings for both revisions", async () => {
     const plan = await planEdit(
       'create("a", { size: config.get("size") }); «|if (!config.get("token")) throw new Error("No token")»',
