@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { setTimeout } from "node:timers/promises";
 import { restoreContainerName } from "../../../components/backup";
 import type { KubeApi, ObjectRef } from "../../lib/kubernetes/client";
 import type { Pod, PodSpec, StatefulSet } from "../../lib/kubernetes/kinds";
@@ -10,7 +11,6 @@ import {
   isReady,
 } from "../../lib/kubernetes/pods";
 import type { Log } from "../../lib/kubernetes/streams";
-import { succeeds } from "../../lib/util/timeouts";
 import { openContainer, waitForPod } from "./pod";
 import { call, type Program } from "./program";
 
@@ -78,7 +78,20 @@ export class Destination {
 
   /** Returns true if the pod waits for a cutover, so that it has nothing that the source lacks. */
   isWaiting(): Promise<boolean> {
-    return succeeds(call(this.restore, "waiting"));
+    return this.isWaitingIn(restoreContainerName);
+  }
+
+  // The action also fails if the container has just exited, which the pod's status shows a few seconds later.
+  private async isWaitingIn(container: string, attempts = 30): Promise<boolean> {
+    if (!isContainerRunning((await this.api.find(this.pod)) ?? {}, container)) return false;
+    try {
+      const { isWaiting } = await call(openContainer(this.api, this.pod, container), "waiting");
+      return isWaiting === true;
+    } catch (error) {
+      if (attempts <= 1) throw error;
+      await setTimeout(1000);
+      return this.isWaitingIn(container, attempts - 1);
+    }
   }
 
   /** Waits until the pod has restored a migration's data. With `orWaits`, returns false once it waits for that data. */
@@ -87,9 +100,7 @@ export class Destination {
       if (getRestoreId(pod.spec) !== id) return undefined;
       const status = getContainerStatuses(pod).find(({ name }) => name === restoreContainerName);
       if (status?.state?.terminated?.exitCode === 0) return true;
-      return orWaits && isContainerRunning(pod, restoreContainerName) && (await this.isWaiting())
-        ? false
-        : undefined;
+      return orWaits && (await this.isWaiting()) ? false : undefined;
     });
   }
 
@@ -109,7 +120,7 @@ export class Destination {
       // Kubernetes doesn't replace a pod that isn't ready.
       if (!isHeld(pod)) return this.api.remove(this.pod).then(() => undefined);
       if (isContainerRunning(pod, "prepare")) {
-        return (await succeeds(call(this.prepare, "waiting"))) || undefined;
+        return (await this.isWaitingIn("prepare")) || undefined;
       }
       const { state, container } = diagnosePod(pod) ?? {};
       return (state === "failed" && container === restoreContainerName) || (await this.isWaiting())

@@ -3,11 +3,13 @@
 
 load database/connection database/live database/sqlite-copy identity/credentials migration/hold storage/datastore-volumes storage/datastores
 
-require_waiting() {
+is_waiting() {
   # The flag outlasts a reboot of the node, after which the restore container runs again.
-  if [[ ! -e $WAITING || $(print_restore_request) == "${OPENNEBULA_RESTORE_REQUEST:-none}" ]]; then
-    stop "the front-end isn't waiting for a migration. Run the command again."
-  fi
+  [[ -e $WAITING && $(print_restore_request) != "${OPENNEBULA_RESTORE_REQUEST:-none}" ]]
+}
+
+require_waiting() {
+  is_waiting || stop "the front-end isn't waiting for a migration. Run the command again."
 }
 
 find_datastore() {
