@@ -88,14 +88,14 @@ class PathReportTest < Minitest::Test
     assert_empty report { |host| 'unreachable' if @logins.count(host) == 1 }.findings
   end
 
-  def test_another_pod_with_the_host_key_passes_only_with_replicas_and_no_load_balancer
+  def test_another_pod_with_the_host_key_fails_also_with_replicas_and_no_load_balancer
     network = proc { |_, kind| 'copy' if kind == 'ssh' }
     write(Cloud::MEMBERS_FILE, '')
     assert_equal ['copy'], report(&network).findings.map(&:cause)
     Paths::Configuration.store_facts({})
-    assert_empty report(&network).findings
-    File.delete(Cloud::MEMBERS_FILE)
     assert_equal ['copy'], report(&network).findings.map(&:cause)
+  ensure
+    File.delete(Cloud::MEMBERS_FILE)
   end
 
   def test_a_restart_of_the_monitoring_proxy_gives_no_verdict

@@ -119,9 +119,7 @@ module Paths
     end
 
     def build_result(host, path, answer)
-      # A follower has the same host key and images, but another test key. A load balancer leads only to the leader.
-      is_follower = answer['outcome'] == 'copy' && File.exist?(Cloud::MEMBERS_FILE) && !Configuration.read_facts.key?('loadBalancer')
-      Result.new(host, path, is_follower ? 'ok' : answer['outcome'], sanitize(answer['answer'], 120), answer['ip'].to_s[/\A[\h.:]{1,45}\z/])
+      Result.new(host, path, answer['outcome'], sanitize(answer['answer'], 120), answer['ip'].to_s[/\A[\h.:]{1,45}\z/])
     end
 
     # Neither a host nor the server that it reached is trusted to send printable text.
