@@ -6,7 +6,7 @@ Image.load('tproxy/sync')
 class TproxySyncTest < Minitest::Test
   # A host whose proxy behaves like OpenNebula's: a running daemon keeps the targets with which it started.
   class FakeSystem
-    attr_accessor :maps, :dns, :targets, :restarts, :vlans
+    attr_accessor :maps, :dns, :targets, :restarts, :vlans, :digest_script
 
     def initialize
       @maps = { 'br0' => { 5030 => ['192.0.2.1', 5030] } }
@@ -39,7 +39,7 @@ class TproxySyncTest < Minitest::Test
   NICS = [{ 'bridge' => 'br0', 'network' => 'public', 'network_id' => '0' }, { 'bridge' => 'br1', 'network' => 'private', 'network_id' => '1' }].freeze
 
   def setup
-    FileUtils.rm_f(Tproxy::Sync::RECORD)
+    FileUtils.rm_f([Tproxy::Sync::RECORD, Tproxy::Sync::PENDING])
     @host = FakeSystem.new
   end
 
@@ -59,7 +59,7 @@ class TproxySyncTest < Minitest::Test
   def test_the_daemon_restarts_although_a_new_vm_has_updated_the_map
     correct([entry('192.0.2.1')])
     @host.maps['br0'] = { 5030 => ['192.0.2.2', 5030] }
-    assert_equal ['its daemon still connects to a previous target'], sync([entry('192.0.2.2')]).list_differences
+    assert_equal ['its daemon still uses a previous target or script'], sync([entry('192.0.2.2')]).list_differences
     assert_empty correct([entry('192.0.2.2')])
     assert_equal ['192.0.2.2', 5030], @host.targets[5030]
   end
@@ -93,6 +93,22 @@ class TproxySyncTest < Minitest::Test
   def test_a_new_name_that_does_not_resolve_stops_the_old_target_and_is_reported
     assert_equal ["port 5030 on br0 has no target, because the host can't resolve it"], correct([entry('typo.example.net')], NICS.first(1))
     assert_empty @host.targets
+  end
+
+  def test_the_probe_restores_a_port_whose_name_resolves_later
+    entries = [entry('late.example.net', networks: ['private'])]
+    correct(entries, [NICS[0], NICS[1].merge('outer_vlan' => 100)])
+    correct(entries)
+    @host.dns['late.example.net'] = ['192.0.2.3']
+    assert_empty correct(entries)
+    assert_equal [{ 'br1' => { 5030 => ['192.0.2.3', 5030] } }, 100], [@host.maps, @host.vlans['br1']]
+  end
+
+  def test_a_new_script_restarts_the_daemons_once
+    correct([entry('192.0.2.1')])
+    @host.digest_script = 'new'
+    2.times { assert_empty correct([entry('192.0.2.1')]) }
+    assert_equal 2, @host.restarts
   end
 
   def test_a_correction_that_was_killed_before_the_restart_is_repeated

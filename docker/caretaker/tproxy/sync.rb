@@ -1,3 +1,4 @@
+require 'digest'
 require 'json'
 require 'open3'
 require 'socket'
@@ -82,6 +83,11 @@ module Tproxy
       inner.empty? ? [] : ['one_tproxy', *inner] - list_daemons
     end
 
+    # A daemon keeps the script with which it started.
+    def digest_script
+      Digest::SHA256.file("#{@remotes}/vnm/tproxy").hexdigest
+    end
+
     # Leaves running daemons and their connections alone.
     def start_daemons
       driver.run_tproxy('start')
@@ -100,8 +106,10 @@ module Tproxy
     private
 
     def remove_proxy(bridge)
-      driver.nft("#{REDIRECTION}flush map bridge one_tproxy arrivals\n")
       driver.disable_tproxy({ bridge: bridge }, [])
+      # The map doesn't record which bridge an entry belongs to.
+      driver.nft("#{REDIRECTION}flush map bridge one_tproxy arrivals\n")
+      redirect_ports('one-*')
     end
 
     def read_map(name)
@@ -119,8 +127,10 @@ module Tproxy
 
   # Compares the proxy with the `:tproxy` entries, and corrects it.
   class Sync
-    # The targets with which the daemons were last started, which nothing else shows. A reboot removes both.
+    # The targets and the script with which the daemons were last started, which nothing else shows. A reboot removes both.
     RECORD = '/run/one/tproxy-targets.json'.freeze
+    # The NICs by bridge, while a name doesn't resolve. The maps lack its port, and the probe that restores it knows no NICs.
+    PENDING = '/run/one/tproxy-pending.json'.freeze
     # When a NIC starts, the driver creates the namespace first, and then starts the daemons itself.
     DRIVER_SECONDS = 5
 
@@ -130,6 +140,7 @@ module Tproxy
       @entries = entries.uniq { |entry| entry['service_port'] }
       @nics = nics.group_by { |nic| nic['bridge'] }.select { |bridge, _| system.bridge?(bridge) }
       @recorded = File.exist?(RECORD) ? JSON.parse(File.read(RECORD)) : nil
+      @pending = File.exist?(PENDING) ? JSON.parse(File.read(PENDING)).select { |bridge, _| system.bridge?(bridge) } : {}
       @addresses = @entries.map { |entry| [entry['service_port'], resolve(entry)] }.to_h
     end
 
@@ -143,7 +154,7 @@ module Tproxy
       maps = @system.read_maps
       differences = build_maps(maps).flat_map { |bridge, targets| compare(bridge, maps.fetch(bridge, {}), targets) }
       return differences unless differences.empty?
-      return ['its daemon still connects to a previous target'] if maps.any? && @recorded && !unchanged?
+      return ['its daemon still uses a previous target or script'] if maps.any? && @recorded && !unchanged?
 
       (list_needed_daemons(maps) - @system.list_daemons).map { |name| "its daemon #{name} isn't running" }
     end
@@ -155,8 +166,8 @@ module Tproxy
       File.write(RECORD, '[]') if changed.any?
       changed.each { |bridge, targets| @system.write_map(bridge, targets.select { |_, target| target.first }, find_outer_vlan(bridge)) }
       @system.restart_daemons if changed.any? || (maps.any? && !unchanged?) || (list_needed_daemons(maps) - @system.list_daemons).any?
-      File.write("#{RECORD}.new", JSON.generate(@recorded = build_record))
-      File.rename("#{RECORD}.new", RECORD)
+      save(PENDING, @addresses.values.any?(&:empty?) ? @pending.merge(@nics) : {})
+      save(RECORD, @recorded = build_record)
     end
 
     # Starts the daemons that have exited, which OpenNebula does only when a NIC starts.
@@ -173,6 +184,11 @@ module Tproxy
 
     private
 
+    def save(file, content)
+      File.write("#{file}.new", JSON.generate(content))
+      File.rename("#{file}.new", file)
+    end
+
     # Returns the entry's addresses, the one to use first. That stays the same while it is valid, and during a DNS outage.
     def resolve(entry)
       _, _, previous = (@recorded || []).find { |port, name| port == entry['service_port'] && name == entry['remote_addr'] }
@@ -181,14 +197,21 @@ module Tproxy
     end
 
     def build_record
-      @entries.map { |entry| [entry['service_port'], entry['remote_addr'], @addresses[entry['service_port']].first, entry['remote_port']] }
+      targets = @entries.map { |entry| [entry['service_port'], entry['remote_addr'], @addresses[entry['service_port']].first, entry['remote_port']] }
+      targets.empty? ? [] : [*targets, @system.digest_script]
     end
 
     def build_maps(maps)
-      (maps.keys | @nics.keys).map do |bridge|
-        entries = @entries.select { |entry| @nics.key?(bridge) ? applies?(entry, @nics[bridge]) : maps[bridge].key?(entry['service_port']) }
+      (maps.keys | @nics.keys | @pending.keys).map do |bridge|
+        entries = @entries.select { |entry| wanted?(entry, bridge, maps.fetch(bridge, {})) }
         [bridge, entries.map { |entry| [entry['service_port'], [@addresses[entry['service_port']].first, entry['remote_port']]] }.to_h]
       end.to_h
+    end
+
+    def wanted?(entry, bridge, map)
+      return applies?(entry, @nics[bridge]) if @nics.key?(bridge)
+
+      map.key?(entry['service_port']) || (@pending.key?(bridge) && applies?(entry, @pending[bridge]))
     end
 
     def applies?(entry, nics)
@@ -215,7 +238,7 @@ module Tproxy
     end
 
     def find_outer_vlan(bridge)
-      @nics.fetch(bridge, []).map { |nic| nic['outer_vlan'] }.compact.first
+      @pending.merge(@nics).fetch(bridge, []).map { |nic| nic['outer_vlan'] }.compact.first
     end
   end
 
