@@ -42,8 +42,10 @@ export async function runOne(
   await checkReplicas(cluster.api, { name: getName(statefulSet) ?? "", pod }, context.log);
   // Warn about slowness only for `list` and `show`, because other commands may run long or wait for input.
   const isList = /^one[a-z]+$/.test(command[0] ?? "") && /^(list|show)$/.test(command[1] ?? "");
+  const written = process.stdout.bytesWritten;
   const timer = setTimeout(() => {
-    if (isList) context.log(slowWarning);
+    // A command that has printed something may be waiting in a pager.
+    if (isList && process.stdout.bytesWritten === written) context.log(slowWarning);
   }, 10_000);
   const code = await execAttached(cluster.api, pod, command, supportsStdinClose(cluster.version));
   clearTimeout(timer);

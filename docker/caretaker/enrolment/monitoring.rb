@@ -32,6 +32,7 @@ module Enrolment
         # oned takes longer to list more hosts.
         sleep [POLL_SECONDS + (@names.size / 100.0), PROGRESS_SECONDS].min
       end
+      puts 'the hosts are monitored' if missing.empty? && progress > start
       @waited = [now - start, @seconds].min.round
       missing.map(&:name).zip(Command.parallel(missing) { |host| reason(host) }).to_h
     end
