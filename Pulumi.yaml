@@ -124,6 +124,9 @@ config:
   containerLimits:
     description: "Resource limits for every container that doesn't set its own, including Jobs and the bundled database. Empty: none."
     default: {}
+  containerRequests:
+    description: 'Minimum resource requests of every container, including Jobs, as in { cpu: "50m", memory: "64Mi" }. Empty: none.'
+    default: {}
   pod:
     description: "Additional volumes, variables, sidecars and annotations of the front-end's pods. Members: volumes, env, sidecars, annotations. Empty: none."
     default: {}

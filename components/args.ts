@@ -259,6 +259,11 @@ export interface OpenNebulaArgs {
    * request becomes its limit. Required in a namespace with a ResourceQuota on limits. Default: none. @group Kubernetes
    */
   containerLimits?: Record<string, string>;
+  /**
+   * Minimum resource requests of every container, including Jobs, as in { cpu: "50m", memory: "64Mi" }. Required in a
+   * namespace whose LimitRange has a minimum. Default: none. @group Kubernetes
+   */
+  containerRequests?: Record<string, string>;
   /** Additional volumes, variables, sidecars and annotations of the front-end's pods. Default: none. @group Kubernetes */
   pod?: PodExtras;
   /** Scheduling constraints for the pods. Default: any node. @group Kubernetes */

@@ -88,6 +88,7 @@ export function createBackups(
       env: [
         { name: "OPENNEBULA_BACKUP_RETENTION", value: formatRetentionFlags(backup.retention) },
         ...access.env,
+        ...runtime.bucketProxyEnv,
       ],
       ...withRetainedPasswords(scope, access),
     }),

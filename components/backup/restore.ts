@@ -90,6 +90,7 @@ export function createRestore(
       { name: "OPENNEBULA_RESTORE_REQUEST", value: request },
       ...(asOf === undefined ? [] : [{ name: "OPENNEBULA_RESTORE_AS_OF", value: asOf }]),
       ...access.env,
+      ...runtime.bucketProxyEnv,
     ],
   };
   const job = createRestoreJob(scope, runtime, restore, source);

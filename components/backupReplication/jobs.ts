@@ -75,6 +75,7 @@ export function createReplicationJobs(
     requests: { cpu: "50m", memory: "256Mi" },
     ...buildSshClient(scope, frontEnd, {
       result,
+      env: runtime.bucketProxyEnv,
       volumes: [buildSecretVolume("copy", secret), ...volumes],
       volumeMounts: [buildMount("copy"), ...volumeMounts],
     }),

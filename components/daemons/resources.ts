@@ -48,7 +48,7 @@ export function checkLimits(
     if (overcommittable.includes(name)) {
       problems.check(`${property}.${name}`, amount, resourceRule(name));
     } else {
-      const violation = `can't be limited for all containers. Use ${overcommittable.join(", ")}, and set other resources in \`services\`.`;
+      const violation = `can't be set for all containers. Use ${overcommittable.join(", ")}, and set other resources in \`services\`.`;
       problems.add(property, name, violation, "NotSupported");
     }
   }

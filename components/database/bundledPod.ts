@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { buildClaimVolume, buildMount, buildSecretVolume } from "../kubernetes";
 import { shell } from "../util";
 import {
-  applyContainerLimits,
+  applyContainerResources,
   buildBasePodSpec,
   buildContainerSpec,
   type Runtime,
@@ -72,7 +72,7 @@ export function buildDatabasePodSpec(
     automountServiceAccountToken: false,
     // Gives InnoDB time to flush its buffers.
     terminationGracePeriodSeconds: drainSeconds + 120,
-    containers: applyContainerLimits(runtime, [
+    containers: applyContainerResources(runtime, [
       { ...buildServerContainer(runtime, bundled), lifecycle: buildDrainWait(drainSeconds) },
     ]),
     volumes: [

@@ -2,11 +2,11 @@
 
 import * as pulumi from "@pulumi/pulumi";
 import { buildProxyVariables } from "../image";
-import { getHeadlessName, toEnv } from "../kubernetes";
+import { type ContainerAccess, getHeadlessName, toEnv } from "../kubernetes";
 import type { PodPart } from "../pod";
 import { checkFields, isCidr, type Problems, type Rule, urlRule } from "../validation";
 
-/** An HTTP proxy, such as a corporate proxy, for the front-end's internet access. */
+/** An HTTP proxy, such as a corporate proxy, for the front-end's internet access and for backups on S3. */
 export interface InternetProxy {
   /** URL of the proxy, without credentials, such as "http://proxy.example.net:3128". */
   url: pulumi.Input<string>;
@@ -63,15 +63,34 @@ interface InternetProxySettings {
   readonly replicas: number;
 }
 
-/** Returns the proxy variables for oned, which queries marketplaces and downloads images. */
+/** Returns the proxy variables for oned, which queries marketplaces and downloads images, and for the backups in the pod. */
 export function createInternetProxy(
   { internetProxy, clusterDomain, name, replicas }: InternetProxySettings,
   { hostname }: { readonly hostname: pulumi.Output<string> },
 ): PodPart {
   if (internetProxy === undefined) return {};
-  // Kubernetes expands $(KUBERNETES_SERVICE_HOST). Add the short domain by which replicas address each other.
+  // Add the short domain by which replicas address each other.
   const replicaDomain = replicas > 1 ? `,.${getHeadlessName(name)}` : "";
-  const internalHosts = pulumi.interpolate`localhost,127.0.0.1,$(KUBERNETES_SERVICE_HOST),.svc,.${clusterDomain},${hostname}${replicaDomain}`;
+  const internalHosts = pulumi.interpolate`${listClusterHosts(clusterDomain)},${hostname}${replicaDomain}`;
   const variables = buildProxyVariables(internetProxy, internalHosts);
-  return { oned: { env: toEnv(variables) } };
+  return {
+    oned: { env: toEnv(variables) },
+    // An SSH login inherits no variables, so the container stores these for the S3 client.
+    sshd: { env: toEnv({ OPENNEBULA_S3_PROXY: pulumi.jsonStringify(variables) }) },
+  };
+}
+
+/** Returns the proxy variables for a container that may connect to a backup bucket. */
+export function buildBucketProxyEnv({
+  internetProxy,
+  clusterDomain,
+}: Pick<InternetProxySettings, "internetProxy" | "clusterDomain">): ContainerAccess["env"] {
+  // The EKS Pod Identity agent runs on the node.
+  const direct = `${listClusterHosts(clusterDomain)},169.254.170.23,fd00:ec2::23`;
+  return internetProxy === undefined ? [] : toEnv(buildProxyVariables(internetProxy, direct));
+}
+
+// Kubernetes expands the variable.
+function listClusterHosts(clusterDomain: string): string {
+  return `localhost,127.0.0.1,$(KUBERNETES_SERVICE_HOST),.svc,.${clusterDomain}`;
 }

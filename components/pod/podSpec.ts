@@ -15,7 +15,7 @@ import { type ContainerAccess, omitIfEmpty, runMount } from "../kubernetes";
 import { buildHostAliases, type Network } from "../network";
 import type { PodVolumes } from "../storage";
 import {
-  applyContainerLimits,
+  applyContainerResources,
   type BasePodSpec,
   buildBasePodSpec,
   buildContainerSpec,
@@ -66,13 +66,13 @@ export function buildFrontEndPodSpec(
     ...mergeDisjoint<Partial<PodSpec>>({}, ...parts.map(({ spec = {} }) => spec)),
     ...buildNetworkSpec(settings, base),
     hostAliases: network.hostname.apply(buildHostAliases),
-    initContainers: applyContainerLimits(runtime, [
+    initContainers: applyContainerResources(runtime, [
       ...parts.flatMap(({ initContainers = [] }) => initContainers),
       buildPrepareContainer(core, listEnabledDaemons(settings), parts),
       ...daemons.filter(isSidecar),
       ...parts.flatMap((part) => part.sidecars ?? []),
     ]),
-    containers: applyContainerLimits(
+    containers: applyContainerResources(
       runtime,
       [
         ...daemons.filter((container) => !isSidecar(container)),

@@ -14,7 +14,7 @@ import { claimSuffix, type StorageSettings, type VolumeSettings } from "../stora
 import { getLibraryPath } from "../util";
 import { parseQuantity } from "../validation";
 import {
-  applyContainerLimits,
+  applyContainerResources,
   buildBasePodSpec,
   buildContainerSpec,
   buildFrontEndAffinity,
@@ -67,7 +67,7 @@ export function buildPreflightPodSpec(
     automountServiceAccountToken: false,
     restartPolicy: "Never",
     ...(sidecars.length > 0 && {
-      initContainers: applyContainerLimits(runtime, sidecars),
+      initContainers: applyContainerResources(runtime, sidecars),
       // A sidecar that ignores SIGTERM would delay the result.
       terminationGracePeriodSeconds: 1,
     }),
@@ -136,7 +136,7 @@ function buildContainers(
     };
     containers.push({ ...container, resources, volumeMounts: [] });
   }
-  return applyContainerLimits(runtime, containers);
+  return applyContainerResources(runtime, containers);
 }
 
 // One container runs all daemons for a few seconds, so a limit that suits each of them alone may be too low.

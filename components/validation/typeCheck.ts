@@ -18,7 +18,7 @@ const allowsEmptyString =
 
 /** String inputs that also accept a number, as quantities do in Kubernetes manifests. */
 const allowsNumber =
-  /^containerLimits\.|(storage|datastores|volume|bundled)\.size$|\.resources\.(requests|limits)\.|^tproxy\.entries\[\d+\]\.networks\[\d+\]$/;
+  /^container(Limits|Requests)\.|(storage|datastores|volume|bundled)\.size$|\.resources\.(requests|limits)\.|^tproxy\.entries\[\d+\]\.networks\[\d+\]$/;
 
 /** Inputs whose values may be templates for another program. */
 const allowsPlaceholder = /^(settings|remotes|configFiles|pod\.(env|sidecars))\[|annotations\./;

@@ -2,3 +2,4 @@
 export * from "./job";
 export { type Scheduling, buildFrontEndAffinity } from "./scheduling";
 export * from "./runtime";
+export * from "./resources";

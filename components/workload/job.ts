@@ -10,12 +10,8 @@ import {
   type Scope,
 } from "../kubernetes";
 import { buildTruncatedName } from "../validation";
-import {
-  applyContainerLimits,
-  buildBasePodSpec,
-  buildContainerSpec,
-  type Runtime,
-} from "./runtime";
+import { applyContainerResources } from "./resources";
+import { buildBasePodSpec, buildContainerSpec, type Runtime } from "./runtime";
 
 type Affinity = k8s.types.input.core.v1.Affinity;
 type CronJobSpec = k8s.types.input.batch.v1.CronJobSpec;
@@ -152,7 +148,7 @@ function buildJobPodSpec(
       ? { automountServiceAccountToken: false }
       : { serviceAccountName: account }),
     restartPolicy: "Never",
-    containers: applyContainerLimits(runtime, [
+    containers: applyContainerResources(runtime, [
       {
         ...buildContainerSpec(role, runtime),
         ...(command && { command, args: undefined }),

@@ -6,11 +6,12 @@ import {
   createPackageLoginSecret,
   type ImageSettings,
   type PackageLoginSettings,
-  type ProxySettings,
   PullPolicy,
 } from "../image";
-import type { Scope } from "../kubernetes";
-import { getIfKnown, mapInput, parseQuantity, type Problems } from "../validation";
+import { buildBucketProxyEnv, type InternetProxy } from "../internetProxy";
+import type { ContainerAccess, Scope } from "../kubernetes";
+import { getIfKnown, mapInput, type Problems } from "../validation";
+import type { Amounts } from "./resources";
 import {
   architectureLabel,
   getImageArchitecture,
@@ -33,7 +34,10 @@ export interface Runtime extends Pick<ImageSettings, "pullPolicy" | "pullSecrets
   readonly scheduling: Scheduling;
   /** CPU architecture of the image. Undefined if it is unknown or the user selects nodes by architecture. */
   readonly architecture: string | undefined;
-  readonly containerLimits: ContainerLimits;
+  readonly containerLimits: Amounts;
+  readonly containerRequests: Amounts;
+  /** The proxy variables of a container that may connect to a backup bucket. */
+  readonly bucketProxyEnv: ContainerAccess["env"];
   /** Name of the Secret that holds `packageLogin`. Undefined without that input. */
   readonly packageLoginSecret?: pulumi.Output<string>;
 }
@@ -43,8 +47,10 @@ export interface RuntimeSettings extends DaemonSettings {
   readonly image: ImageSettings;
   readonly scheduling: Scheduling;
   readonly packageLogin: PackageLoginSettings | undefined;
-  readonly internetProxy: ProxySettings | undefined;
-  readonly containerLimits: ContainerLimits;
+  readonly internetProxy: InternetProxy | undefined;
+  readonly clusterDomain: string;
+  readonly containerLimits: Amounts;
+  readonly containerRequests: Amounts;
 }
 
 /** Builds the image or uses an existing one, and returns the settings for its containers. */
@@ -54,6 +60,8 @@ export function createRuntime(
     image,
     scheduling,
     containerLimits,
+    containerRequests,
+    clusterDomain,
     internetProxy: proxy,
     packageLogin: login,
     ...daemons
@@ -72,6 +80,8 @@ export function createRuntime(
     scheduling,
     architecture,
     containerLimits,
+    containerRequests,
+    bucketProxyEnv: buildBucketProxyEnv({ internetProxy: proxy, clusterDomain }),
     packageLoginSecret: login && createPackageLoginSecret(scope, login),
   };
 }
@@ -137,43 +147,18 @@ export function buildBasePodSpec(
   };
 }
 
-/** Resource limits by resource name, such as "cpu". */
-export type ContainerLimits = Readonly<Record<string, string>>;
-
 /** The inputs that apply to all pods. */
 interface WorkloadArgs {
   readonly scheduling?: Scheduling;
-  readonly containerLimits?: ContainerLimits;
+  readonly containerLimits?: Amounts;
+  readonly containerRequests?: Amounts;
 }
 
-/** Resolves the scheduling constraints, and the default limits for containers that set none. */
+/** Resolves the scheduling constraints, and the resources of all containers. */
 export function resolveWorkloadArgs(problems: Problems, args: WorkloadArgs) {
-  const { containerLimits = {} } = args;
+  const { containerLimits = {}, containerRequests = {} } = args;
   const scheduling = resolveScheduling(problems, args.scheduling);
   checkLimits(problems, "containerLimits", containerLimits);
-  return { scheduling, containerLimits };
-}
-
-/** Applies `containerLimits` to each container, for the resources that the container does not already limit. */
-export function applyContainerLimits(
-  { containerLimits }: { readonly containerLimits: ContainerLimits },
-  containers: readonly Container[],
-): Container[] {
-  if (Object.keys(containerLimits).length === 0) return [...containers];
-  return containers.map((container) => ({
-    ...container,
-    resources: pulumi.output(container.resources ?? {}).apply((resources = {}) => ({
-      ...resources,
-      limits: { ...raiseToRequests(containerLimits, resources.requests), ...resources.limits },
-    })),
-  }));
-}
-
-// Raises each limit to at least the container's request, because Kubernetes rejects a lower limit.
-function raiseToRequests(limits: ContainerLimits, requests: ContainerLimits = {}): ContainerLimits {
-  const higher = Object.entries(requests).filter(([name, request]) => {
-    const limit = limits[name];
-    return limit !== undefined && parseQuantity(request) > parseQuantity(limit);
-  });
-  return { ...limits, ...Object.fromEntries(higher) };
+  checkLimits(problems, "containerRequests", containerRequests);
+  return { scheduling, containerLimits, containerRequests };
 }

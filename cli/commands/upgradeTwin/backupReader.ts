@@ -153,7 +153,7 @@ function buildIdlePod(
   const { affinity: _, ...spec } = template.spec ?? {};
   const container = requireContainer(spec.containers?.[0], "the container that reads the backup");
   const { args: _args, ...rest } = container;
-  // The front-end's pod downloads the migrators through this proxy. The backup repository is accessed directly.
+  // The front-end's pod downloads the migrators through this proxy.
   const url = args.internetProxy?.url;
   const proxy = url ? [{ name: "OPENNEBULA_MIGRATORS_PROXY", value: url }] : [];
   const env = [...listKnownItems(container.env), ...proxy];

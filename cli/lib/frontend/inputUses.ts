@@ -62,6 +62,7 @@ const inputUses: Record<keyof OpenNebulaArgs, InputUse> = {
   authenticateMonitoring: { drill: true, twin: false, migrate: false, plan: "value" },
   encryptMonitoring: { drill: true, twin: false, migrate: false, plan: "value" },
   containerLimits: { drill: true, twin: true, migrate: false, plan: "value" },
+  containerRequests: { drill: true, twin: true, migrate: false, plan: "value" },
   pod: { drill: false, twin: false, migrate: true, plan: "value" },
   scheduling: { drill: true, twin: true, migrate: false, plan: "fields" },
   labels: { drill: true, twin: false, migrate: false, plan: "value" },

@@ -17,7 +17,7 @@ import { buildSshClient, type FrontEnd, type SshServer } from "../../pod";
 import { withSubdirectory } from "../../repository";
 import { concatInputs } from "../../validation";
 import {
-  applyContainerLimits,
+  applyContainerResources,
   buildBasePodSpec,
   buildContainerSpec,
   type Runtime,
@@ -111,7 +111,7 @@ function buildPodSpec(
     tolerations: concatInputs(tolerations, evictionTolerations),
     serviceAccountName: account,
     terminationGracePeriodSeconds: 5,
-    containers: applyContainerLimits(runtime, [container]),
+    containers: applyContainerResources(runtime, [container]),
     volumes,
   };
 }

@@ -14,7 +14,7 @@ import {
   waitForExistence,
 } from "../../kubernetes";
 import {
-  applyContainerLimits,
+  applyContainerResources,
   buildBasePodSpec,
   buildContainerSpec,
   noSidecarLabels,
@@ -104,7 +104,7 @@ function buildContainers(runtime: Runtime, script: string, env: k8s.types.input.
   const command = ["/bin/bash", "-euc", script];
   const resources = { requests: { cpu: "10m", memory: "16Mi" } };
   const container = buildContainerSpec("first-endpoint", runtime);
-  return applyContainerLimits(runtime, [{ ...container, command, args: [], env, resources }]);
+  return applyContainerResources(runtime, [{ ...container, command, args: [], env, resources }]);
 }
 
 // Builds the placeholder as a bare pod, which adds the selector labels to itself if the Service has no address.

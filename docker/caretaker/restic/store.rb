@@ -1,4 +1,5 @@
 require 'fileutils'
+require 'json'
 require_relative '../runtime/command'
 
 module Restic
@@ -74,8 +75,11 @@ module Restic
     ROLES = %w[AWS_WEB_IDENTITY_TOKEN_FILE AWS_CONTAINER_CREDENTIALS_FULL_URI].freeze
     # restic asks the view of a bucket for a key, and the view takes any.
     ANY_KEY = VARIABLES.values.first(2).to_h { |name| [name, 'any'] }.freeze
+    # The variables of `internetProxy`, for a login to the front-end's pod.
+    PROXY = '/run/one/s3-proxy.json'.freeze
 
     def initialize(given, scratch, name)
+      ENV.update(JSON.parse(File.read(PROXY))) if File.exist?(PROXY)
       @given = given
       place = ["s3:#{given.fetch('endpoint').chomp('/')}", *given.values_at('bucket', 'prefix')].reject { |part| part.to_s.empty? }
       keys = VARIABLES.filter_map { |property, variable| [variable, given[property]] if given[property] }

@@ -15,7 +15,7 @@ export const objectFields = toAlternatives(String.raw`
 
 /** Maps and lists in Kubernetes objects and inputs that hold only labels, quantities or facts about a node. */
 export const publicCollections = toAlternatives(String.raw`
-  allocatable allocatedResources capacity containerLimits default defaultRequest hard labels limits \w+Labels max min
+  allocatable allocatedResources capacity container(Limits|Requests) default defaultRequest hard labels limits \w+Labels max min
   nodeInfo nodeSelector path requests selector sysctls taints timeouts tolerations used`);
 
 /** String inputs of the component, in addition to `objectFields`. */

@@ -11,6 +11,7 @@ import { getName, getNamespace } from "../../kubernetes/objects";
 import { listAllContainers } from "../../kubernetes/pods";
 import { listDesiredObjects, type DesiredState } from "../../pulumi/desiredState";
 import { getErrorMessage } from "../../util/errors";
+import { formatShortList } from "../../util/format";
 import { getKnownObject } from "../../util/serialized";
 import { fail, pass, type PreflightFinding, usesHostNetwork, warn } from "../check";
 
@@ -51,28 +52,54 @@ export async function findRejectedPods(api: KubeApi, stack: DesiredState): Promi
   return (await Promise.all(rejections)).flat();
 }
 
-/** Dry-runs the stack's bare pods. Reports a pod only if it is also rejected as a Job, which `up` falls back to. */
-export async function checkBarePodAdmission(
+/** Dry-runs the pods in a namespace other than those of StatefulSets. Reports the first reason for all rejected ones. */
+export async function checkOtherPods(
   api: KubeApi,
   namespace: string,
-  pods: readonly Pod[],
+  stack: Pick<DesiredState, "resources">,
 ): Promise<PreflightFinding[]> {
-  const findings = pods.map(async (pod) => {
-    if ((await findBarePodRejection(api, namespace, pod)) === undefined) return [];
-    const reason = await getPolicyRejection(dryRunAs("Job", api, namespace, pod));
-    return reason ? [describeRejection(namespace, `pod ${getName(pod) ?? ""}`, reason)] : [];
+  const templates = [
+    ...listDesiredObjects(stack, "Pod").map((pod) => [pod, pod] as const),
+    ...listDesiredObjects(stack, "Job").map((job) => [job, job.spec?.template] as const),
+    ...listDesiredObjects(stack, "CronJob").map(
+      (job) => [job, job.spec?.jobTemplate?.spec?.template] as const,
+    ),
+    ...listDesiredObjects(stack, "Deployment").map((each) => [each, each.spec?.template] as const),
+  ].filter(([object]) => (getNamespace(object) ?? "default") === namespace);
+  const results = templates.map(async ([object, template = {}]) => {
+    // The ServiceAccount may not exist before the first `up`.
+    const { serviceAccountName: _, ...spec } = getKnownObject(template.spec) ?? {};
+    const reason = await findRejection(api, namespace, { ...template, spec }, object);
+    return reason === undefined ? [] : { name: getName(object) ?? "", reason };
   });
-  return (await Promise.all(findings)).flat();
+  const rejected = (await Promise.all(results)).flat();
+  const names = formatShortList(rejected.map(({ name }) => name));
+  return rejected
+    .slice(0, 1)
+    .map(({ reason }) => describeRejection(namespace, `the pods of ${names}`, reason));
 }
 
-/** Returns why admission policies reject a pod without a controller, or undefined if they accept it. */
-function findBarePodRejection(api: KubeApi, namespace: string, pod: PodTemplateSpec) {
-  return getPolicyRejection(api.dryRunCreate(buildPod(pod, namespace)));
-}
-
-async function getPolicyRejection(dryRun: Promise<unknown>): Promise<string | undefined> {
-  const reason = await dryRun.then(() => "", getErrorMessage);
-  return isPolicyRejection(reason) ? reason : undefined;
+async function findRejection(
+  api: KubeApi,
+  namespace: string,
+  pod: PodTemplateSpec,
+  workload: KubeObject,
+): Promise<string | undefined> {
+  const kind = workload.kind === "Deployment" ? "ReplicaSet" : "Job";
+  const asOwned = () => dryRunAs(kind, api, namespace, pod, workload);
+  try {
+    // `up` falls back to a Job if the cluster rejects a bare pod.
+    await (workload.kind === "Pod"
+      ? api.dryRunCreate(buildPod(pod, namespace)).catch(asOwned)
+      : asOwned());
+    return undefined;
+  } catch (error) {
+    const reason = getErrorMessage(error);
+    const isForbidden = error instanceof ApiError && error.code === 403;
+    // Other errors may stem from a placeholder, and the StatefulSet's dry run reports a missing permission.
+    const isRejected = isForbidden || isPolicyRejection(reason) || limitsPattern.test(reason);
+    return isRejected && !reason.includes("cannot create resource") ? reason : undefined;
+  }
 }
 
 /** Matches rejections by a quota that requires limits, or by a LimitRange whose default is below the requests. */
@@ -97,6 +124,9 @@ function describeRejection(
   }
   const limits = '`containerLimits: { cpu: "2", memory: 2Gi }`';
   if (limitsPattern.test(reason)) return reject(`${text}. Set default limits, such as ${limits}.`);
+  if (/minimum \S+ usage per Container/.test(reason)) {
+    return reject(`${text}. Set \`containerRequests\` to that minimum.`);
+  }
   if (isPolicyRejection(reason)) return reject(text);
   const isMissing = /namespaces ".*" not found/.test(reason);
   return isMissing ? { ...fail(text), code: "NamespaceNotFound" } : fail(text);
@@ -104,7 +134,7 @@ function describeRejection(
 
 /** Dry-runs a pod as its controller would create it. Some clusters reject pods without an owner. */
 async function dryRunAs(
-  kind: "Job" | "StatefulSet",
+  kind: "Job" | "ReplicaSet" | "StatefulSet",
   api: KubeApi,
   namespace: string,
   pod: PodTemplateSpec,

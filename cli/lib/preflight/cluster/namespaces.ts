@@ -12,7 +12,7 @@ import {
   usesHostNetwork,
   warn,
 } from "../check";
-import { checkBarePodAdmission, checkPodAdmission, checkSccAccess } from "./admission";
+import { checkOtherPods, checkPodAdmission, checkSccAccess } from "./admission";
 
 /** Checks that each namespace exists or will be created, and that it admits the pods. */
 export async function checkNamespaces(context: PreflightContext): Promise<PreflightFinding[]> {
@@ -31,13 +31,10 @@ async function checkNamespace(
   if (live !== undefined) {
     const labels = live.metadata?.labels ?? {};
     const level = getPodSecurityLevel({ labels });
-    const pods = listDesiredObjects(stack, "Pod").filter(
-      (pod) => (getNamespace(pod) ?? "default") === name,
-    );
     return [
       checkPodSecurity(name, level, statefulSet),
       await checkPodAdmission(api, name, statefulSet),
-      ...(await checkBarePodAdmission(api, name, pods)),
+      ...(await checkOtherPods(api, name, stack)),
     ];
   }
   if (!listDesiredObjects(stack, "Namespace").some((namespace) => getName(namespace) === name)) {

@@ -13,8 +13,8 @@ import { describeValidation } from "../../../support/validation/problems";
 
 const containerLimits = { cpu: "2", memory: "100Mi" };
 
-/** Returns the limits of every container, keyed by object and container name. */
-async function getLimits(args: OpenNebulaArgs): Promise<Map<string, unknown>> {
+/** Returns the limits or requests of every container, keyed by object and container name. */
+async function getLimits(args: OpenNebulaArgs, field = "limits"): Promise<Map<string, unknown>> {
   const { resources, errors } = await deploy(args);
   expect(errors).to.deep.equal([]);
   const entries = resources.flatMap((resource) => {
@@ -23,7 +23,7 @@ async function getLimits(args: OpenNebulaArgs): Promise<Map<string, unknown>> {
       : getPodTemplate(resource.revealedInputs);
     return listTemplateContainers(template).map((container): [string, unknown] => [
       `${formatResourceTitle(resource)} ${getStringAt(container, "name")}`,
-      getAt(container, "resources.limits"),
+      getAt(container, `resources.${field}`),
     ]);
   });
   return new Map(entries);
@@ -60,6 +60,25 @@ describe("the containerLimits input", () => {
     expect(isMissingLimitsError('pods "one-trial" is forbidden: exceeded quota: all')).to.equal(
       false,
     );
+  });
+});
+
+describe("the containerRequests input", () => {
+  it("raises every lower request, up to a container's own limit", async () => {
+    const services = { hem: { resources: { limits: { cpu: "1" } } } };
+    const containerRequests = { cpu: "3", memory: "1Mi" };
+    const args = {
+      ...scenarios["backups"],
+      ...minimal,
+      containerRequests,
+      containerLimits,
+      services,
+    };
+    const requests = await getLimits(args, "requests");
+    const lower = [...requests].filter(([, each]) => getAt(each as JsonObject, "cpu") !== "3");
+    expect(lower.map(([name]) => name)).to.deep.equal(["StatefulSet one hem"]);
+    expect(requests.get("Job one-start start")).to.deep.equal({ cpu: "3", memory: "32Mi" });
+    expect((await getLimits(args)).get("Job one-start start")).to.include({ cpu: "3" });
   });
 });
 

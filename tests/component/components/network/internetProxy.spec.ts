@@ -2,6 +2,7 @@ import { itDeploys } from "../../../support/pulumi/deploymentCases";
 import { describeValidation } from "../../../support/validation/problems";
 
 const url = "http://proxy.example.net:3128";
+const s3 = { bucket: "backups", accessKeyId: "id", secretAccessKey: "secret" };
 
 describe("the internetProxy input", () => {
   itDeploys({
@@ -30,6 +31,23 @@ describe("the internetProxy input", () => {
           "containers.oned.env.no_proxy":
             "localhost,127.0.0.1,$(KUBERNETES_SERVICE_HOST),.svc,.cluster.local,one.example.net,.one-headless",
         },
+      },
+    },
+    "applies to every container that opens a backup bucket": {
+      args: {
+        internetProxy: { url },
+        backup: {
+          repository: { s3 },
+          copy: { s3: { ...s3, bucket: "copies", accessKeyId: "other" } },
+        },
+        restore: { repository: { s3 }, password: "a-long-password-1" },
+      },
+      objects: {
+        "StatefulSet one": { "initContainers.restore.env.https_proxy": url },
+        "Job one-restore": { "containers.restore-credentials.env.https_proxy": url },
+        "CronJob one-backup": { "containers.backup.env.https_proxy": url },
+        "CronJob one-backup-verify": { "containers.backup-verify.env.https_proxy": url },
+        "CronJob one-backup-copy": { "containers.backup-copy.env.https_proxy": url },
       },
     },
     "applies to the image build": {

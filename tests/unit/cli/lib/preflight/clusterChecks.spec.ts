@@ -124,7 +124,7 @@ describePreflightCheck("namespace", checkNamespaces, [
   [
     [buildFrontEndStatefulSet(), buildKubeObject("Pod", "one-trial")],
     enforcing("restricted"),
-    /^fails .*rejects pod one-trial: .*No image of this registry/m,
+    /^fails .*rejects the pods of one-trial: .*No image of this registry/m,
     rejecting('admission webhook "kyverno" denied the request: No image of this registry'),
   ],
   [

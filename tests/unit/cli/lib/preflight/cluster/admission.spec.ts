@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { expect } from "chai";
 import {
-  checkBarePodAdmission,
+  checkOtherPods,
   checkPodAdmission,
   findRejectedPods,
 } from "../../../../../../cli/lib/preflight/cluster/admission";
@@ -46,6 +46,10 @@ class AdmissionStub extends FakeApiServer {
   }
 }
 
+function buildWorkload(kind: string, name: string, namespace = "one") {
+  return buildKubeObject(kind, name, { metadata: { namespace }, spec: {} });
+}
+
 describe("the pod admission check", () => {
   const cluster = new AdmissionStub();
   beforeEach(() => cluster.start());
@@ -80,10 +84,20 @@ describe("the pod admission check", () => {
     const api = await cluster.api();
     cluster.rejectsBarePods = true;
     expect(
-      await checkBarePodAdmission(api, "one", [{ metadata: { name: "one-trial" }, spec: {} }]),
+      await checkOtherPods(api, "one", createDesiredState(buildWorkload("Pod", "one-trial"))),
     ).to.deep.equal([]);
     expect(cluster.users.at(-1)).to.equal("job-controller");
     cluster.rejectsBarePods = false;
+  });
+
+  it("reports the pods of all workloads that a LimitRange rejects, with the input to set", async () => {
+    const workloads = ["Pod", "Job", "CronJob"].map((kind) => buildWorkload(kind, kind));
+    const stack = createDesiredState(...workloads, buildWorkload("Job", "foreign", "other"));
+    cluster.rejection = "minimum cpu usage per Container is 50m, but request is 10m";
+    const findings = await checkOtherPods(await cluster.api(), "one", stack);
+    cluster.rejection = undefined;
+    expect(findings.map(({ verdict }) => verdict)).to.deep.equal(["fails"]);
+    expect(findings[0]?.text).to.match(/of Pod, Job and CronJob: .*`containerRequests`/);
   });
 
   it("reports an injected mesh sidecar, and how to opt out", async () => {
