@@ -47,7 +47,9 @@ describe("A real API server", () => {
     // Pod admission requires the ServiceAccount, which a dry run doesn't store.
     await applyManifests(all.filter(({ kind }) => kind === "ServiceAccount").map(moveToNamespace));
     // One call, because starting kubectl takes longer than its requests.
-    expect(await applyDryRun(all)).to.equal("");
+    const warnings = (await applyDryRun(all)).split("\n").filter(Boolean);
+    // A rendered certificate is a placeholder, which the user replaces.
+    expect(warnings.filter((line) => !line.includes("any PEM data"))).to.deep.equal([]);
   });
 
   it("rejects a pod that runs as root, and an unknown field", async () => {
