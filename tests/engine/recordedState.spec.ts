@@ -134,7 +134,11 @@ describe("upgrade from the recorded state of the last release", function () {
     await stack.project.stack.importStack(state);
     const changes = await recordResourceChanges((options) => stack.project.stack.preview(options));
     expect(changes).to.include(`update StatefulSet ${name}`);
-    expect(changes.filter((change) => destructiveChange.test(change))).to.deep.equal([]);
+    // The recorded release had no backups by default.
+    expect(changes.filter((change) => destructiveChange.test(change))).to.have.members([
+      `create PersistentVolumeClaimPatch ${name}-backup`,
+      `create Secret ${name}-backup`,
+    ]);
   });
 });
 

@@ -24,6 +24,7 @@ export const base: OpenNebulaArgs = {
   createNamespace: false,
   credentials: { oneadminPassword: password, ...sampleKeys.credentials },
   storage: { ...volume, datastores: { ...volume, accessMode: "ReadWriteMany" } },
+  backup: { repository: { volume } },
   scheduling: { nodeSelector: { absent: "true" } },
 };
 
@@ -84,6 +85,7 @@ export const features: Readonly<Record<string, Partial<OpenNebulaArgs>>> = {
     vmBackup: { repository: { volume } },
     metrics: {},
   },
+  noBackups: { backup: off },
   objectStore: {
     backup: {
       password,
@@ -120,6 +122,7 @@ export const features: Readonly<Record<string, Partial<OpenNebulaArgs>>> = {
       sidecars: [{ name: "logs", image: "busybox" }],
     },
     containerLimits: { cpu: "2", memory: "2Gi" },
+    containerRequests: { cpu: "20m" },
   },
   operations: {
     image: { ...minimal.image, pullPolicy: "Always", pullSecrets: [existing] },

@@ -72,7 +72,10 @@ describe("The README's program behind MetalLB, with a deleted pod after each upd
   }
 
   it("keeps the hosts monitored if `monitorAddress` doesn't resolve", async () => {
-    cloud.set({ monitorAddress: "typo.example.net", enrolment: { onFailure: "warn" } });
+    cloud.set({
+      monitorAddress: "typo.example.net",
+      enrolment: { onFailure: "warn", preflight: false },
+    });
     expect(await updateAndRestart()).to.contain("typo.example.net");
   });
 
