@@ -19,6 +19,7 @@ import {
   isLoginFor,
   type PackageLoginSettings,
 } from "./packageLogin";
+import { buildProxyVariables, type ProxySettings } from "./proxy";
 import { findPublishedImage } from "./publishedImages";
 import { imageReferenceRule, platformRule, registryRule } from "./reference";
 
@@ -205,25 +206,3 @@ const registryPasswordRule: Rule<string> = (value) =>
   value === ""
     ? "is empty. Set the registry's password or token, or omit the property."
     : undefined;
-
-/** An HTTP proxy, and the destinations that bypass it. */
-export interface ProxySettings {
-  readonly url: pulumi.Input<string>;
-  readonly except?: pulumi.Input<readonly string[]>;
-}
-
-/** Builds the proxy environment variables in lowercase and uppercase, because some programs read only one form. */
-export function buildProxyVariables(
-  { url, except = [] }: ProxySettings,
-  internalHosts: pulumi.Input<string>,
-): Record<string, pulumi.Input<string>> {
-  const noProxy = pulumi.output([internalHosts, except]).apply((names) => names.flat().join(","));
-  return {
-    http_proxy: url,
-    https_proxy: url,
-    no_proxy: noProxy,
-    HTTP_PROXY: url,
-    HTTPS_PROXY: url,
-    NO_PROXY: noProxy,
-  };
-}

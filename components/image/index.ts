@@ -3,6 +3,7 @@ export { getPackagedBuildContext, getPackagedBuildDirectory } from "./buildConte
 export * from "./image";
 export * from "./imageName";
 export * from "./packageLogin";
+export * from "./proxy";
 export { findPublishedImage } from "./publishedImages";
 export { imageReferenceRule, splitNameAndTag } from "./reference";
 export { versionRule, warnAboutUntestedVersion } from "./version";

@@ -1,8 +1,8 @@
 // The HTTP proxy for the front-end's internet access.
 
 import * as pulumi from "@pulumi/pulumi";
-import { buildProxyVariables } from "../image";
-import { type ContainerAccess, getHeadlessName, toEnv } from "../kubernetes";
+import { buildProxyVariables, listClusterHosts } from "../image";
+import { getHeadlessName, toEnv } from "../kubernetes";
 import type { PodPart } from "../pod";
 import { checkFields, isCidr, type Problems, type Rule, urlRule } from "../validation";
 
@@ -78,19 +78,4 @@ export function createInternetProxy(
     // An SSH login inherits no variables, so the container stores these for the S3 client.
     sshd: { env: toEnv({ OPENNEBULA_S3_PROXY: pulumi.jsonStringify(variables) }) },
   };
-}
-
-/** Returns the proxy variables for a container that may connect to a backup bucket. */
-export function buildBucketProxyEnv({
-  internetProxy,
-  clusterDomain,
-}: Pick<InternetProxySettings, "internetProxy" | "clusterDomain">): ContainerAccess["env"] {
-  // The EKS Pod Identity agent runs on the node.
-  const direct = `${listClusterHosts(clusterDomain)},169.254.170.23,fd00:ec2::23`;
-  return internetProxy === undefined ? [] : toEnv(buildProxyVariables(internetProxy, direct));
-}
-
-// Kubernetes expands the variable.
-function listClusterHosts(clusterDomain: string): string {
-  return `localhost,127.0.0.1,$(KUBERNETES_SERVICE_HOST),.svc,.${clusterDomain}`;
 }

@@ -12,8 +12,9 @@ export function applyContainerResources(
   { containerLimits, containerRequests }: Record<"containerLimits" | "containerRequests", Amounts>,
   containers: readonly Container[],
 ): Container[] {
-  if (Object.keys({ ...containerLimits, ...containerRequests }).length === 0)
+  if (Object.keys({ ...containerLimits, ...containerRequests }).length === 0) {
     return [...containers];
+  }
   return containers.map((container) => ({
     ...container,
     resources: pulumi.output(container.resources ?? {}).apply((resources = {}) => {

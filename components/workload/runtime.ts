@@ -2,13 +2,14 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { checkLimits, type DaemonSettings, listOptInDaemons } from "../daemons";
 import {
+  buildBucketProxyEnv,
   createImage,
   createPackageLoginSecret,
   type ImageSettings,
   type PackageLoginSettings,
+  type ProxySettings,
   PullPolicy,
 } from "../image";
-import { buildBucketProxyEnv, type InternetProxy } from "../internetProxy";
 import type { ContainerAccess, Scope } from "../kubernetes";
 import { getIfKnown, mapInput, type Problems } from "../validation";
 import type { Amounts } from "./resources";
@@ -47,7 +48,7 @@ export interface RuntimeSettings extends DaemonSettings {
   readonly image: ImageSettings;
   readonly scheduling: Scheduling;
   readonly packageLogin: PackageLoginSettings | undefined;
-  readonly internetProxy: InternetProxy | undefined;
+  readonly internetProxy: ProxySettings | undefined;
   readonly clusterDomain: string;
   readonly containerLimits: Amounts;
   readonly containerRequests: Amounts;
@@ -81,7 +82,7 @@ export function createRuntime(
     architecture,
     containerLimits,
     containerRequests,
-    bucketProxyEnv: buildBucketProxyEnv({ internetProxy: proxy, clusterDomain }),
+    bucketProxyEnv: buildBucketProxyEnv(proxy, clusterDomain),
     packageLoginSecret: login && createPackageLoginSecret(scope, login),
   };
 }

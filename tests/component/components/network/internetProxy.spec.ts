@@ -43,7 +43,7 @@ describe("the internetProxy input", () => {
         restore: { repository: { s3 }, password: "a-long-password-1" },
       },
       objects: {
-        "StatefulSet one": { "initContainers.restore.env.https_proxy": url },
+        "StatefulSet one": { "containers.restore.env.https_proxy": url },
         "Job one-restore": { "containers.restore-credentials.env.https_proxy": url },
         "CronJob one-backup": { "containers.backup.env.https_proxy": url },
         "CronJob one-backup-verify": { "containers.backup-verify.env.https_proxy": url },
