@@ -166,7 +166,7 @@ module Tproxy
       File.write(RECORD, '[]') if changed.any?
       changed.each { |bridge, targets| @system.write_map(bridge, targets.select { |_, target| target.first }, find_outer_vlan(bridge)) }
       @system.restart_daemons if changed.any? || (maps.any? && !unchanged?) || (list_needed_daemons(maps) - @system.list_daemons).any?
-      save(PENDING, @addresses.values.any?(&:empty?) ? @pending.merge(@nics) : {})
+      save(PENDING, list_unresolved_nics)
       save(RECORD, @recorded = build_record)
     end
 
@@ -183,6 +183,11 @@ module Tproxy
     end
 
     private
+
+    # Returns the NICs whose ports the next run must add, because a name has no address yet.
+    def list_unresolved_nics
+      @addresses.values.any?(&:empty?) ? @pending.merge(@nics) : {}
+    end
 
     def save(file, content)
       File.write("#{file}.new", JSON.generate(content))
