@@ -46,6 +46,13 @@ class ReadyReportsTest < Minitest::Test
     assert_empty prune(vms)
   end
 
+  def test_a_silent_guest_takes_only_a_part_of_a_drain
+    Activity.publish_guest(1)
+    guests = Operations::Guests.new(FakeCloud.new({ 1 => build_vm(1) }))
+    count_at = ->(seconds, draining) { Activity.stub(:draining?, draining) { guests.stub(:now, seconds) { guests.prune } } }
+    assert_equal [1, 1, 1, 1, 0], ([[0, true], [100, false], [110, true], [229, true], [230, true]].map { |step| count_at.call(*step) })
+  end
+
   def test_the_vm_of_a_booting_guest_is_idle_for_the_reconciler
     %w[vmm tm].each { |driver| Activity.publish(driver, []) }
     Activity.publish_guest(7)

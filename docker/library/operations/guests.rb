@@ -9,8 +9,10 @@ module Operations
   class Guests
     include Clock
 
-    # Seconds after a VM's start in which its report is expected. This is less than the default drain timeout.
+    # Seconds after a VM's start in which its report is expected.
     BOOT_SECONDS = 240
+    # Seconds for which a drain waits for guests. No tenant's VM is placed meanwhile.
+    DRAIN_SECONDS = 120
     # Seconds between two passes, outside a drain.
     IDLE_PERIOD = 15
 
@@ -29,7 +31,8 @@ module Operations
 
     # @return [Integer] the number of guests that remain listed
     def prune
-      awaited, finished = Activity.list_guests.partition { |id, file| Time.now - File.mtime(file) < BOOT_SECONDS && booting?(id) }
+      @deadline = Activity.draining? ? @deadline || (now + DRAIN_SECONDS) : nil
+      awaited, finished = Activity.list_guests.partition { |id, file| in_time?(file) && booting?(id) }
       FileUtils.rm_f(finished.map(&:last))
       awaited.size
     rescue Errno::ENOENT
@@ -37,6 +40,8 @@ module Operations
     end
 
     private
+
+    def in_time?(file) = Time.now - File.mtime(file) < BOOT_SECONDS && (@deadline.nil? || now < @deadline)
 
     # Without an answer, the guest stays listed until its time is up.
     def booting?(id)
