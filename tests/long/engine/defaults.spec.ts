@@ -252,7 +252,7 @@ describe("The README's program of the previous release, with today's defaults", 
     const snapshots = await list();
     const shared = {
       replicas: 3,
-      storage: { size: "2Gi", datastores: { accessMode: "ReadWriteMany" } },
+      storage: { size: "2Gi", datastores: { size: "2Gi", accessMode: "ReadWriteMany" } },
     } as const;
     expect(await cloud.up(shared).catch(String)).to.contain("Move VM backups to a shared volume");
     await type(
