@@ -81,7 +81,7 @@ export const features: Readonly<Record<string, Partial<OpenNebulaArgs>>> = {
     login: { ldap: [{ hosts: ["ldap.example.net"], caCertificate, base: "dc=example,dc=net" }] },
   },
   backups: {
-    backup: { password, include: ["datastores"], repository: { volume } },
+    backup: { include: [], repository: { volume } },
     vmBackup: { repository: { volume } },
     metrics: {},
   },
