@@ -81,12 +81,19 @@ export class ReadmeCloud {
           packageKey: "${keyUrl}",
           network: "host",
         },
-      },
-      enrolment: {
-        login: { privateKey: config.requireSecret("enrolment.login.privateKey") },
-        packageRepository: "${url}",
-        packageKey: "${keyUrl}",
       }`);
+    await this.setEnrollment();
+  }
+
+  /** Sets `enrolment` to the login, the test bed's packages and this value of `preflight`. */
+  async setEnrollment(preflight?: boolean): Promise<void> {
+    const { url, keyUrl } = await startRepository();
+    this.set(`enrolment: {
+      login: { privateKey: config.requireSecret("enrolment.login.privateKey") },
+      packageRepository: "${url}",
+      packageKey: "${keyUrl}",
+      preflight: ${String(preflight)},
+    }`);
   }
 
   /** Selects a new load balancer address, `monitorAddress` and `hostname` for the next update. */

@@ -72,11 +72,13 @@ describe("The README's program behind MetalLB, with a deleted pod after each upd
   }
 
   it("keeps the hosts monitored if `monitorAddress` doesn't resolve", async () => {
-    cloud.set({
-      monitorAddress: "typo.example.net",
-      enrolment: { onFailure: "warn", preflight: false },
-    });
-    expect(await updateAndRestart()).to.contain("typo.example.net");
+    cloud.set({ monitorAddress: "typo.example.net" });
+    const { code, output } = await cloud.project.run(["pulumi", "up", "--yes"]);
+    expect(code, output).not.to.equal(0);
+    expect(output).to.contain("can't resolve typo.example.net");
+    await cloud.setEnrollment(false);
+    await updateAndRestart();
+    await cloud.setEnrollment();
   });
 
   it("follows a move with the default `hostname` and `monitorAddress`", async () => {
