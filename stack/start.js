@@ -19,10 +19,8 @@ function isCompiled() {
 }
 
 if (isCompiled()) {
-  require("../bin/cli/lib/evaluate/runtime/stackTracePreload.js");
   module.exports = require("../bin/stack/index.js");
 } else {
   require("tsx/cjs");
-  require("../cli/lib/evaluate/runtime/stackTracePreload.ts");
   module.exports = require("./index.ts");
 }

@@ -32,7 +32,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
           cache-dependency-path: docs/site/package-lock.json
       - run: npm ci --ignore-scripts

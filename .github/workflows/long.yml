@@ -104,19 +104,15 @@ jobs:
           path: reports
 
   kubernetes:
-    name: Cluster and engine, Kubernetes ${{ matrix.kubernetes }}, Node ${{ matrix.node }}
+    name: Cluster and engine, Kubernetes ${{ matrix.kubernetes }}
     if: ${{ !inputs.release }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        kubernetes: ["1.29", "1.37"]
-        node: [22, 24]
-        include:
-          # The last version whose Services ignore named sidecar ports.
-          - kubernetes: "1.32"
-            node: 20
+        # 1.32 is the last version whose Services ignore named sidecar ports.
+        kubernetes: ["1.29", "1.32", "1.37"]
     env:
       TESTBED_KUBERNETES: ${{ matrix.kubernetes }}
     steps:
@@ -125,10 +121,9 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/test
         with:
-          node: ${{ matrix.node }}
           arguments: cluster engine
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         if: ${{ !cancelled() }}
         with:
-          name: junit-${{ matrix.kubernetes }}-node-${{ matrix.node }}
+          name: junit-${{ matrix.kubernetes }}
           path: reports

@@ -32,7 +32,7 @@ export function prepareTls(
     ...(cert !== undefined && key !== undefined && { cert, key }),
     // Go trusts every certificate of the bundle, OpenSSL by default only a root.
     allowPartialTrustChain: true,
-    // Go accepts the 1024-bit RSA keys that Node.js 24 rejects by default.
+    // Go accepts the 1024-bit RSA keys that Node.js rejects by default.
     ciphers: `${tls.DEFAULT_CIPHERS}:@SECLEVEL=1`,
   });
   return (host) => {
@@ -76,8 +76,7 @@ function readSystemCertificates(env: NodeJS.ProcessEnv): string[] {
     env["NODE_EXTRA_CA_CERTS"] ?? "",
   ];
   const bundles = files.map((file) => tryOrUndefined(() => readFileSync(file, "utf8")) ?? "");
-  // macOS and Windows keep their CAs in a store, which Node.js can read from version 22.15 on.
-  const hasStore = process.platform !== "linux" && "getCACertificates" in tls;
-  const store = hasStore ? tls.getCACertificates("system") : [];
+  // macOS and Windows keep their CAs in a store.
+  const store = process.platform === "linux" ? [] : tls.getCACertificates("system");
   return [...new Set([...bundles, ...store, ...tls.rootCertificates].flatMap(findCertificates))];
 }

@@ -45,8 +45,8 @@ interface GuardSettings extends VolumeRecordSettings {
 export class Guards {
   private readonly lastUpdate: LastUpdate = {};
   private readonly children: pulumi.Resource[] = [];
-  private readonly component = createDeferred<pulumi.Resource>();
-  private readonly start = createDeferred<pulumi.CustomResource>();
+  private readonly component = Promise.withResolvers<pulumi.Resource>();
+  private readonly start = Promise.withResolvers<pulumi.CustomResource>();
   private readonly connection: Promise<Connection> = this.component.promise.then(connectToCluster);
 
   constructor(private readonly settings: GuardSettings) {}
@@ -140,12 +140,4 @@ export class Guards {
       { parent: scope.opts.parent, dependsOn },
     );
   }
-}
-
-function createDeferred<T>(): { promise: Promise<T>; resolve: (value: T) => void } {
-  let resolve: (value: T) => void = () => undefined;
-  const promise = new Promise<T>((settle) => {
-    resolve = settle;
-  });
-  return { promise, resolve };
 }

@@ -1,4 +1,4 @@
-import { markAsRunError, repairStackTrace } from "../pulumiErrors";
+import { markAsRunError } from "../pulumiErrors";
 
 /** Identifies the cause of an error in PascalCase, like a Kubernetes `reason`. Match this, never the message. */
 export type ErrorCode = Capitalize<string>;
@@ -11,7 +11,6 @@ export class CodedError extends Error {
     options?: ErrorOptions,
   ) {
     super(message, options);
-    repairStackTrace(this);
     markAsRunError(this);
   }
 }

@@ -17,7 +17,7 @@ const common: BuildOptions = {
   outdir: "bin",
   bundle: true,
   platform: "node",
-  target: "node20",
+  target: "node26",
   legalComments: "inline",
   logLevel: "error",
 };

@@ -8,5 +8,5 @@ const directory = join(packageRoot(), "bin", "components");
 for (const name of readdirSync(directory, { recursive: true, encoding: "utf8" })) {
   if (!name.endsWith(".js")) continue;
   const file = join(directory, name);
-  writeFileSync(file, transformSync(readFileSync(file, "utf8"), { target: "node20" }).code);
+  writeFileSync(file, transformSync(readFileSync(file, "utf8"), { target: "node26" }).code);
 }

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { chmodSync, copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
 import { packageName, packageRoot } from "../../components/util";
@@ -31,29 +31,16 @@ export function writeExecutable(directory: string): string {
     cpSync(join(root, name), join(directory, name), { recursive: true });
   }
   const file = join(directory, executable);
-  copyFileSync(process.execPath, file);
-  chmodSync(file, 0o755);
-  const isMac = platform === "darwin";
-  if (isMac) execFileSync("codesign", ["--remove-signature", file]);
   withTempDir((tempDir) => {
-    const segment = isMac ? ["--macho-segment-name", "NODE_SEA"] : [];
-    runNode([
-      join(root, "node_modules", "postject", "dist", "cli.js"),
-      file,
-      "NODE_SEA_BLOB",
-      writeBlob(root, tempDir),
-      "--sentinel-fuse",
-      "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2",
-      ...segment,
-    ]);
+    buildExecutable(root, tempDir, file);
   });
   // macOS only runs signed executables.
-  if (isMac) execFileSync("codesign", ["--sign", "-", file]);
+  if (platform === "darwin") execFileSync("codesign", ["--sign", "-", file]);
   return file;
 }
 
-/** Bundles the plugin with its dependencies into a single-executable blob, and returns the blob's path. */
-function writeBlob(root: string, tempDir: string): string {
+/** Bundles the plugin with its dependencies and Node.js into one file. */
+function buildExecutable(root: string, tempDir: string, output: string): void {
   const main = join(tempDir, "host.js");
   buildSync({
     entryPoints: [join(root, "bin", "plugin", "release.js")],
@@ -63,17 +50,11 @@ function writeBlob(root: string, tempDir: string): string {
     logLevel: "error",
     outfile: main,
   });
-  const output = join(tempDir, "host.blob");
   const config = join(tempDir, "host.json");
   const settings = { main, output, disableExperimentalSEAWarning: true, useCodeCache: true };
   writeFileSync(config, JSON.stringify(settings));
-  runNode(["--experimental-sea-config", config]);
-  return output;
-}
-
-// The output is only shown on failure.
-function runNode(args: readonly string[]): void {
-  execFileSync(process.execPath, args, { stdio: "pipe" });
+  // The output is only shown on failure.
+  execFileSync(process.execPath, ["--build-sea", config], { stdio: "pipe" });
 }
 
 /**

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { getValue, isObject } from "../../components/util";
 import { serializeList, tryKubectl, useNamespace } from "../support/kubernetes/kubectl";
 import { deploy, type RecordedResource } from "../support/mocks";
@@ -29,13 +29,13 @@ function merge(base: LooseArgs, change: LooseArgs): LooseArgs {
 }
 
 /** Adds every random value that the component accepts, so that one deployment tests dozens of them. */
-function generateInputs(seed: number) {
-  const names = fc.sample(randomName, { seed, numRuns: 20 });
+async function generateInputs(seed: number) {
+  const names = await fc.sample(randomName, { seed, numRuns: 20 });
   const [name = "one"] = names
     .filter((each) => validate({}, each).length === 0)
     .sort((a, b) => b.length - a.length);
   let args = bases[seed % bases.length] ?? {};
-  for (const change of fc.sample(randomInput, { seed, numRuns: 200 })) {
+  for (const change of await fc.sample(randomInput, { seed, numRuns: 200 })) {
     const candidate = merge(args, change);
     if (validate(candidate, name).length === 0) args = candidate;
   }
@@ -70,7 +70,7 @@ describe("A real API server accepts the objects of random names, addresses and `
 
   for (let seed = firstSeed; seed < firstSeed + rounds; seed++) {
     it(`with seed ${seed}`, async () => {
-      const { name, args } = generateInputs(seed);
+      const { name, args } = await generateInputs(seed);
       expect(args).to.include.keys("pod");
       const { resources, errors } = await deploy(withMinimalArgs(args), {}, name);
       expect(errors).to.deep.equal([]);

@@ -46,7 +46,7 @@ function createEmptyHome(): NodeJS.ProcessEnv {
   const userCache = join(homedir(), ".cache");
   return {
     HOME: createTempDir(),
-    // Many specs start Node.js and load the same modules. Node.js 20 has no such cache.
+    // Many specs start Node.js and load the same modules.
     NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] ?? createTempDir(),
     ...(canAccess(userCache, constants.W_OK) ? { RUBOCOP_CACHE_ROOT: userCache } : {}),
     ...(canAccess(cache, constants.W_OK) ? { npm_config_cache: cache } : {}),

@@ -22,8 +22,6 @@ export interface MochaRun {
 }
 
 const reportsVariable = "OPENNEBULA_TEST_REPORTS";
-/** Environment variable with another Node.js binary for the levels that need neither Docker nor a cluster. */
-const localNodeVariable = "OPENNEBULA_TEST_LOCAL_NODE";
 
 // These add to .mocharc.json.
 function buildArgs(options: MochaOptions, specs: readonly string[], resultsFile: string): string[] {
@@ -59,7 +57,6 @@ export function runMocha(specs: readonly string[], options: MochaOptions): Promi
   const resultsFile = join(directory, "results.json");
   const cpuTimeFile = join(directory, "cpu-time");
   const { access = "local" } = options;
-  const node = (access === "local" && process.env[localNodeVariable]) || process.execPath;
   const env = {
     ...isolateEnvironment(process.env, access),
     [cpuTimeVariable]: cpuTimeFile,
@@ -69,7 +66,7 @@ export function runMocha(specs: readonly string[], options: MochaOptions): Promi
   const chunks: Buffer[] = [];
   return new Promise((finish) => {
     const stream = options.output === "stream" ? "inherit" : "pipe";
-    const child = spawn(node, buildArgs(options, specs, resultsFile), {
+    const child = spawn(process.execPath, buildArgs(options, specs, resultsFile), {
       cwd: projectRoot,
       env,
       stdio: ["ignore", stream, stream],

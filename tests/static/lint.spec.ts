@@ -22,7 +22,7 @@ interface Linter {
 // Without its cache, RuboCop can take ten minutes while the containers of other levels occupy the CPUs.
 const timeoutSeconds = 1200;
 
-const ruffOptions = ["--no-cache", "--isolated", "--line-length=120"];
+const ruffOptions = ["--no-cache", "--isolated", "--target-version=py315", "--line-length=120"];
 
 const linters: readonly Linter[] = [
   {

@@ -46,7 +46,6 @@ describe("npm package", () => {
         "cli/lib/util/compileCache.js",
         "cli/lib/evaluate/runtime/nodeRunner.js",
         "cli/lib/evaluate/runtime/originPreload.js",
-        "cli/lib/evaluate/runtime/stackTracePreload.js",
         "cli/lib/temporary/program.js",
         "cli/commands/drill/program.js",
       ].map((file) => `bin/${file}`),

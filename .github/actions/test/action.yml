@@ -5,16 +5,13 @@ inputs:
   arguments:
     description: Arguments for `npm test`, separated by spaces.
     required: true
-  node:
-    description: The Node.js version.
-    default: "22"
 
 runs:
   using: composite
   steps:
     - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
       with:
-        node-version: ${{ inputs.node }}
+        node-version: 26
     - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
       with:
         go-version: stable

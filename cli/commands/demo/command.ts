@@ -83,6 +83,7 @@ export async function runDemo(
       cli.log(getErrorMessage(error));
     },
   );
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- `process` is an EventEmitter, but typed as an interface.
   await Promise.race([once(process, "SIGINT"), once(process, "SIGTERM")]);
   sunstone.close();
   const text = `\nThe demo keeps running. Delete it with ${commandName} demo --delete.\n`;

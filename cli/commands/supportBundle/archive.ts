@@ -1,6 +1,7 @@
 import { accessSync, constants, existsSync, rmSync, writeFileSync, renameSync } from "node:fs";
 import { dirname } from "node:path";
-import { Header, Pack, ReadEntry } from "tar";
+import { buffer } from "node:stream/consumers";
+import { create, WriteEntry } from "tar";
 import { escapeControlCharacters } from "../../lib/terminal/output";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
 import { formatMebibytes } from "../../lib/util/format";
@@ -50,17 +51,10 @@ export async function writeArchive(
   files: ReadonlyMap<string, string>,
   mtime: Date,
 ): Promise<number> {
-  const pack = new Pack({ gzip: true, portable: true });
-  const packed = pack.concat();
-  for (const [path, text] of [...files].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    const content = Buffer.from(text);
-    const header = { path: `${root}/${path}`, mode: 0o644, size: content.length, mtime };
-    const entry = new ReadEntry(new Header({ ...header, type: "File" }));
-    pack.add(entry);
-    entry.end(content);
-  }
-  pack.end();
-  const archive = await packed;
+  const entries = [...files]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([path, text]) => new WriteEntry({ path: `${root}/${path}`, mode: 0o644, mtime }, text));
+  const archive = await buffer(create({ gzip: true, portable: true }, entries));
   const temporary = `${file}.${process.pid}.part`;
   try {
     writeFileSync(temporary, archive, { mode: 0o600, flag: "wx" });

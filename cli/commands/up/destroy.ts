@@ -187,7 +187,7 @@ function getFlagValues(pulumiArgs: readonly string[], name: RegExp): string[] {
 function toUrnPattern(urn: string): RegExp {
   const parts = urn.split(/(\*\*?)/).map((part) => {
     if (part === "**") return ".*";
-    return part === "*" ? "[^:]*" : part.replace(/[.$^+?()[\]{}|\\]/g, "\\$&");
+    return part === "*" ? "[^:]*" : RegExp.escape(part);
   });
   return new RegExp(`^${parts.join("")}$`, "s");
 }

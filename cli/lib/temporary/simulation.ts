@@ -85,7 +85,7 @@ async function withEvaluation<T>(
 export function generateSshKeys(): { readonly sshPrivateKey: string; readonly sshHostKey: string } {
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   return {
-    sshPrivateKey: privateKey.export({ type: "pkcs1", format: "pem" }).toString(),
+    sshPrivateKey: privateKey.export({ type: "pkcs1", format: "pem" }),
     sshHostKey: sshpk.generatePrivateKey("ed25519").toString("openssh"),
   };
 }

@@ -8,7 +8,7 @@ import { eventually } from "../../support/util/eventually";
 const generateRsaKeys = () => generateKeyPairSync("rsa", { modulusLength: 2048 });
 
 function toPem(key: KeyObject, type: "pkcs1" | "pkcs8"): string {
-  return key.export({ type, format: "pem" }).toString();
+  return key.export({ type, format: "pem" });
 }
 
 const reports = {
@@ -82,7 +82,7 @@ describe("monitoring encryption", () => {
     // The host's probes can't start, so only this test sends reports for the host.
     await eventually("the host is in the ERROR state", () => hasState("3"));
     const publicKey = createPublicKey(await pod.read("etc/monitor/public.pem"));
-    const key = publicKey.export({ type: "spki", format: "pem" }).toString();
+    const key = publicKey.export({ type: "spki", format: "pem" });
     for (const message of buildMonitorMessages(0, key)) {
       await oned.run("bash", "-c", `printf %s '${message}' >/dev/udp/127.0.0.1/4124`);
     }

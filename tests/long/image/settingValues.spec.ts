@@ -19,13 +19,14 @@ describe("Generated values of settings, written by onecfg", () => {
     if (getConfiguredRepository() === undefined) skipBecause(this, "the stubs have other parsers");
   });
   const pod = usePod();
-  const values = {
-    oned: sampleValues(files.oned, "oned", count),
-    shell: sampleValues(files.shell, "shell", count),
-    yaml: sampleValues(files.yaml, "yaml", count),
-  };
+  let values: Record<"oned" | "shell" | "yaml", string[]>;
 
   before(async () => {
+    values = {
+      oned: await sampleValues(files.oned, "oned", count),
+      shell: await sampleValues(files.shell, "shell", count),
+      yaml: await sampleValues(files.yaml, "yaml", count),
+    };
     const lines = (["oned", "shell", "yaml"] as const).flatMap((syntax) =>
       values[syntax].map(
         (value, index) =>

@@ -1,20 +1,13 @@
-import { list } from "tar";
+import { readFileSync } from "node:fs";
+import { entries } from "tar";
 
 /** Reads a support bundle, and returns the text of each file by its path below the archive's root directory. */
 export async function readBundle(file: string): Promise<Record<string, string>> {
-  const entries: Promise<readonly [string, string]>[] = [];
-  await list({
-    file,
-    strict: true,
-    onReadEntry: (entry) => {
-      entries.push(
-        entry
-          .concat()
-          .then((bytes) => [entry.path.replace(/^[^/]+\//, ""), bytes.toString()] as const),
-      );
-    },
-  });
-  return Object.fromEntries(await Promise.all(entries));
+  const files: Record<string, string> = {};
+  for await (const entry of entries(readFileSync(file), { strict: true })) {
+    files[entry.path.replace(/^[^/]+\//, "")] = await entry.text();
+  }
+  return files;
 }
 
 /** Returns a secret in the encodings that programs use when they print one. */

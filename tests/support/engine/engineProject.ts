@@ -26,8 +26,6 @@ const sources = [
   "index.ts",
   "components",
   "stack",
-  // stack/start.js loads this file if a test has edited the program.
-  "cli/lib/evaluate/runtime/stackTracePreload.ts",
   "docker",
   "Pulumi.yaml",
   "bin",

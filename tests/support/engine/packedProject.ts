@@ -13,7 +13,7 @@ export class PackedProject extends TempDir {
     useInstalledEngine();
     const project = new this(createTempDir());
     const compilerOptions = {
-      target: "ES2022",
+      target: "ES2025",
       module: "nodenext",
       strict: true,
       skipLibCheck: true,

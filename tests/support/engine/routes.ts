@@ -65,7 +65,7 @@ const programs = {
   "typescript/index.ts": `import * as pulumi from "@pulumi/pulumi";
 import * as k8s from "@pulumi/kubernetes";
 import { OpenNebula } from "${packageName}";${local}`,
-  "typescript/tsconfig.json": '{ "compilerOptions": { "target": "ES2022", "module": "nodenext" } }',
+  "typescript/tsconfig.json": '{ "compilerOptions": { "target": "ES2025", "module": "nodenext" } }',
   "plugin/index.js":
     requires +
     nodeProgram(`new pulumi.ComponentResource("${componentType}", name, args, opts, true)`),

@@ -85,7 +85,7 @@ export class ControlPlane {
     const address = await findFreeLoopbackAddress();
     this.server = `https://${address}`;
     const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-    const pem = privateKey.export({ type: "sec1", format: "pem" }).toString();
+    const pem = privateKey.export({ type: "sec1", format: "pem" });
     const key = this.writeFile("accounts.key", pem);
     const args = [
       `--etcd-servers=${etcd}`,

@@ -24,7 +24,7 @@ const ec = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
 /** Generates an RSA key pair like oneadmin's. */
 export function generateUserKey(): SampleKeyPair {
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
-  return toKeyPair(privateKey.export({ type: "pkcs1", format: "pem" }).toString());
+  return toKeyPair(privateKey.export({ type: "pkcs1", format: "pem" }));
 }
 
 /** Generates an Ed25519 key pair like the SSH server's. */
@@ -34,14 +34,17 @@ export function generateHostKey(): SampleKeyPair {
 
 /** Keys generated for each run, so that the repository contains no private key. */
 export const sampleKeys = {
-  pkcs1: toKeyPair(rsa.export({ type: "pkcs1", format: "pem" }).toString()),
-  pkcs8: toKeyPair(rsa.export({ type: "pkcs8", format: "pem" }).toString()),
-  sec1: toKeyPair(ec.export({ type: "sec1", format: "pem" }).toString()),
+  pkcs1: toKeyPair(rsa.export({ type: "pkcs1", format: "pem" })),
+  pkcs8: toKeyPair(rsa.export({ type: "pkcs8", format: "pem" })),
+  sec1: toKeyPair(ec.export({ type: "sec1", format: "pem" })),
   openssh: toKeyPair(sshpk.generatePrivateKey("ed25519").toString("openssh")),
   /** An encrypted private key, which reveals only its algorithm. */
-  encrypted: rsa
-    .export({ type: "pkcs8", format: "pem", cipher: "aes-256-cbc", passphrase: "canary-phrase" })
-    .toString(),
+  encrypted: rsa.export({
+    type: "pkcs8",
+    format: "pem",
+    cipher: "aes-256-cbc",
+    passphrase: "canary-phrase",
+  }),
   get credentials(): { sshPrivateKey: string; sshHostKey: string } {
     return { sshPrivateKey: this.pkcs1.privateKey, sshHostKey: this.openssh.privateKey };
   },

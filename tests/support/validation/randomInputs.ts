@@ -1,5 +1,6 @@
 // Generates names, addresses and `pod` entries on both sides of what Kubernetes accepts.
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
+import type { Arbitrary } from "fast-check";
 import type { LooseArgs } from "./looseArgs";
 
 const affixes = ["A", "9", "-", ".", "_", " ", "\n", "/", ":", "=", "--", "..", "é", "%eth0"];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { getValueRule } from "../../../components/configuration/encoding";
 import { describeAmbiguity, isShellSyntax } from "../../../components/configuration/shellWord";
 
@@ -41,7 +41,7 @@ export function sampleValues(
   file: string,
   syntax: keyof typeof notations,
   count: number,
-): string[] {
+): Promise<string[]> {
   const text = fc
     .array(fc.constantFrom(...fragments), { maxLength: 6 })
     .map((parts) => parts.join(""));

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { scenarios } from "../../support/scenarios";
 import { expectProblems, validate } from "../../support/validation/problems";
 
@@ -33,7 +33,7 @@ const fuzzedArgs = fc
   .map(([valid, wild]) => ({ ...valid, ...wild }));
 
 describe("validation of fuzzed inputs", () => {
-  it("succeeds, or deterministically reports complete messages without secrets", () => {
+  it("succeeds, or deterministically reports complete messages without secrets", async () => {
     const canary = "canary canary";
     const credentials = { oneadminPassword: canary, sshPrivateKey: canary, sshHostKey: canary };
     const property = fc.property(
@@ -51,7 +51,7 @@ describe("validation of fuzzed inputs", () => {
         }
       },
     );
-    fc.assert(property, { numRuns: 300, seed: 7 });
+    await fc.assert(property, { numRuns: 300, seed: 7 });
   });
 
   it("ignores undefined list elements, and rejects an object that has no toString", () => {

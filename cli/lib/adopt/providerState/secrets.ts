@@ -86,8 +86,8 @@ async function buildKeyState(
           type: "pkcs8",
         })
       : createPrivateKey(key.toString("pkcs8"));
-  const pkcs8 = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
-  const pem = privateKey.export({ type: pemTypes[key.type] ?? "pkcs8", format: "pem" }).toString();
+  const pkcs8 = privateKey.export({ type: "pkcs8", format: "pem" });
+  const pem = privateKey.export({ type: pemTypes[key.type] ?? "pkcs8", format: "pem" });
   const publicKey = key.toPublic();
   const id = createHash("sha1").update(pem).digest("hex");
   const outputs = {
@@ -100,7 +100,7 @@ async function buildKeyState(
     privateKeyPem: toStateSecret(output("privateKeyPem") ?? pem),
     privateKeyPemPkcs8: toStateSecret(pkcs8),
     publicKeyOpenssh: `${publicKey.toString("ssh").trim()}\n`,
-    publicKeyPem: createPublicKey(privateKey).export({ type: "spki", format: "pem" }).toString(),
+    publicKeyPem: createPublicKey(privateKey).export({ type: "spki", format: "pem" }),
     publicKeyFingerprintMd5: publicKey.fingerprint("md5").toString("hex").replace(/^MD5:/i, ""),
     publicKeyFingerprintSha256: publicKey.fingerprint("sha256").toString(),
   };

@@ -142,5 +142,5 @@ export function redactSecrets(text: string, secrets: Iterable<string>): string {
 /** Returns a regex that matches a secret, except as the start of a camelCase word, where masking would reveal it. */
 function toPattern(secret: string): string {
   if (/^[a-z]+$/.test(secret)) return `${secret}(?![A-Z][a-z])`;
-  return secret.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
+  return RegExp.escape(secret);
 }

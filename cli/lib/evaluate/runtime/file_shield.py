@@ -56,11 +56,6 @@ class FileShield:
         for accesses, owner, names in FILE_FUNCTIONS:
             for name in filter(functools.partial(hasattr, owner), names.split()):
                 self.patch_paths(owner, name, accesses)
-        # Before Python 3.11, pathlib keeps its own references to these functions.
-        accessor = getattr(importlib.import_module("pathlib"), "_normal_accessor", None)
-        for name in dir(accessor) if accessor else []:
-            if not name.startswith("_") and hasattr(os, name):
-                setattr(accessor, name, getattr(io if name == "open" else os, name))
         sys.addaudithook(check_process)
         sdk = importlib.import_module("pulumi")
         patch_apply(sdk.Output, sdk.UNKNOWN)

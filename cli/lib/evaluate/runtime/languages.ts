@@ -128,12 +128,9 @@ function buildNodeCommand(
     return { file: process.execPath, args, hasMonitor: true };
   }
   checkTypeScriptVersion(program);
-  const preloads = ["stackTracePreload.js", "originPreload.js"].map(
-    (file) => `--require=${path.join(runtimeDir, file)}`,
-  );
   return {
     file: process.execPath,
-    args: [...options, ...preloads, ...sdkRunner],
+    args: [...options, `--require=${path.join(runtimeDir, "originPreload.js")}`, ...sdkRunner],
     env: buildRunnerEnvironment(address, project.tsconfig),
   };
 }

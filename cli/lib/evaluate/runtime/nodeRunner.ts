@@ -19,6 +19,7 @@ async function importProgram(program: string): Promise<unknown> {
 }
 
 async function run(program: string): Promise<void> {
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- `process` is an EventEmitter, but typed as an interface.
   const [context] = (await once(process, "message")) as [EvaluationContext];
   const monitor = new MockMonitor(context);
   // The program may use a different copy of the SDK than this package.

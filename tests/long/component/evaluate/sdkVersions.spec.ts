@@ -9,12 +9,10 @@ import {
   type UserProgram,
   userPrograms,
 } from "../../../support/engine/userPrograms";
-import { useTools } from "../../../support/mocha/tools";
 import { projectRoot } from "../../../support/projectFiles";
 import { minimal } from "../../../support/scenarios";
 import { runCommand, runForOutput } from "../../../support/util/runCommand";
 import { createTempDir } from "../../../support/util/tempDir";
-import { newestNode, prependNewestNode } from "../../engine/toolchains/clone";
 
 interface PackageFile {
   peerDependencies: Record<string, string>;
@@ -69,19 +67,16 @@ const forms = {
 for (const version of [range.replace("^", ""), "latest"]) {
   describe(`offline evaluation with @pulumi/pulumi@${version}`, function () {
     this.timeout(600_000);
-    if (version === "latest") useTools(newestNode);
     let modules: string;
-    let env: NodeJS.ProcessEnv;
 
     before(async () => {
       const cwd = createTempDir();
-      env = { ...process.env, ...(version === "latest" && { PATH: prependNewestNode() }) };
       const pack = ["pack", "--silent", "--ignore-scripts", "--pack-destination", cwd];
       await runForOutput("npm", pack, { cwd: projectRoot, seconds: 240 });
       const packages = [
         ...readdirSync(cwd).map((name) => `./${name}`),
         `@pulumi/pulumi@${version}`,
-        "typescript@5",
+        "typescript@6",
       ];
       const install = [
         "install",
@@ -91,7 +86,7 @@ for (const version of [range.replace("^", ""), "latest"]) {
         "--no-fund",
         ...packages,
       ];
-      await runForOutput("npm", install, { cwd, env, seconds: 480 });
+      await runForOutput("npm", install, { cwd, seconds: 480 });
       modules = join(cwd, "node_modules");
     });
 
@@ -108,7 +103,7 @@ for (const version of [range.replace("^", ""), "latest"]) {
         ".gitignore": "node_modules\n",
         "package.json": '{ "main": "index.ts" }',
         "tsconfig.json": JSON.stringify({
-          compilerOptions: { target: "ES2022", module: "nodenext" },
+          compilerOptions: { target: "ES2025", module: "nodenext" },
         }),
         "site.json": JSON.stringify({ args: { ...minimal, namespace: "one" }, kubeconfig: "{}" }),
       });
@@ -128,7 +123,6 @@ for (const version of [range.replace("^", ""), "latest"]) {
       ];
       const { code, stdout, stderr } = await runCommand("npx", command, {
         cwd: project.path,
-        env,
         seconds: 240,
       });
       expect(code, stdout + stderr).to.be.oneOf([3, 4]);

@@ -1,26 +1,11 @@
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { join } from "node:path";
 import { expect } from "chai";
 import { projectRoot } from "../../../support/projectFiles";
 import { type CommandResult, runCommand } from "../../../support/util/runCommand";
 import { createTempDir } from "../../../support/util/tempDir";
 
 const name = "opennebula-kubernetes";
-
-/** Returns the directory of Node.js 22 or later, which Changesets requires. Installs it with npm if necessary. */
-async function findNodeDirectory(): Promise<string> {
-  if (Number.parseInt(process.versions.node) >= 22) return dirname(process.execPath);
-  const { stdout } = await run(projectRoot, "npm", [
-    "exec",
-    "--yes",
-    "--package=node@22",
-    "--",
-    "node",
-    "-p",
-    "process.execPath",
-  ]);
-  return dirname(stdout.trim());
-}
 
 async function run(cwd: string, command: string, args: readonly string[], env = process.env) {
   const result = await runCommand(command, args, { cwd, env, seconds: 240 });
@@ -31,9 +16,8 @@ async function run(cwd: string, command: string, args: readonly string[], env = 
 describe("release with Changesets", function () {
   this.timeout(600_000);
   const directory = createTempDir();
-  let env: NodeJS.ProcessEnv;
 
-  const npm = (...args: string[]): Promise<CommandResult> => run(directory, "npm", args, env);
+  const npm = (...args: string[]): Promise<CommandResult> => run(directory, "npm", args);
   const git = async (...args: string[]): Promise<string> =>
     (await run(directory, "git", args)).stdout.trim();
   const read = (file: string): string => readFileSync(join(directory, file), "utf8");
@@ -45,10 +29,6 @@ describe("release with Changesets", function () {
     symlinkSync(join(projectRoot, "node_modules"), join(directory, "node_modules"));
     await git("config", "user.name", "Release");
     await git("config", "user.email", "release@example.net");
-    env = {
-      ...process.env,
-      PATH: [await findNodeDirectory(), process.env["PATH"]].join(delimiter),
-    };
     writeFileSync(
       join(directory, ".changeset", "one.md"),
       `---\n"${name}": major\n---\n\nA change.\n`,
@@ -99,7 +79,7 @@ describe("release with Changesets", function () {
   it("creates the Git tag and reports it to the GitHub action", async () => {
     const [tool = ""] = /@changesets\/cli@\S+/.exec(read("package.json")) ?? [];
     const outputFile = join(directory, "output.ndjson");
-    const withOutput = { ...env, CHANGESETS_OUTPUT: outputFile };
+    const withOutput = { ...process.env, CHANGESETS_OUTPUT: outputFile };
     await run(directory, "npx", ["--yes", tool, "git-tag"], withOutput);
     expect(await git("tag", "--list", "v1*")).to.equal("v1.0.0");
     expect(readFileSync(outputFile, "utf8")).to.contain("v1.0.0");

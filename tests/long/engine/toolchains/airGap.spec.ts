@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect } from "chai";
 import { callAsOneadmin } from "../../../image/support/xmlRpc";
 import { ObjectLockStore } from "../../../support/backups/objectLockStore";
@@ -18,15 +18,15 @@ import { readManualCommands, translateForClone } from "../../../support/util/man
 import { runForOutput } from "../../../support/util/runCommand";
 import { createTempDir, TempDir } from "../../../support/util/tempDir";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
-import { createPulumiHome, getClone, newestNode, prependNewestNode } from "./clone";
+import { createPulumiHome, getClone } from "./clone";
 
 const name = "air-gapped";
 const stackFile = "Pulumi.hypervisors.yaml";
 
 // The tests share one deployment and run in order.
-describe("A bundle on the newest Node.js and Pulumi SDK", function () {
+describe("A bundle on the newest Pulumi SDK", function () {
   this.timeout(1_200_000);
-  useTools("git", "socat", "minio", newestNode);
+  useTools("git", "socat", "minio");
   const cleanup = new Cleanup();
   /** The home directory of the disconnected workstation, which has only Node.js, Docker and a kubeconfig. */
   const home = new TempDir(createTempDir());
@@ -67,7 +67,7 @@ describe("A bundle on the newest Node.js and Pulumi SDK", function () {
       HOME: home.path,
       // Pulumi ignores HOME, and would log the real user in to the test's backend.
       PULUMI_HOME: home.resolve(".pulumi"),
-      PATH: prependNewestNode("/usr/bin:/bin"),
+      PATH: `${dirname(process.execPath)}:/usr/bin:/bin`,
       KUBECONFIG,
       DOCKER_HOST,
       ...variables,
@@ -104,7 +104,7 @@ describe("A bundle on the newest Node.js and Pulumi SDK", function () {
       services: coreServices,
     }).map(([key, value]) => `  opennebula-kubernetes:${key}: ${JSON.stringify(value)}\n`);
     writeFileSync(join(cwd, stackFile), `config:\n${config.join("")}`);
-    const env = { ...process.env, PATH: prependNewestNode(), PULUMI_HOME: createPulumiHome(cwd) };
+    const env = { ...process.env, PULUMI_HOME: createPulumiHome(cwd) };
     const commands = translateForClone(
       readManualCommands("getting-started/air-gapped.md", "Create the bundle"),
     );

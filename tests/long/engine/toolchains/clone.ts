@@ -1,22 +1,12 @@
-import { readFileSync, realpathSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { buildEngineEnv, useInstalledEngine } from "../../../support/engine/engineProject";
-import { requireInitialized } from "../../../support/mocha/requireInitialized";
 import { projectRoot } from "../../../support/projectFiles";
 import { findInstalledCommand } from "../../../support/tools/toolbox";
 import { runForOutput } from "../../../support/util/runCommand";
 import { createTempDir, TempDir } from "../../../support/util/tempDir";
 
-/** The newest Node.js, as .ci/tools names it. */
-export const newestNode = "node@26";
-
 let clone: Promise<string> | undefined;
-
-/** Returns a PATH that starts with the newest Node.js and its npm. */
-export function prependNewestNode(path = process.env["PATH"] ?? ""): string {
-  const node = realpathSync(requireInitialized(findInstalledCommand(newestNode)));
-  return dirname(node) + delimiter + path;
-}
 
 /** Returns a built clone of the last commit, with the newest Pulumi SDK. All specs share it. */
 export function getClone(): Promise<string> {
@@ -26,7 +16,7 @@ export function getClone(): Promise<string> {
 
 async function createClone(): Promise<string> {
   const cwd = join(createTempDir(), "opennebula-kubernetes");
-  const options = { cwd, env: { ...process.env, PATH: prependNewestNode() }, seconds: 900 };
+  const options = { cwd, seconds: 900 };
   await runForOutput("git", ["clone", "--quiet", projectRoot, cwd]);
   await runForOutput(
     "npm",
@@ -37,7 +27,7 @@ async function createClone(): Promise<string> {
   return cwd;
 }
 
-/** Returns a function that runs commands in a project, with the newest Node.js and the clone's providers. */
+/** Returns a function that runs commands in a project, with the clone's providers. */
 export async function createShell(cwd: string): Promise<(commands: string) => Promise<string>> {
   useInstalledEngine();
   const env = {
@@ -47,7 +37,6 @@ export async function createShell(cwd: string): Promise<(commands: string) => Pr
     PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: String(
       findInstalledCommand("pulumi-resource-kubernetes") !== undefined,
     ),
-    PATH: prependNewestNode(),
     PULUMI_HOME: createPulumiHome(await getClone()),
   };
   return (commands) => runForOutput("bash", ["-ec", commands], { cwd, env, seconds: 1100 });

@@ -8,7 +8,7 @@ import { getTestImage } from "../../../support/image/testImage";
 import { removeNamespace } from "../../../support/kubernetes/kubectl";
 import { useTools } from "../../../support/mocha/tools";
 import { createTempDir, TempDir } from "../../../support/util/tempDir";
-import { createShell, getClone, newestNode } from "./clone";
+import { createShell, getClone } from "./clone";
 
 const languages = [
   {
@@ -28,7 +28,7 @@ const languages = [
 for (const { runtime, tool, program, compile } of languages) {
   describe(`examples/${runtime}, with Pulumi's language host`, function () {
     this.timeout(1_200_000);
-    useTools("git", tool, `pulumi-language-${runtime}`, newestNode);
+    useTools("git", tool, `pulumi-language-${runtime}`);
     const project = new TempDir(createTempDir());
     const name = `in-${runtime}`;
     let type: (commands: string) => Promise<string>;

@@ -20,14 +20,14 @@ import {
   createDatastoreDirectory,
   requireRealHosts,
 } from "../../cluster/faults/realCloud";
-import { createShell, getClone, newestNode } from "./clone";
+import { createShell, getClone } from "./clone";
 
 const namespace = "provider";
 
 // The tests share one deployment and run in order.
 describe("examples/cloud, with OpenNebula's Terraform provider", function () {
   this.timeout(1_200_000);
-  useTools("git", "qemu-img", newestNode);
+  useTools("git", "qemu-img");
   const cleanup = new Cleanup();
   const project = new TempDir(createTempDir());
   let type: (commands: string) => Promise<string>;

@@ -10,7 +10,7 @@ describe("generated values of a shell file", () => {
 
   it("are read back by Bash, and run nothing", async () => {
     const file = "/etc/one/tmrc";
-    const values = sampleValues(file, "shell", 2000);
+    const values = await sampleValues(file, "shell", 2000);
     const words = values.map(
       (value) => JSON.parse(encodeValue(file, JSON.stringify(value))) as string,
     );

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { buildProxyEntries, listAddressContradictions } from "../../../../components/network";
 import { buildNetworkPolicySpec } from "../../../../components/network/policy/networkPolicy";
 import { buildExternalServiceSpec } from "../../../../components/network/service/services";
@@ -98,7 +98,7 @@ function isAdmitted(settings: Settings, number: number, protocol = "TCP"): boole
 }
 
 describe("Contradictions between the hosts' addresses and other inputs", () => {
-  it("has a warning for each port that hosts are told but can't reach, and for no other", () => {
+  it("has a warning for each port that hosts are told but can't reach, and for no other", async () => {
     const outcomes = new Set<boolean>();
     const property = fc.property(inputs, (args) => {
       const settings = tryOrUndefined(() => resolve(structuredClone(args)));
@@ -119,7 +119,7 @@ describe("Contradictions between the hosts' addresses and other inputs", () => {
         outcomes.add(isReported);
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 400 });
+    await fc.assert(property, { seed: 1, numRuns: 400 });
     expect(outcomes.size).to.equal(2);
   });
 

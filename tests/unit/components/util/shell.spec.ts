@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { shell } from "../../../../components/util";
 import { useTools } from "../../../support/mocha/tools";
 
@@ -22,7 +22,7 @@ describe("shell template tag", () => {
     expect(shell`onehost flush ${["kvm1", "kvm 2"]}`).to.equal("onehost flush kvm1 'kvm 2'");
   });
 
-  it("passes each value to the shell as one word", () => {
+  it("passes each value to the shell as one word", async () => {
     const known = [
       "",
       "`id`",
@@ -48,7 +48,7 @@ describe("shell template tag", () => {
       "👩‍💻",
     ];
     const unit = fc.constantFrom(..."'\"`$!\\ \n\u0003\u009B\u202Eaé7=~".split(""));
-    const random = fc.sample(fc.string({ unit, maxLength: 12 }), { numRuns: 300, seed: 1 });
+    const random = await fc.sample(fc.string({ unit, maxLength: 12 }), { numRuns: 300, seed: 1 });
     const all = [...known, ...random];
     expect(parseWithBash(all.map((text) => shell`${text}`))).to.deep.equal(all);
   });

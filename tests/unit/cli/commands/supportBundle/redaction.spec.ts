@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Allowlist } from "../../../../../cli/commands/supportBundle/redaction/allowlist";
 import { Redactor } from "../../../../../cli/commands/supportBundle/redaction/redactor";
 import { extractFromFile } from "../../../../../cli/commands/supportBundle/redaction/secrets";
@@ -7,7 +7,7 @@ import { encodeEveryWay, findLeaks } from "../../../../support/cli/supportBundle
 import { sampleKeys } from "../../../../support/util/sampleKeys";
 
 describe("redaction for `support-bundle`", () => {
-  it("masks a known secret with any characters in every encoding", () => {
+  it("masks a known secret with any characters in every encoding", async () => {
     const marker = "Canary0123456789";
     const unit = fc.constantFrom(..."a1 &<>\"'\\/%+#$=?é€".split(""), "😀");
     const affix = fc.string({ unit, maxLength: 6 });
@@ -16,7 +16,7 @@ describe("redaction for `support-bundle`", () => {
       const log = new Redactor([secret]).redactText(encodeEveryWay(secret).join(" and "));
       expect(findLeaks({ log }, [marker]), log).to.deep.equal([]);
     });
-    fc.assert(property, { seed: 1, numRuns: 50 });
+    await fc.assert(property, { seed: 1, numRuns: 50 });
   });
 
   it("masks base64 text that is wrapped across log lines", () => {

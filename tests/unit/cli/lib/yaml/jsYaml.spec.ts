@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { CORE_SCHEMA, load, YAML11_SCHEMA } from "js-yaml";
 import type { Json } from "../../../../../cli/lib/util/json";
 import { toYaml } from "../../../../../cli/lib/yaml/jsYaml";
@@ -98,8 +98,8 @@ const awkward = [
 ];
 
 describe("toYaml", () => {
-  it("round-trips through YAML 1.1 and 1.2 parsers", () => {
-    fc.assert(
+  it("round-trips through YAML 1.1 and 1.2 parsers", async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         const text = toYaml({ value });
         expect(load(text)).to.deep.equal({ value });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as rules from "../../../../../components/validation/rules/names";
 import { kubernetesValues } from "../../../../support/validation/kubernetesValues";
 import { describeRule } from "../../../../support/validation/ruleCases";
@@ -79,19 +79,18 @@ describe("truncated object name", () => {
   const part = fc.constantFrom("backup", "backup-verify", "backup-datastores");
   const buildName = (name: string, suffix: string) =>
     rules.buildTruncatedName(maxLength, name, suffix);
-  const assertProperty = (property: fc.IProperty<[string, string, string]>): void => {
+  const assertProperty = (property: fc.Property<[string, string, string]>) =>
     fc.assert(property, { numRuns: 2000, seed: 52 });
-  };
 
-  it("is the front-end name plus the suffix whenever that fits", () => {
+  it("is the front-end name plus the suffix whenever that fits", async () => {
     const property = fc.property(frontEnd, frontEnd, part, (name, _, suffix) => {
       const fullName = `${name}-${suffix}`;
       expect(buildName(name, suffix) === fullName).to.equal(fullName.length <= maxLength);
     });
-    assertProperty(property);
+    await assertProperty(property);
   });
 
-  it("is always a valid DNS label, and differs between front-ends", () => {
+  it("is always a valid DNS label, and differs between front-ends", async () => {
     const property = fc.property(frontEnd, frontEnd, part, (name, other, suffix) => {
       expect(rules.componentNameRule(name)).to.equal(undefined);
       expect(rules.dnsLabelRule(buildName(name, suffix))).to.equal(undefined);
@@ -99,6 +98,6 @@ describe("truncated object name", () => {
       const sibling = `${name.slice(0, -1)}${other.slice(-1)}`;
       expect(buildName(name, suffix) === buildName(sibling, suffix)).to.equal(name === sibling);
     });
-    assertProperty(property);
+    await assertProperty(property);
   });
 });

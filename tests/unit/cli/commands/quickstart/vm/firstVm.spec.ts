@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { selectAppliance } from "../../../../../../cli/commands/quickstart/vm/appliance";
 import { OneClient } from "../../../../../../cli/commands/quickstart/vm/client";
 import {
@@ -159,7 +159,7 @@ describe("the first VM of quickstart", () => {
 });
 
 describe("the XML parser of quickstart", () => {
-  it("reads any text in CDATA or with entities", () => {
+  it("reads any text in CDATA or with entities", async () => {
     const escape = (text: string) =>
       text.replaceAll("&", "&amp;").replaceAll("<", "&#60;").replaceAll(">", "&#x3E;");
     const property = fc.property(fc.string(), (text) => {
@@ -171,7 +171,7 @@ describe("the XML parser of quickstart", () => {
         text,
       ]);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   it("rejects every truncated document", () => {

@@ -40,7 +40,8 @@ describe("Pulumi from the npm package", () => {
     const before = process.listeners(signal);
     const result = start();
     await waitFor("started");
-    for (const handler of process.listeners(signal)) if (!before.includes(handler)) handler(signal);
+    const handlers = process.listeners(signal) as ((signal: string) => void)[];
+    for (const handler of handlers) if (!before.includes(handler)) handler(signal);
     return result;
   }
 
