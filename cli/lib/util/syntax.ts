@@ -18,7 +18,8 @@ export function normalizeScript(code: string): string {
 
 function omitLayout(this: { computed?: boolean }, key: string, node: unknown): unknown {
   if (layoutKeys.has(key)) return undefined;
+  if (typeof node === "bigint") return String(node);
   if (key !== "key" || this.computed === true || !(node instanceof Object)) return node;
   // Formatters add and remove the quotes of property names.
-  return "name" in node ? node.name : "value" in node ? node.value : node;
+  return "name" in node ? node.name : "value" in node ? String(node.value) : node;
 }
