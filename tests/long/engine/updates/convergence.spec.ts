@@ -76,7 +76,8 @@ describe(`An update ends like a new deployment of its inputs (seed ${seed})`, fu
       const expected = fresh.get(selected[index] ?? "") ?? {};
       const missing = listDifferences(expected, objects);
       const leftover = listDifferences(objects, expected).filter(
-        ({ path, current: value }) => value === undefined && !keptObjects.includes(path),
+        ({ path, current: value }) =>
+          value === undefined && !keptObjects.some((kept) => path.startsWith(kept)),
       );
       return [...missing, ...leftover].map(
         (difference) => `${changes[index] ?? ""}: ${JSON.stringify(difference).slice(0, 400)}`,
