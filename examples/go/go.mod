@@ -3,4 +3,4 @@ module one-in-go
 go 1.27
 
 // `pulumi package add ../..` generates the component's SDK in sdks/, and adds it here.
-require github.com/pulumi/pulumi/sdk/v3 v3.248.0
+require github.com/pulumi/pulumi/sdk/v3 v3.283.0
