@@ -15,6 +15,7 @@ export class PackedProject extends TempDir {
     const compilerOptions = {
       target: "ES2025",
       module: "nodenext",
+      types: ["node"],
       strict: true,
       skipLibCheck: true,
     };

@@ -129,7 +129,7 @@ for (const [name, language] of Object.entries(languages)) {
       const { manifests } = await renderProgram({ "index.js": nodeProgram });
       expect(project.readManifests()).to.deep.equal(manifests);
       expect(stdout).to.contain("  └─ OpenNebula one\n     ├─ ");
-      expect(stdout).to.contain("xmlrpc: http://one.load-balancer.invalid:2633/RPC2");
+      expect(stdout).to.contain("xmlrpc: https://one.load-balancer.invalid:2633/RPC2");
       expect(stdout).to.contain("oneadminPassword: [secret]");
     });
 
