@@ -13,6 +13,14 @@ module Confinement
     # @return [Action, nil]
     def self.action = Thread.current[:confined_action]
 
+    # @return [Thread] runs the block as a part of the current action
+    def self.start_thread(&block)
+      Thread.new(action) do |current|
+        Thread.current[:confined_action] = current
+        block.call
+      end
+    end
+
     # Runs the block with an agent in the environment of the processes that it starts.
     # @yieldparam grant [Grant]
     def self.forward_grant
