@@ -7,12 +7,13 @@ import { routeTables } from "./long/cluster/tenants/routeTable";
 import { projectRoot } from "./support/projectFiles";
 import { createTempDir } from "./support/util/tempDir";
 
-/** The source of each directory of /var/lib/one/remotes that we patch. */
+/** The source of each part of /var/lib/one/remotes that we patch. */
 const driverSources = {
   im: "im_mad/remotes",
   tm: "tm_mad",
   vmm: "vmm_mad/remotes",
   "vmm/kvm": "vmm_mad/remotes/lib/kvm",
+  vgpu: "vmm_mad/remotes/kvm/vgpu",
   vnm: "vnm_mad/remotes/lib",
   datastore: "datastore_mad/remotes",
 };

@@ -157,10 +157,34 @@ class TproxyDriverPatchTest < Minitest::Test
     end
   RUBY
   CONF = { tproxy: [{ service_port: 5030 }, { service_port: 8080 }] }.freeze
+  # Has the lines with which the driver calls the proxy's script, and with which the script reloads a daemon.
+  CALLS = <<~RUBY.freeze
+    Struct.new(:pid, :events) do
+      def start_nic
+        run_tproxy('start')
+        run_tproxy('reload')
+        events
+      end
 
-  def select(map)
-    patched, = Open3.capture2('sed', '-Ef', "#{ENV.fetch('LIBRARY')}/configuration/patches/tproxy-keep-entries.sed", stdin_data: DRIVER)
-    self.class.class_eval(patched).new(map).select({ bridge: 'br0' }, [{ service_port: 5030, remote_addr: 'new' }])
+      def run_tproxy(command)
+        argv = command.split
+        events << :run
+        if !pid.nil? && argv[0] == 'reload'
+          events << :reload
+        end
+        events << :start if pid.nil? && argv[0] == 'start'
+      end
+    end
+  RUBY
+
+  def patch(name, source)
+    self.class.class_eval(Open3.capture2('sed', '-Ef', "#{ENV.fetch('LIBRARY')}/configuration/patches/#{name}.sed", stdin_data: source).first)
+  end
+
+  def select(map) = patch('tproxy-keep-entries', DRIVER).new(map).select({ bridge: 'br0' }, [{ service_port: 5030, remote_addr: 'new' }])
+
+  def test_one_run_of_the_script_starts_a_missing_daemon_or_reloads_a_running_one
+    assert_equal([%i[run start], %i[run reload]], [nil, 7].map { |pid| patch('tproxy-reload-wait', CALLS).new(pid, []).start_nic })
   end
 
   def test_a_starting_nic_keeps_the_configured_ports_of_its_neighbors
