@@ -63,7 +63,7 @@ export class BusyCloud {
     return cloud;
   }
 
-  /** Deploys the front-end, and creates a network with a firewall, an image, a backup datastore and a service template. */
+  /** Deploys the front-end, and creates a network with a firewall, an image and a service template. */
   async deploy(args: Partial<OpenNebulaArgs>): Promise<void> {
     await this.stack.up(
       {
@@ -81,13 +81,11 @@ export class BusyCloud {
       { ...role, name: "first" },
       { ...role, name: "second", parents: ["first"] },
     ];
-    const backups = `TYPE=BACKUP_DS DS_MAD=rsync TM_MAD=- RSYNC_USER=oneadmin RSYNC_HOST=${this.hosts[0].host.name}`;
     await this.call(
       "vn.allocate",
       "NAME=private VN_MAD=fw BRIDGE=guests AR=[TYPE=IP4,IP=10.77.0.10,SIZE=200]",
       -1,
     );
-    await this.call("datastore.allocate", `NAME=backups ${backups}`, -1);
     await this.waitForImage(await this.createImage());
     await this.call("template.allocate", `NAME=guest ${vmTemplate} DISK=[IMAGE_ID=0]`);
     await this.run(

@@ -7,26 +7,33 @@ import { SunstoneSession } from "../../../support/servers/sunstoneSession";
 import { eventually } from "../../../support/util/eventually";
 import { createRandom } from "../../../support/util/random";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
-import { BusyCloud, password } from "./busyCloud";
+import { BusyCloud, password, readField } from "./busyCloud";
 import { successes, Workload } from "./workload";
 
 /** Selects the random operations and the moments of the faults. */
 export const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? 1);
 
-/** Deploys a cloud for a suite, and returns its getter. */
+/** Deploys a cloud with VM backups for a suite, and returns its getter. */
 export function useBusyCloud(
   namespace: string,
   getArgs: () => Promise<Partial<OpenNebulaArgs>>,
 ): () => BusyCloud {
   const remains = new Cleanup();
   let cloud: BusyCloud | undefined;
+  const getCloud = () => requireInitialized(cloud);
   before(async function () {
     await requireRealHosts(this);
     cloud = await BusyCloud.create(remains, namespace);
-    await cloud.deploy(await getArgs());
+    const never = { schedule: "0 0 1 1 *" };
+    const volume = { size: "2Gi", accessMode: "ReadWriteMany" } as const;
+    const vmBackup = { ...never, trial: { enabled: false }, repository: { volume } };
+    await cloud.deploy({ backup: never, vmBackup, ...(await getArgs()) });
+    const isMeasured = async () =>
+      Number(readField(await getCloud().call("datastore.info", 100), "TOTAL_MB")) > 0;
+    await eventually("the backup datastore is monitored", isMeasured, 400, 1000);
   });
   after(() => remains.run());
-  return () => requireInitialized(cloud);
+  return getCloud;
 }
 
 /** Lists seeded delays between the start of the operations and a fault, in seconds. Each falls in another part of their run. */
