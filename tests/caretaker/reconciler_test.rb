@@ -157,6 +157,18 @@ class ReconcilerTest < Minitest::Test
     end
   end
 
+  def test_repeats_a_script_that_only_the_images_own_patches_have_changed
+    packaged = "cache_util = 'x'\n"
+    patch = "#{ENV.fetch('LIBRARY')}/configuration/patches/host-cache.sed"
+    patched = Open3.capture2('sed', '-Ef', patch, stdin_data: packaged).first
+    refute_equal packaged, patched
+    [Vm::REMOTES, Vm::PACKAGED_REMOTES].each { |remotes| FileUtils.ln_sf('clone', "#{remotes}/tm/local/ln") }
+    { patched => %i[repeat], packaged => %i[repeat], "#{patched}custom" => [] }.each do |text, steps|
+      write_script('tm/local/clone', text, packaged: packaged)
+      assert_equal steps, decide('PROLOG').steps, text
+    end
+  end
+
   def test_checks_the_scripts_of_each_disk_and_those_that_they_call
     disk = '<TEMPLATE><DISK><TM_MAD>ssh</TM_MAD></DISK></TEMPLATE>'
     { 'packaged' => %i[repeat], 'custom' => [] }.each do |text, steps|

@@ -1,11 +1,15 @@
+require 'open3'
+
 module Operations
   # Tells which driver scripts are safe to run a second time. `remotes` can replace any script, and a patch can miss a new release.
   module Guards
     REMOTES = '/var/lib/one/remotes'.freeze
     PACKAGED_REMOTES = '/usr/share/opennebula-kubernetes/remotes'.freeze
     SSH_MOVE = 'tm/ssh/mv'.freeze
-    # The scripts that are unsafe as packaged, and what their patches add to each.
-    TARGETS = Dir["#{__dir__}/../configuration/patches/{transfer,kvm}-*.sed"].flat_map { |patch| File.foreach(patch).first.delete('?').split.drop(2) }.freeze
+    # The targets of each patch.
+    PATCHES = Dir["#{__dir__}/../configuration/patches/*.sed"].to_h { |patch| [patch, File.foreach(patch).first.delete('?').split.drop(2)] }.freeze
+    # The patches for scripts that are unsafe as packaged, and what they add to each.
+    GUARDING = %r{/(?:transfer|kvm)-[^/]*\z}
     GUARD = %r{/drivers/main\.rb|/checkpoint\.sh|# repeat-guard}
 
     private
@@ -26,17 +30,24 @@ module Operations
       return false if calls_ssh_move?(script, text) && !guarded?(SSH_MOVE)
       return text.match?(GUARD) if needs_patch?(script)
 
-      as_packaged?(script, text)
+      as_shipped?(script, text)
     end
 
     # The LVM drivers leave the VM's directory to the ssh driver.
     def calls_ssh_move?(script, text) = script != SSH_MOVE && text.include?('/../ssh/mv')
 
-    def needs_patch?(script) = TARGETS.any? { |pattern| File.fnmatch?(pattern, script) }
+    def list_patches(script) = PATCHES.select { |_, targets| targets.any? { |pattern| File.fnmatch?(pattern, script) } }.keys
+    def needs_patch?(script) = list_patches(script).any?(GUARDING)
 
-    def as_packaged?(script, text)
-      packaged = "#{PACKAGED_REMOTES}/#{script}"
-      File.file?(packaged) && text == File.binread(packaged)
+    # The image's other patches leave a script safe to repeat. They change a symlink's target.
+    def as_shipped?(script, text)
+      return false unless File.file?("#{PACKAGED_REMOTES}/#{script}")
+
+      file = File.realpath("#{PACKAGED_REMOTES}/#{script}")
+      packaged = File.binread(file)
+      patches = list_patches(file.delete_prefix("#{File.realpath(PACKAGED_REMOTES)}/"))
+      patched = patches.reduce(packaged) { |source, patch| Open3.capture2('sed', '-Ef', patch, stdin_data: source, binmode: true).first }
+      [packaged, patched].map(&:rstrip).include?(text.rstrip)
     end
   end
 end

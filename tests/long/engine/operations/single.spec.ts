@@ -23,6 +23,14 @@ describe("Running operations with one replica and the bundled database", functio
     database: { bundled: { reference: await pushDatabaseImage(), size: "1Gi" } },
   }));
 
+  it("can be repeated with every storage driver of the image", async () => {
+    const script = `require "/usr/local/lib/opennebula-kubernetes/operations/vm"
+      include Operations::Guards
+      actions = [*Operations::VmRules::TRANSFER_ACTIONS.values.flatten, "mv"]
+      p Dir.glob("tm/*", base: REMOTES).grep_v(/\\./).to_h { [_1, find_unguarded([_1], actions)] }.compact`;
+    expect(await getCloud().run(`ruby -e '${script}'`)).to.equal("{}");
+  });
+
   it("resume a service whose step OneFlow has lost, when only oned restarts", () =>
     expectResumedService(getCloud()));
 
