@@ -78,7 +78,8 @@ describe("Changing `tproxy` and `monitorAddress` without a restart", function ()
   /** Applies each change while a tenant starts and moves VMs. */
   async function expectHarmless(...changes: [Target, string?][]): Promise<void> {
     const containers = await readContainerIds();
-    const tenant = new Tenant(() => ({ address: cloud.address, password: "" }));
+    const { caCertificate } = await cloud.readOutputs();
+    const tenant = new Tenant(() => ({ address: cloud.address, password: "", caCertificate }));
     tenant.start();
     try {
       for (const change of changes) {
