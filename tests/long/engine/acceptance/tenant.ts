@@ -16,6 +16,8 @@ export class Tenant {
   private isStopping = false;
   private loop: Promise<void> | undefined;
   private status = "";
+  /** The step at which oned has acknowledged the last action, and when the tenant may repeat it. */
+  private ordered = { step: "", repeatAt: 0 };
 
   /** @param getAccess returns the API's address, which can change */
   constructor(private readonly getAccess: () => OnedAccess) {}
@@ -76,10 +78,14 @@ export class Tenant {
     if (error !== "") this.errors.add(`VM ${vm}: ${error}`);
     this.status = `VM ${vm} is in state ${state} ${readField(xml, "SCHED_MESSAGE")}`;
     if (state === "6/0") this.vm = undefined;
-    if (state !== "3/3") return;
+    // oned acknowledges an action before it changes the VM's state, and a restart in between loses the action.
+    const step = `${vm}: ${xml.match(/<RSTIME>[1-9]/g)?.length}`;
+    const isPending = step === this.ordered.step && Date.now() < this.ordered.repeatAt;
+    if (state !== "3/3" || isPending) return;
     await (hosts.length < 3
       ? this.call("vm.migrate", vm, hosts.at(-1) === 0 ? 1 : 0, hosts.length === 1, false, -1, 0)
       : this.call("vm.action", "terminate-hard", vm));
+    this.ordered = { step, repeatAt: Date.now() + 30_000 };
   }
 
   private call(method: string, ...params: readonly RpcValue[]): Promise<string> {
