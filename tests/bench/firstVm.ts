@@ -4,21 +4,18 @@ import type { KvmHost } from "../long/cluster/faults/kvmHost";
 import { addServer, createDatastoreDirectory } from "../long/cluster/faults/realCloud";
 import { Guests } from "../long/engine/hosts/guests";
 import { UserCloud } from "../long/engine/hosts/userCloud";
-import { getTestImage } from "../support/image/testImage";
 import { Cleanup } from "../support/mocha/cleanup";
 import { eventually } from "../support/util/eventually";
 import { sampleKeys } from "../support/util/sampleKeys";
 import { formatFigure, measureRounds, measureSeconds } from "./figure";
+import { requireRealImage } from "./release";
 import type { Benchmark } from "./run";
 
 /** Time from plain `pulumi up` to a running VM, compared with oned started by hand, and the time to add a host. */
 export const part: Benchmark = { runs: 3, measure };
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const { isStub, reference } = await getTestImage();
-  if (isStub) {
-    throw new Error("firstVm needs real OpenNebula packages: see contributing/testing.md.");
-  }
+  const { reference } = await requireRealImage();
   const additions: HostAddition[] = [];
   const { component, byHand } = await measureRounds(runs, {
     component: () =>

@@ -6,10 +6,11 @@ import { Readable } from "node:stream";
 import { Pod } from "../image/support/pod";
 import { getWorkstationAddress } from "../support/hosts/testbed";
 import { previousRelease } from "../support/image/release";
-import { buildImageOfCommit, getTestImage } from "../support/image/testImage";
+import { buildImageOfCommit } from "../support/image/testImage";
 import { Cleanup } from "../support/mocha/cleanup";
 import { closeServer } from "../support/servers/fakeHttpServer";
 import { formatFigure, measureRounds } from "./figure";
+import { requireRealImage } from "./release";
 import type { Benchmark } from "./run";
 
 /** The import of a raw image from a web server, beside the previous release, which doesn't check imports. */
@@ -30,10 +31,7 @@ sleep 0.2 while cloud.document("imagepool.info", -2, -1, -1).at_xpath("//IMAGE")
 system("sync")`;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const image = await getTestImage();
-  if (image.isStub) {
-    throw new Error("import needs real OpenNebula packages: see contributing/testing.md.");
-  }
+  const image = await requireRealImage();
   const remains = new Cleanup();
   try {
     const origin = await serveDisks(remains);

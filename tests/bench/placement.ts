@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { placed, PlacementCloud, slowVm, smallVm } from "../long/cluster/placement/cloud";
-import { getTestImage } from "../support/image/testImage";
 import { Cleanup } from "../support/mocha/cleanup";
 import { formatFigure, measureSeconds, repeat } from "./figure";
 import { measureLoad } from "./load";
 import { buildPackagedImage } from "./packagedImage";
+import { requireRealImage } from "./release";
 import type { Benchmark } from "./run";
 
 /** A tenant's VMs on simulated hosts that boot each in 3 s, beside a release with the packaged scheduler. */
@@ -17,10 +17,7 @@ const largeBurst = "1,000 VMs on 100 hosts";
 type Figures = Record<string, number>;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const { isStub, reference } = await getTestImage();
-  if (isStub) {
-    throw new Error("placement needs real OpenNebula packages: see contributing/testing.md.");
-  }
+  const { reference } = await requireRealImage();
   const packagedImage = await buildPackagedImage();
   // One front-end runs at a time, because the bursts need both CPUs.
   const rounds = await repeat(runs, async () => ({

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Pod } from "../image/support/pod";
-import { getTestImage } from "../support/image/testImage";
 import { projectRoot } from "../support/projectFiles";
 import { formatFigure, measureRounds } from "./figure";
+import { requireRealImage } from "./release";
 import type { Benchmark } from "./run";
 
 /**
@@ -23,8 +23,7 @@ interface Times {
 type NamedRounds = readonly [name: string, rounds: readonly Times[]];
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const image = await getTestImage();
-  if (image.isStub) throw new Error("This benchmark requires the real OpenNebula packages.");
+  const image = await requireRealImage();
   const script = readFileSync(join(projectRoot, "tests/fixtures/simulated_site.rb"), "utf8");
   const pod = new Pod();
   try {

@@ -1,11 +1,10 @@
 import { UserCloud } from "../long/engine/hosts/userCloud";
 import { coreServices, lowCpuServices } from "../support/cluster/replicaSettings";
-import { baseline, compileCommit } from "../support/image/release";
-import { buildImageOfCommit, getTestImage, type TestImage } from "../support/image/testImage";
+import { baseline } from "../support/image/release";
 import { Cleanup } from "../support/mocha/cleanup";
-import { projectRoot } from "../support/projectFiles";
 import { eventually } from "../support/util/eventually";
 import { formatFigure, measureRounds } from "./figure";
+import { buildReleases, type Release } from "./release";
 import type { Benchmark } from "./run";
 
 /** The operations in which a host needs a login or returns files, beside the previous release. */
@@ -33,19 +32,12 @@ puts time.call("8 0", "backup", id, 100, false), time.call("9 0", "action", "und
 time.call("6 0", "action", "terminate-hard", id)`;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const image = await getTestImage();
-  if (image.isStub) {
-    throw new Error("transfers needs real OpenNebula packages: see contributing/testing.md.");
-  }
+  const [release, earlierRelease] = await buildReleases(baseline);
   const remains = new Cleanup();
   try {
-    const [checkout, earlierImage] = [
-      await compileCommit(baseline),
-      await buildImageOfCommit(baseline),
-    ];
     const clouds = [
-      await deploy(remains, "bench-current", projectRoot, image),
-      await deploy(remains, "bench-earlier", checkout, earlierImage),
+      await deploy(remains, "bench-current", release),
+      await deploy(remains, "bench-earlier", earlierRelease),
     ] as const;
     const rounds: [number[][], number[][]] = [[], []];
     const timeRound = async (index: 0 | 1) =>
@@ -65,8 +57,7 @@ async function measure(runs: number): Promise<readonly string[]> {
 async function deploy(
   remains: Cleanup,
   namespace: string,
-  checkout: string,
-  { reference }: TestImage,
+  { checkout, image }: Release,
 ): Promise<UserCloud> {
   const cloud = await UserCloud.create(remains, namespace);
   for (const { host } of [cloud.server, await cloud.addSecondHost(remains)]) {
@@ -75,7 +66,7 @@ async function deploy(
   await cloud.project.install(checkout);
   const never = { schedule: "0 0 1 1 *" };
   await cloud.up({
-    image: { reference },
+    image,
     services: { ...lowCpuServices, ...coreServices, sshd: {} },
     tproxy: { enabled: false },
     backup: never,

@@ -5,35 +5,30 @@ import { text } from "node:stream/consumers";
 import { median } from "simple-statistics";
 import { buildUserInfoCall } from "../image/support/xmlRpc";
 import { UserCloud } from "../long/engine/hosts/userCloud";
-import { baseline, compileCommit } from "../support/image/release";
-import { buildImageOfCommit, getTestImage, type TestImage } from "../support/image/testImage";
+import { baseline } from "../support/image/release";
 import { deleteNamespace } from "../support/kubernetes/kubectl";
 import { Cleanup } from "../support/mocha/cleanup";
-import { projectRoot } from "../support/projectFiles";
 import { formatFigure, measureRounds, measureSeconds, repeat } from "./figure";
+import { buildReleases, type Release } from "./release";
 import type { Benchmark } from "./run";
 
-/** The first `pulumi up` with a prebuilt image and a host, one without changes, and an API call, beside an earlier commit. */
+/** The first `pulumi up` with a prebuilt image and a host, an update and a preview without changes, and an API call, beside an earlier commit. */
 export const part: Benchmark = { runs: 3, measure };
 
 const namespace = "bench-up";
 const figures = [
   ["s", "first `pulumi up`"],
   ["s", "`pulumi up` without changes"],
+  ["s", "`pulumi preview` without changes"],
   ["ms", "API call on a kept connection"],
 ] as const;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const image = await getTestImage();
-  if (image.isStub) {
-    throw new Error("up needs real OpenNebula packages: see contributing/testing.md.");
-  }
-  const earlierImage = await buildImageOfCommit(baseline);
-  const earlierCheckout = await compileCommit(baseline);
+  const [release, earlierRelease] = await buildReleases(baseline);
   const [current, earlier]: [number[][], number[][]] = [[], []];
   await measureRounds(runs, {
-    current: async () => current.push(await deploy(projectRoot, image)),
-    earlier: async () => earlier.push(await deploy(earlierCheckout, earlierImage)),
+    current: async () => current.push(await deploy(release)),
+    earlier: async () => earlier.push(await deploy(earlierRelease)),
   });
   return figures.map(([unit, name], index) => {
     const select = (rounds: number[][]) => rounds.map((values) => values[index] ?? NaN);
@@ -42,15 +37,18 @@ async function measure(runs: number): Promise<readonly string[]> {
 }
 
 /** Returns a value for each of `figures`. */
-async function deploy(checkout: string, { reference }: TestImage): Promise<number[]> {
+async function deploy({ checkout, image }: Release): Promise<number[]> {
   const remains = new Cleanup();
   try {
     const cloud = await UserCloud.create(remains, namespace);
     await cloud.project.install(checkout);
-    const first = await measureSeconds(() => cloud.up({ image: { reference } }));
+    const first = await measureSeconds(() => cloud.up({ image }));
     return [
       first,
       await measureSeconds(() => cloud.up({}, "--expect-no-changes")),
+      await measureSeconds(() =>
+        cloud.project.succeed(["pulumi", "preview", "--expect-no-changes"]),
+      ),
       await timeCalls(cloud),
     ];
   } finally {

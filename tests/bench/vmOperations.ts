@@ -2,11 +2,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { RpcValue } from "../image/support/xmlRpc";
 import { poll, Tenant } from "../long/cluster/placement/tenant";
 import { BusyCloud, password, readField, vmTemplate } from "../long/engine/operations/busyCloud";
-import { getTestImage } from "../support/image/testImage";
 import { Cleanup } from "../support/mocha/cleanup";
 import { SunstoneSession } from "../support/servers/sunstoneSession";
 import { formatFigure, measureSeconds } from "./figure";
 import { buildPackagedImage } from "./packagedImage";
+import { requireRealImage } from "./release";
 import type { Benchmark } from "./run";
 import { buildVmCopySql } from "./vmCopies";
 
@@ -22,10 +22,7 @@ const template = `${vmTemplate} DISK=[IMAGE_ID=1]`;
 const guestBootMs = 2000;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const current = await getTestImage();
-  if (current.isStub) {
-    throw new Error("vmOperations needs real OpenNebula packages: see contributing/testing.md.");
-  }
+  const current = await requireRealImage();
   const packaged = await buildPackagedImage();
   const remains = new Cleanup();
   try {

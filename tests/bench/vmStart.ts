@@ -1,10 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { UserCloud } from "../long/engine/hosts/userCloud";
-import { compileCommit, previousRelease } from "../support/image/release";
-import { buildImageOfCommit, getTestImage, type TestImage } from "../support/image/testImage";
+import { previousRelease } from "../support/image/release";
 import { Cleanup } from "../support/mocha/cleanup";
-import { projectRoot } from "../support/projectFiles";
 import { formatFigure, measureRounds } from "./figure";
+import { buildReleases, type Release } from "./release";
 import type { Benchmark } from "./run";
 
 /** A tenant's VM from creation to running, with `tproxy`, beside the previous release and its packaged scheduler. */
@@ -31,18 +30,11 @@ tenant.call("vm.action", "terminate-hard", id)
 await.call("0")`;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const image = await getTestImage();
-  if (image.isStub) {
-    throw new Error("vmStart needs real OpenNebula packages: see contributing/testing.md.");
-  }
+  const [currentRelease, earlierRelease] = await buildReleases(previousRelease);
   const remains = new Cleanup();
   try {
-    const [checkout, earlierImage] = [
-      await compileCommit(previousRelease),
-      await buildImageOfCommit(),
-    ];
-    const current = await deploy(remains, "bench-current", projectRoot, image);
-    const earlier = await deploy(remains, "bench-earlier", checkout, earlierImage);
+    const current = await deploy(remains, "bench-current", currentRelease);
+    const earlier = await deploy(remains, "bench-earlier", earlierRelease);
     const times = await measureRounds(runs, {
       filtered: () => timeStart(current, networks.filtered),
       packagedFiltered: () => timeStart(earlier, networks.filtered),
@@ -65,12 +57,11 @@ async function measure(runs: number): Promise<readonly string[]> {
 async function deploy(
   remains: Cleanup,
   namespace: string,
-  checkout: string,
-  { reference }: TestImage,
+  { checkout, image }: Release,
 ): Promise<UserCloud> {
   const cloud = await UserCloud.create(remains, namespace);
   await cloud.project.install(checkout);
-  await cloud.up({ image: { reference } });
+  await cloud.up({ image });
   const filters = "FILTER_IP_SPOOFING=YES FILTER_MAC_SPOOFING=YES";
   await cloud.guests.prepare(cloud.server, `VN_MAD=fw ${filters}`);
   await cloud.run(
