@@ -20,7 +20,8 @@ BACKENDS
 }
 
 # print_port CERTIFICATE FROM TO PROTOCOL: HAProxy can't answer HTTP on a TLS socket, so a frontend first looks at the record type.
-# The PROXY protocol carries the client's address to the gate.
+# It waits for the whole hello, because passing a client on takes a second connection. The PROXY protocol carries the client's
+# address to the gate.
 print_port() {
   local socket=$TMPDIR/$2.sock fallback=plaintext
   # A running guest keeps the OneGate URL with which it has booted.
@@ -34,6 +35,7 @@ print_port() {
   cat <<PORT
   tcp-request inspect-delay 30s
   tcp-request content reject unless { req.len gt 0 }
+  tcp-request content reject if { req.payload(0,1) -m bin 16 } !{ req.ssl_hello_type 1 }
   tcp-request content set-log-level silent
   use_backend $2-handshake if { req.payload(0,1) -m bin 16 }
   default_backend $fallback
