@@ -18,16 +18,18 @@ require "/usr/local/lib/opennebula-kubernetes/runtime/cloud"
 cloud = Cloud.new(Oned.new(port: 2633))
 template = "CPU=0.1 MEMORY=32 DISK=[IMAGE_ID=0] NIC=[NETWORK_ID=0] CONTEXT=[NETWORK=YES]"
 id = Integer(cloud.as(2).call("vm.allocate", template, true))
+read = -> { cloud.show("vm", id).xpath("STATE | LCM_STATE").map(&:text).join(" ") }
 time = lambda do |state, method, *values|
-  start = Time.now
+  initial, start = read.call, Time.now
   cloud.call("vm.#{method}", *values)
-  sleep 0.05 until cloud.show("vm", id).xpath("STATE | LCM_STATE").map(&:text) == state.split
+  # oned acknowledges a migration before the VM leaves the state in which it also ends.
+  sleep 0.05 while read.call == initial
+  sleep 0.05 until read.call == state
   abort "#{method} failed" if cloud.show("vm", id).at_xpath("USER_TEMPLATE/ERROR")
   Time.now - start
 end
 puts time.call("3 3", "deploy", id, 0, false, -1, ""), time.call("3 3", "migrate", id, 1, false, false, -1, 0)
-cloud.call("vm.action", "poweroff-hard", id)
-sleep 0.05 until cloud.show("vm", id).at_xpath("STATE").text == "8"
+time.call("8 0", "action", "poweroff-hard", id)
 puts time.call("8 0", "backup", id, 100, false), time.call("9 0", "action", "undeploy-hard", id)
 time.call("6 0", "action", "terminate-hard", id)`;
 
