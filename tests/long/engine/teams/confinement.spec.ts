@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { listAttempts, listEscapes, watchAgents } from "../../../support/hosts/grants";
-import { kubectl } from "../../../support/kubernetes/kubectl";
+import { deleteNamespace, kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { eventually } from "../../../support/util/eventually";
 import { sampleKeys } from "../../../support/util/sampleKeys";
@@ -76,7 +76,11 @@ END
     }
   });
 
-  after(() => remains.run());
+  after(async () => {
+    await remains.run();
+    // The shard's next spec uses the same namespace.
+    await deleteNamespace("one");
+  });
 
   it("start, migrate, undeploy and resume a VM with a snapshot and an attached disk", async () => {
     vm = await start("DISK=[IMAGE_ID=0,DEV_PREFIX=vd] CONTEXT=[NETWORK=NO]");
