@@ -184,9 +184,11 @@ describe("Two teams on a real host", function () {
   it("get an administrator's values only from a shared template, also after it has changed", async () => {
     const raw = `RAW=[TYPE=kvm,DATA="<description>canary</description>"]`;
     const graphics = `GRAPHICS=[TYPE=vnc,LISTEN=${server.host.address}]`;
-    await run("onetemplate create", `NAME=raw ${small} ${raw} ${graphics}`);
-    const unshared = await create("anna", "onevm create", `${small} ${raw}`);
-    expect(await waitFor(unshared, /FAILURE/)).to.contain("RAW/DATA needs an administrator");
+    // Unlike RAW/DATA, oned lets a user write this attribute.
+    const spice = "SPICE_OPTIONS=canary";
+    await run("onetemplate create", `NAME=raw ${small} ${raw} ${graphics} ${spice}`);
+    const unshared = await create("anna", "onevm create", `${small} ${spice}`);
+    expect(await waitFor(unshared, /FAILURE/)).to.contain("SPICE_OPTIONS needs an administrator");
     await terminate("anna", unshared);
     await run("onetemplate chmod raw 644");
     const vm = await create("anna", "onetemplate instantiate raw </dev/null", "");
