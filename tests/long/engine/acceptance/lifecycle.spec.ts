@@ -80,8 +80,16 @@ describe("The life of a cloud with a busy tenant", function () {
     await expectWorkingCloud();
   });
 
-  it("updates to this release", async () => {
+  it("updates to this release, once a backup volume that can't grow has a `size`", async () => {
+    const uid = await readPodUid();
     await cloud.project.install();
+    const { output } = await cloud.project.run(["pulumi", "up", "--yes", "--skip-preview"]);
+    expect(output).to.contain('Set `backup.repository.volume.size` to "20Gi"');
+    expect(await readPodUid()).to.equal(uid);
+    cloud.set(`backup: {
+      password: config.getSecret("backup.password"),
+      repository: { volume: { size: "20Gi" } },
+    }`);
     await cloud.up();
     const names = cloud.hosts.map(({ host }) => host.name);
     for (const { host } of cloud.hosts) {
