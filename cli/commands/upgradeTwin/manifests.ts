@@ -14,7 +14,7 @@ import {
   type StatefulSet,
   type Volume,
 } from "../../lib/kubernetes/kinds";
-import { getKind, getLabel, getPodSpec } from "../../lib/kubernetes/objects";
+import { getKind, getLabel, getName, getPodSpec } from "../../lib/kubernetes/objects";
 import type { FrontEndInputs } from "../../lib/pulumi/componentValues";
 import { withPodSpec } from "../../lib/temporary/simulation";
 import { type JsonObject, pick } from "../../lib/util/json";
@@ -70,10 +70,30 @@ export function buildCloneManifests(
 ): KubeObject[] {
   const server = filterByKind(objects, "StatefulSet").find((object) => !isFrontEnd(object));
   const kinds = ["Secret", "ConfigMap", "Service", "StatefulSet"];
+  const isOmitted = (object: KubeObject) =>
+    isDatabaseObject(object) && !hasDatabasePassword(object);
+  const omittedSecrets = filterByKind(objects, "Secret").filter(isOmitted).map(getName);
   return objects
-    .filter((object) => kinds.includes(getKind(object)))
-    .filter((object) => !isDatabaseObject(object) || hasDatabasePassword(object))
-    .map((object) => (isFrontEnd(object) ? buildStatefulSet(object, server, options) : object));
+    .filter((object) => kinds.includes(getKind(object)) && !isOmitted(object))
+    .map((object) =>
+      isFrontEnd(object)
+        ? withEmptyVolumes(buildStatefulSet(object, server, options), omittedSecrets)
+        : object,
+    );
+}
+
+/** Replaces the volumes of these Secrets with empty ones, because a pod waits for every Secret that it mounts. */
+function withEmptyVolumes(
+  statefulSet: StatefulSet,
+  secrets: readonly (string | undefined)[],
+): StatefulSet {
+  const pod = getPodSpec(statefulSet);
+  const volumes = pod.volumes?.map((volume) =>
+    volume.secret && secrets.includes(volume.secret.secretName)
+      ? { name: volume.name, emptyDir: {} }
+      : volume,
+  );
+  return withPodSpec(statefulSet, { ...pod, volumes });
 }
 
 /** Builds the clone's StatefulSet. `server` is the MariaDB StatefulSet, or undefined for SQLite. */

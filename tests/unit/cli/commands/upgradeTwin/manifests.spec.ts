@@ -75,6 +75,14 @@ describe("clone manifests", () => {
     );
   });
 
+  it("include every Secret that the pod mounts", () => {
+    const mounted = getObjects(pod, "volumes").flatMap(
+      (volume) => getString(volume, "secret", "secretName") ?? [],
+    );
+    expect(mounted).not.to.deep.equal([]);
+    expect(all.map((object) => getString(object, "metadata", "name"))).to.include.members(mounted);
+  });
+
   it("disable the network before any other container runs, and simulate the drivers", () => {
     const names = getObjects(pod, "initContainers").map((container) =>
       getString(container, "name"),
