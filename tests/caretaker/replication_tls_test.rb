@@ -132,6 +132,8 @@ class ReplicationTlsTest < Minitest::Test
   end
 
   def test_drops_a_call_when_its_caller_times_out
+    # On a busy machine, the short timeout would otherwise end during the handshake.
+    call
     assert_raises(Net::ReadTimeout) { call('hang', timeout: 0.2) }
     assert Timeout.timeout(3) { ABANDONED.pop }
     assert_equal '200', call.code
