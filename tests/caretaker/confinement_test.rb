@@ -17,7 +17,12 @@ end
 class Restic
   RESTIC_BIN_PATHS = { frontend: 'restic' }.freeze
 
-  def initialize(path) = @path = path
+  def initialize(path, server = nil)
+    @path = path
+    @user = 'oneadmin'
+    @sftp = server
+  end
+
   def resticenv_sh(*) = 'export RESTIC_PASSWORD=canary'
   def restic(command, *) = "restic --no-cache -r #{@path} #{command}"
   def list(path) = parse_paths(['a'], { disks: { uniq: [path] }, other: { uniq: [] } })
@@ -105,6 +110,20 @@ class ConfinementTest < Minitest::Test
     File.binwrite(archive = "#{@directory}/disk.0.3", "\x1F\x8B".b)
     restic.pull(full, increment)
     [[increment, full], [increment, increment], [full, external], [archive]].each { |chain| assert_raises(Problem, chain.inspect) { restic.pull(*chain) } }
+  end
+
+  def test_creates_a_repository_only_if_its_server_has_none
+    File.write("#{@directory}/ssh", "#!/bin/sh\necho \"$3\" >#{@directory}/server\nexec sh -c \"$4\"\n", perm: 0o755)
+    restic = Restic.new("#{@directory}/repository", 'one.example.net')
+    restic.stub(:resticenv_sh, "export RESTIC_PASSWORD=canary PATH=#{@directory}:$PATH") do
+      # A second `restic init` would fail.
+      2.times { restic.create_repo_if_not_exists }
+      assert_path_exists "#{@directory}/repository/config"
+      assert_equal "oneadmin@one.example.net\n", File.read("#{@directory}/server")
+      FileUtils.rm_r("#{@directory}/repository")
+      File.write("#{@directory}/repository", '')
+      assert_match(/can't be created: .*not a directory/, assert_raises(Problem) { restic.create_repo_if_not_exists }.message)
+    end
   end
 
   def test_accepts_only_this_backup_with_the_front_ends_definition

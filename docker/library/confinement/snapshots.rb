@@ -27,23 +27,27 @@ module Confinement
     def check_backup(id, vm_id, directory, request)
       refuse(id, 'its ID is invalid') unless id.match?(/\A\h{8}\z/)
       commands = ["ls --json #{id}", "dump #{id} #{"#{directory}/vm.xml".shellescape}"]
-      results = commands.map { |command| Thread.new { run_restic(command) } }.map(&:value)
+      results = commands.map { |command| Thread.new { run_script(restic(command, 'no-lock' => nil)) } }.map(&:value)
       listing, description = results.map { |output, error, status| status.success? ? output : refuse(id, "it can't be read (#{error.scrub.strip})") }
       refuse(id, "it isn't a backup of VM #{vm_id}") unless own_files?(listing, vm_id, directory)
       refuse(id, "the VM's definition was altered") unless list_descriptions(vm_id, request).include?(description.unpack1('m').strip)
     end
 
     # The packaged driver reads every snapshot to find out whether the repository exists.
-    def create_repo_if_not_exists = (@path.start_with?('/') && File.exist?("#{@path}/config")) || super
+    # Only the SFTP server has the volume, so it is asked instead.
+    def create_repo_if_not_exists
+      return super unless @sftp
+
+      exists = ['ssh', '-n', '--', "#{@user}@#{@sftp}", "test -e #{@path.shellescape}/config"].shelljoin
+      _, error, status = run_script("#{exists} || #{restic('init')}")
+      raise Problem, "The backup repository #{@path} can't be created: #{error.scrub.strip}" unless status.success?
+    end
 
     private
 
     def refuse(id, reason) = raise(Problem, "The backup #{id.dump} is refused, because #{reason}. Ask an administrator to inspect the VM's host.")
 
-    def run_restic(command)
-      script = "#{resticenv_sh(Restic::RESTIC_BIN_PATHS[:frontend])}\n#{restic(command, 'no-lock' => nil)}"
-      Open3.capture3('bash', '-s', stdin_data: script)
-    end
+    def run_script(script) = Open3.capture3('bash', '-s', stdin_data: "#{resticenv_sh(Restic::RESTIC_BIN_PATHS[:frontend])}\n#{script}")
 
     def own_files?(listing, vm_id, directory)
       snapshot, *nodes = listing.lines.map { |line| JSON.parse(line) }
