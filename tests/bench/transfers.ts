@@ -10,7 +10,13 @@ import type { Benchmark } from "./run";
 /** The operations in which a host needs a login or returns files, beside the previous release. */
 export const part: Benchmark = { runs: 5, measure };
 
-const operations = ["`onevm deploy`", "Cold migration", "VM backup", "Undeployment"];
+const operations = [
+  "`onevm deploy`",
+  "Cold migration",
+  "First VM backup",
+  "Second VM backup",
+  "Undeployment",
+];
 
 // Polls in the pod, as vmStart.ts does. A tenant owns the VM, so that the drivers make all their checks.
 const operate = `
@@ -30,7 +36,9 @@ time = lambda do |state, method, *values|
 end
 puts time.call("3 3", "deploy", id, 0, false, -1, ""), time.call("3 3", "migrate", id, 1, false, false, -1, 0)
 time.call("8 0", "action", "poweroff-hard", id)
-puts time.call("8 0", "backup", id, 100, false), time.call("9 0", "action", "undeploy-hard", id)
+# The first backup also creates the repository.
+2.times { puts time.call("8 0", "backup", id, 100, false) }
+puts time.call("9 0", "action", "undeploy-hard", id)
 time.call("6 0", "action", "terminate-hard", id)`;
 
 async function measure(runs: number): Promise<readonly string[]> {
