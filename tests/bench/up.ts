@@ -45,8 +45,8 @@ async function deploy({ checkout, image }: Release): Promise<number[]> {
     const first = await measureSeconds(() => cloud.up({ image }));
     return [
       first,
-      await measureSeconds(() => cloud.up({}, "--expect-no-changes")),
-      await measureSeconds(() =>
+      await measureMedian(3, () => cloud.up({}, "--expect-no-changes")),
+      await measureMedian(3, () =>
         cloud.project.succeed(["pulumi", "preview", "--expect-no-changes"]),
       ),
       await timeCalls(cloud),
@@ -77,7 +77,11 @@ async function timeCalls(cloud: UserCloud): Promise<number> {
     )) as [http.IncomingMessage];
     if (!(await text(response)).includes("<boolean>1<")) throw new Error("oned rejected the call.");
   };
-  const seconds = await repeat(2000, () => measureSeconds(call));
+  const seconds = await measureMedian(2000, call);
   agent.destroy();
-  return median(seconds) * 1000;
+  return seconds * 1000;
+}
+
+async function measureMedian(times: number, action: () => Promise<unknown>): Promise<number> {
+  return median(await repeat(times, () => measureSeconds(action)));
 }
