@@ -13,6 +13,7 @@ const benchmarks = [
   "pod",
   "firstVm",
   "up",
+  "preview",
   "vmStart",
   "transfers",
   "vmOperations",

@@ -12,14 +12,13 @@ import { formatFigure, measureRounds, measureSeconds, repeat } from "./figure";
 import { buildReleases, type Release } from "./release";
 import type { Benchmark } from "./run";
 
-/** The first `pulumi up` with a prebuilt image and a host, an update and a preview without changes, and an API call, beside an earlier commit. */
+/** The first `pulumi up` with a prebuilt image and a host, an update without changes, and an API call, beside an earlier commit. */
 export const part: Benchmark = { runs: 3, measure };
 
 const namespace = "bench-up";
 const figures = [
   ["s", "first `pulumi up`"],
   ["s", "`pulumi up` without changes"],
-  ["s", "`pulumi preview` without changes"],
   ["ms", "API call on a kept connection"],
 ] as const;
 
@@ -45,10 +44,7 @@ async function deploy({ checkout, image }: Release): Promise<number[]> {
     const first = await measureSeconds(() => cloud.up({ image }));
     return [
       first,
-      await measureMedian(3, () => cloud.up({}, "--expect-no-changes")),
-      await measureMedian(3, () =>
-        cloud.project.succeed(["pulumi", "preview", "--expect-no-changes"]),
-      ),
+      await measureSeconds(() => cloud.up({}, "--expect-no-changes")),
       await timeCalls(cloud),
     ];
   } finally {
@@ -77,11 +73,7 @@ async function timeCalls(cloud: UserCloud): Promise<number> {
     )) as [http.IncomingMessage];
     if (!(await text(response)).includes("<boolean>1<")) throw new Error("oned rejected the call.");
   };
-  const seconds = await measureMedian(2000, call);
+  const seconds = await repeat(2000, () => measureSeconds(call));
   agent.destroy();
-  return seconds * 1000;
-}
-
-async function measureMedian(times: number, action: () => Promise<unknown>): Promise<number> {
-  return median(await repeat(times, () => measureSeconds(action)));
+  return median(seconds) * 1000;
 }
