@@ -44,7 +44,7 @@ function toDeployableStorage({ size, storageClass }: Storage): Storage {
 
 /** The base front-end of the typical changes, deployed by the real Pulumi engine. */
 export class TypicalChangeStack {
-  private image: unknown;
+  private initialConfig: Record<string, unknown> = {};
 
   private constructor(
     readonly name: string,
@@ -54,10 +54,9 @@ export class TypicalChangeStack {
   static async deploy(name: string): Promise<TypicalChangeStack> {
     const stack = await TypicalChangeStack.prepare(name);
     // Update every object once. Before its first update, the provider's previews still show removed list items.
-    const first = { labels: { deployed: "first" } };
-    stack.configure(first);
+    stack.configure({ labels: { deployed: "first" } });
     await stack.project.stack.up();
-    stack.reset(first);
+    stack.reset();
     await stack.project.stack.up();
     return stack;
   }
@@ -69,7 +68,7 @@ export class TypicalChangeStack {
       allowVolumeExpansion: true,
     });
     stack.editConfig((config) => {
-      stack.image = config[`${packageName}:image`];
+      stack.initialConfig = structuredClone(config);
     });
     stack.configure({});
     return stack;
@@ -86,11 +85,11 @@ export class TypicalChangeStack {
     });
   }
 
-  /** Removes `args` from the stack configuration and restores the base arguments. */
-  reset(args: object): void {
+  /** Restores the project's own configuration and the base arguments. */
+  reset(): void {
     this.editConfig((config) => {
-      for (const key of Object.keys(args)) Reflect.deleteProperty(config, `${packageName}:${key}`);
-      config[`${packageName}:image`] = this.image;
+      for (const key of Object.keys(config)) Reflect.deleteProperty(config, key);
+      Object.assign(config, this.initialConfig);
     });
     this.configure({});
   }

@@ -101,7 +101,7 @@ describe("actual effects of an update", function () {
       const previewed = await recordResourceChanges((options) =>
         stack.project.stack.preview(options),
       ).finally(() => {
-        stack.reset(args);
+        stack.reset();
       });
       const planned = steps.map(
         ({ operation, type, name }) => `${operation} ${getResourceClass(type)} ${name}`,
