@@ -23,16 +23,20 @@ const base = {
 };
 
 /** The typical changes, adapted to the test cluster. Version changes are omitted, because they need other packages. */
-export const deployableChanges: readonly Pick<TypicalChange, "title" | "args">[] = typicalChanges
-  .filter(({ args }) => args.version === undefined)
-  .map(({ title, args: { image, storage, ...args } }) => ({
-    title,
-    args: {
-      ...args,
-      ...(image?.pullPolicy === undefined ? {} : { image: { pullPolicy: image.pullPolicy } }),
-      ...(storage === undefined ? {} : { storage: toDeployableStorage(storage) }),
-    },
-  }));
+export const deployableChanges: readonly Pick<TypicalChange, "title" | "args">[] = [
+  ...typicalChanges
+    .filter(({ args }) => args.version === undefined)
+    .map(({ title, args: { image, storage, ...args } }) => ({
+      title,
+      args: {
+        ...args,
+        ...(image?.pullPolicy === undefined ? {} : { image: { pullPolicy: image.pullPolicy } }),
+        ...(storage === undefined ? {} : { storage: toDeployableStorage(storage) }),
+      },
+    })),
+  // Unlike a user's front-end, the engine project's starts without TLS.
+  { title: "TLS", args: { tls: { selfSigned: {} } } },
+];
 
 function toDeployableStorage({ size, storageClass }: Storage): Storage {
   const { size: baseSize, storageClass: baseClass } = typicalBase.storage ?? {};

@@ -37,6 +37,7 @@ const deployments: readonly OpenNebulaArgs[] = [
       },
     ],
     credentials: { oneadminPassword: "correct-horse-battery" },
+    tls: { enabled: false },
     federation: {
       mode: "slave",
       master: "http://berlin.example.net:2633/RPC2",
