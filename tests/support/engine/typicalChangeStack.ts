@@ -19,6 +19,8 @@ const { image: _, storage: __, version: ___, ...baseArgs } = typicalBase;
 const base = {
   ...baseArgs,
   storage: { size: "2Gi", storageClass: expandableStorageClass },
+  // The backup volume grows with the data volume.
+  backup: { repository: { volume: { storageClass: expandableStorageClass } } },
   enrolment: { onFailure: "warn", timeoutSeconds: 10, preflight: false },
 };
 

@@ -27,6 +27,8 @@ const args = {
   createNamespace: false,
   storage: { size: "1Gi", retain: false },
   scheduling: { nodeSelector: { "example.net/absent": "true" } },
+  // An update would wait for a pod to bind the backup volume.
+  backup: { enabled: false },
 };
 const skipAwait = `pulumi.runtime.registerResourceTransform(({ type, props, opts }) => {
   if (!type.startsWith("kubernetes:") || props.spec?.type === "LoadBalancer") return undefined;
