@@ -47,7 +47,7 @@ export const hypervisorsRule: PlanRule = (change) => {
   if (job.operation === "create" || job.operation === "delete") {
     return [describeJob(change, job.operation, steps)];
   }
-  const updates = listHostUpdates(job, config, key);
+  const updates = listHostUpdates(change, job, config, key);
   const received = formatList(updates.map(({ label }) => label));
   // As the reason, name the inputs that can cause these host updates, or else all changed inputs.
   const related = updates.flatMap(({ inputs }) => inputs);
@@ -129,10 +129,17 @@ interface HostUpdate {
   readonly inputs: readonly InputPath[];
 }
 
-function listHostUpdates(job: PlanStep, config: PlanStep | undefined, key: PlanStep | undefined) {
+function listHostUpdates(
+  change: FrontEndChange,
+  job: PlanStep,
+  config: PlanStep | undefined,
+  key: PlanStep | undefined,
+) {
   const hasNewKey = key?.operation === "create" || key?.operation === "replace";
+  // A new key also changes the digest, which then can't show whether the drivers change too.
+  const isOnlyKey = hasNewKey && !hasChangedInputs(change, "remotes", "tproxy");
   const updates: (HostUpdate | false)[] = [
-    !hasNewKey &&
+    !isOnlyKey &&
       getFieldChanges(job, settingsDigest).length > 0 && {
         label: "new drivers and settings",
         inputs: ["remotes", "tproxy", "settings", "encryptMonitoring", "keyRotation"],
