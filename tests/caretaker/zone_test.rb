@@ -11,7 +11,7 @@ class PlayedCluster
   end
 
   def replicas = 1
-  def stopped?(_pod) = stopped
+  def stopped?(pod) = stopped.is_a?(Array) ? stopped.include?(pod) : stopped
 
   def record
     Raft::Record.new(@data) { |changes| @data = @data.merge(changes).compact if answers }
@@ -20,9 +20,9 @@ end
 
 class ZoneTest < Minitest::Test
   LEADER, CANDIDATE, FOLLOWER = [3, 1, 2].map { |state| Raft::Status.new(state, 4, 9, 9, 4) }
-  Members = Struct.new(:own, :statuses) do
-    def others = [0, 1, 2] - [own]
-    def needed = 1
+  Members = Struct.new(:own, :statuses, :replicas) do
+    def others = [*0...replicas] - [own]
+    def needed = replicas / 2
     def pod(ordinal) = "one-#{ordinal}"
   end
 
@@ -35,11 +35,11 @@ class ZoneTest < Minitest::Test
   end
 
   # The role raft of a pod, which is told these states of its oned, a second each.
-  def play(own, *states, others: {}, hears_leader: false)
-    members, time = Members.new(own, others), 0
+  def play(own, *states, others: {}, hears_leader: false, leader: 1, replicas: 3)
+    members, time = Members.new(own, others, replicas), 0
     @epoch = Raft::DatabaseEpoch.new(members, @cluster)
     @epoch.define_singleton_method(:now) { time += 1 }
-    @leave = Raft::Leave.new(members, @cluster, @epoch, Struct.new(:hears_leader?).new(hears_leader))
+    @leave = Raft::Leave.new(members, @cluster, @epoch, Struct.new(:hears_leader?, :leader).new(hears_leader, leader))
     states.each { |status| @epoch.update(status) }
   end
 
@@ -118,6 +118,35 @@ class ZoneTest < Minitest::Test
     refute leaves?(FOLLOWER), 'the first pod has missed an election'
     play(2, FOLLOWER, others: { 0 => FOLLOWER, 1 => nil }, hears_leader: true)
     assert leaves?(FOLLOWER)
+  end
+
+  # Returns the followers that may stop, in a zone whose pods were asked to stop some seconds ago.
+  def list_leaving(leader, replicas: 5, seconds: 0)
+    @cluster.record.update('led' => '12ab')
+    ([*1...replicas] - [leader]).select do |own|
+      next if @cluster.stopped?("one-#{own}")
+
+      play(own, FOLLOWER, others: { 0 => FOLLOWER, leader => LEADER }, leader: leader, replicas: replicas)
+      [0, seconds].any? { |time| @leave.stub(:now, time) { leaves?(FOLLOWER) } }
+    end
+  end
+
+  def test_a_quorum_stays_until_the_first_pod_has_everything
+    assert_equal([[3, 4], [3, 4], [3, 4], [2, 4], [2, 3]], (0..4).map { |leader| list_leaving(leader) })
+    assert_equal([[2], [2], [1]], (0..2).map { |leader| list_leaving(leader, replicas: 3) })
+    @cluster.stopped = %w[one-2 one-3]
+    assert_empty list_leaving(1, seconds: 100), 'the former leader stays after an election'
+    play(1, LEADER, others: { 0 => FOLLOWER }, replicas: 5)
+    assert leaves?(LEADER)
+    play(0, FOLLOWER, replicas: 5)
+    assert leaves?(FOLLOWER)
+    assert_equal [4], list_leaving(1)
+  end
+
+  def test_a_follower_stops_in_place_of_one_on_a_lost_node
+    @cluster.stopped = %w[one-3]
+    assert_equal [4], list_leaving(0)
+    assert_equal [1, 2, 4], list_leaving(0, seconds: 61)
   end
 
   def test_the_first_pod_tells_the_others_that_it_may_go_on_alone

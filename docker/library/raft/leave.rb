@@ -1,15 +1,20 @@
+require_relative '../runtime/clock'
 require_relative 'cluster'
 require_relative 'database_epoch'
 require_relative 'status'
 
 module Raft
-  # Decides when a pod that is asked to stop may do so. If `replicas` becomes 1, the others stay until the first pod has all log
-  # records.
+  # Decides when a pod that is asked to stop may do so. If `replicas` becomes 1, a minority of the pods stops, so that each commit
+  # needs the first pod. The rest can still elect a leader, and stay until the first pod has all log records.
   class Leave
+    include Clock
+
     FOLDER = '/run/one/raft'.freeze
     COMPLETE = "#{DatabaseEpoch::MARKER}-complete".freeze
     # On the other pods' volumes: the epoch whose database the first pod goes on with. Theirs is soon old.
     HANDED = "#{DatabaseEpoch::MARKER}-handed".freeze
+    # Seconds for which a follower waits for the minority, of which one may be on a lost node. The script `leave` waits for 110.
+    PATIENCE = 60
 
     def initialize(members, cluster, epoch, proxy)
       @members = members
@@ -52,10 +57,20 @@ module Raft
     end
 
     def may_leave?(status)
-      return (seeded? && others_stopped? && note) || (status && has_all?(status)) if @members.own.zero?
+      return (seeded? && count_stopped == @members.others.size && note) || (status && has_all?(status)) if @members.own.zero?
+      return true if @cluster.record['alone'] == @epoch.current
       return false if status.nil?
 
-      status.leads? ? others_stopped? && first_has_all? : first_in_term?(status) || never_led?
+      status.leads? ? first_needed? && first_has_all? : (spare? && first_in_term?(status)) || never_led?
+    end
+
+    # The followers with the highest ordinals make the minority.
+    def spare?
+      return false if first_needed?
+
+      @deadline ||= now + PATIENCE
+      followers = [*1..@members.others.size] - [@proxy.leader]
+      followers.max(@members.needed).include?(@members.own) || now > @deadline
     end
 
     # A first pod that missed an election may still believe that it leads, and would go on alone once the followers have stopped.
@@ -74,14 +89,17 @@ module Raft
       File.exist?(DatabaseEpoch::MARKER) && File.read(DatabaseEpoch::MARKER).split == ['seed', @epoch.current] && never_led?
     end
 
-    # From then on the first pod is needed for each commit.
-    def others_stopped?
-      others = @members.others - [0]
-      others.count { |each| @cluster.stopped?(@members.pod(each)) } >= others.size
+    # True once no majority is left without the first pod.
+    def first_needed?
+      count_stopped >= @members.needed
     end
 
-    # The leader's view of the first pod, which it notes in the ConfigMap. It compares logs, not commits: two of five replicas can't
-    # commit a write in flight. Its own status must be newer than the others' stop, or it could miss their last commit.
+    def count_stopped
+      (@members.others - [0]).count { |each| @cluster.stopped?(@members.pod(each)) }
+    end
+
+    # The leader's view of the first pod, which it notes in the ConfigMap. It compares logs, not commits, because a write in flight
+    # may have no quorum. Its own status must be newer than the others' stop, or it could miss their last commit.
     def first_has_all?
       status = Status.of('127.0.0.1')
       first = @members.statuses[0]
@@ -112,8 +130,7 @@ module Raft
 
     # A leader has every committed record. With a majority stopped, no other one was elected in this term.
     def only_leader?(status)
-      @led == status.term && @members.others.count { |each| @cluster.stopped?(@members.pod(each)) } >= @members.needed &&
-        Status.of('127.0.0.1')&.term == status.term
+      @led == status.term && first_needed? && Status.of('127.0.0.1')&.term == status.term
     end
   end
 end

@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import { median, quantile } from "simple-statistics";
+import { getLibraryPath } from "../../../components/util";
 import {
   forceDeletionFault,
   type LeaderFault,
@@ -19,7 +20,7 @@ import { EngineProject } from "../../support/engine/engineProject";
 import { readLoadBalancerIp } from "../../support/engine/planEffects";
 import { getConfiguredRepository } from "../../support/image/packageRepository";
 import { getImageForVersion } from "../../support/image/testImage";
-import { readJsonPath } from "../../support/kubernetes/kubectl";
+import { execInPod, readJsonPath } from "../../support/kubernetes/kubectl";
 import { skipBecause } from "../../support/mocha/skip";
 
 const name = "zone-test";
@@ -28,6 +29,13 @@ const password = "A-password-of-the-zone-test";
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 0);
 /** The version to upgrade from. The package repository must contain it. */
 const previousVersion = process.env["OPENNEBULA_TEST_FORMER_VERSION"];
+const isLeaving = "test -e /run/one/raft/leaving";
+/** Raises this pod's term once two others have stopped, as an election timeout on an overloaded node does. */
+const deposeLeader = `until ${isLeaving}; do sleep 0.1; done
+  ruby -r ${getLibraryPath("raft/control")} -r ${getLibraryPath("raft/members")} -e '
+    peers = Raft::Members.new.peers
+    (peers.refresh(0.3); sleep 0.1) until peers.probes_since.values.compact.count(&:down) >= 2
+    Raft::Control.new(nil).postpone_election(Raft::Status.fetch("127.0.0.1").term + 1)'`;
 
 describe("lifecycle of a front-end with several replicas", function () {
   this.timeout(900_000 + rounds * 60_000);
@@ -146,14 +154,13 @@ describe("lifecycle of a front-end with several replicas", function () {
     await traffic.waitUntilConsistent();
   });
 
-  // The leader and the first pod are the last to stop, and two of five replicas can't commit.
-  it("scales down to one replica while another pod leads, and blocked writes hold all its connections", async () => {
+  it("scales down to one replica while another pod leads, is saturated by writes, and is deposed", async () => {
     await whileWriting("leader change", async (writers) => {
       while ((await waitForLeaderPod({ namespace: name })) === `${name}-0`) {
         await zone.failLeader(forceDeletionFault, writers);
       }
     });
-    // The Service stops routing to the leader before it loses its quorum, so these writers bypass it.
+    // The Service stops routing to the leader at once, so these writers bypass it.
     const leader = await waitForLeaderPod({ namespace: name });
     const leaderAddress = await readJsonPath("{.status.podIP}", "pod", "-n", name, leader);
     const direct = new Writers(
@@ -163,10 +170,8 @@ describe("lifecycle of a front-end with several replicas", function () {
     await project.configure({ replicas: "1" });
     await direct.start();
     const [isSaturated] = await Promise.all([
-      saturateLeader(
-        { namespace: name, pod: leader, container: "oned" },
-        "test -e /run/one/raft/leaving",
-      ),
+      saturateLeader({ namespace: name, pod: leader, container: "oned" }, isLeaving),
+      execInPod({ namespace: name, pod: `${name}-0`, container: "raft" }, deposeLeader),
       update("5 -> 1").finally(() => direct.stop()),
     ]);
     expect(isSaturated, "the leader was saturated").to.equal(true);
