@@ -9,6 +9,8 @@ import {
 import { findKubeObject, readJsonPath } from "../../support/kubernetes/kubectl";
 
 const name = "namespace-test";
+/** A backup volume would retain the namespace in any case. */
+const withoutBackups = { "backup.enabled": "false" };
 
 describe("stack in a namespace that another team created", () => {
   const team = new ForeignNamespace();
@@ -16,7 +18,7 @@ describe("stack in a namespace that another team created", () => {
 
   before(async () => {
     project = await EngineProject.withFrontEnd(name, await getTestImageConfig());
-    await project.configure({ namespace: team.name });
+    await project.configure({ namespace: team.name, ...withoutBackups });
   });
 
   after(() => project.remove(team.name));
@@ -61,7 +63,7 @@ describe("stack in a namespace that another team created", () => {
 
 describe("stack whose `storage.retain` changes to false", () => {
   const name = "retain-test";
-  const engine = useEngineProject(name, {});
+  const engine = useEngineProject(name, withoutBackups);
 
   it("doesn't restart the pod, and lets `destroy` delete the volume and the namespace", async () => {
     const { stack } = engine.project;
