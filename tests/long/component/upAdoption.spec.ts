@@ -99,8 +99,14 @@ describe("`up` on a stack whose state is lost", () => {
       ({ urn, existing }) => !existing && !resources().some((item) => item["urn"] === urn),
     );
     // `up` recreates the backup password patch. Under another patch's field manager, it would remove that patch's
-    // fields.
-    expect(missing.map(({ name }) => name)).to.deep.equal(["one-backup-passwords"]);
+    // fields. The CA's key was only in the state, so the CA and its certificate are new too.
+    expect(missing.map(({ type, name }) => `${type.replace(/.*:/, "")} ${name}`)).to.have.members([
+      "SecretPatch one-backup-passwords",
+      "PrivateKey one-tls-ca",
+      "SelfSignedCert one-tls-ca",
+      "CertRequest one-tls",
+      "LocallySignedCert one-tls",
+    ]);
   });
 
   function expectSameFields(): void {

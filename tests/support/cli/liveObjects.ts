@@ -10,6 +10,7 @@ export const liveSecretValues: Readonly<Record<string, string>> = {
   "oneadmin-password": "the-password-that-users-know",
   "ssh-private-key": sampleKeys.openssh.privateKey,
   ssh_host_key: sampleKeys.openssh.privateKey,
+  "tls.key": sampleKeys.sec1.privateKey,
   password: "the-password-of-the-backups",
 };
 

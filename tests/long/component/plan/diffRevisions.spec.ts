@@ -126,7 +126,7 @@ describe("the comparison of two Git revisions", function () {
       project.git("tag", "empty");
       project.git("checkout", "--quiet", "--force", "first");
       const [plan] = await compare({ base: "empty" });
-      expect(plan).to.deep.equal({ stack: "dev", sections: [], steps: [] });
+      expect(plan).to.deep.include({ stack: "dev", sections: [], steps: [], warnings: [] });
     });
   });
 });
