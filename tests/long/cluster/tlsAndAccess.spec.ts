@@ -26,6 +26,8 @@ const metricsPort = 9925;
 const podPorts = [...all, 12633, 12634, 12616, 12474, 15030];
 
 const ssh = 22;
+const failoverProbe = 5900;
+/** Consoles use SSH, so the front-end needs no VNC port. */
 const console = 5901;
 const ldaps = 636;
 const web = 443;
@@ -137,7 +139,7 @@ describe("A front-end with TLS and restricted access", () => {
   });
 
   it("allows egress only to the ports of hosts and configured destinations", async () => {
-    const ports = [ssh, console, ldaps, web];
+    const ports = [ssh, failoverProbe, console, ldaps, web];
     for (const host of hosts()) {
       const listened = ports.filter((port) => host !== hypervisor || port !== ssh);
       const listen = `for (const port of [${listened.join()}]) require("net").createServer((one) => one.end()).listen(port)`;
@@ -151,7 +153,7 @@ describe("A front-end with TLS and restricted access", () => {
       return frontEnd.run(`for port in ${ports.join(" ")}; do ${probe} done | sort -n`);
     };
     expect(await Promise.all(hosts().map(open))).to.deep.equal([
-      `${ssh}\n${console}`,
+      `${ssh}\n${failoverProbe}`,
       String(ldaps),
       "",
     ]);
