@@ -5,7 +5,7 @@ import { skipAfterFailure, skipBecause } from "../../../support/mocha/skip";
 import { eventually } from "../../../support/util/eventually";
 import { findExecutableOnPath } from "../../../support/util/findExecutable";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
-import { createFirstSite, createSecondSite, importGuest } from "./createSites";
+import { buildBackupArgs, createFirstSite, createSecondSite, importGuest } from "./createSites";
 import { LoggingObjectStore } from "./loggingObjectStore";
 import { kill, type Site, waitForOutput } from "./site";
 import { waitForVms } from "./twoSites";
@@ -54,6 +54,8 @@ describe("a planned failover that is blocked, canceled and repeated", function (
     store = await LoggingObjectStore.start(remains);
     first = await createFirstSite("planned-first", store);
     remains.add(() => first.destroy());
+    // Only an image without backups stays behind.
+    first.project.setInput("backup", { ...buildBackupArgs(store, "first").backup, include: [] });
     await first.run("up", "--yes");
     await importGuest(first, "acpi-guest", "guest", "default");
     const create = vms.map(
