@@ -13,8 +13,8 @@ module Raft
     COMPLETE = "#{DatabaseEpoch::MARKER}-complete".freeze
     # On the other pods' volumes: the epoch whose database the first pod goes on with. Theirs is soon old.
     HANDED = "#{DatabaseEpoch::MARKER}-handed".freeze
-    # Seconds for which a follower waits for the minority, of which one may be on a lost node. The script `leave` waits for 110.
-    PATIENCE = 60
+    # A pod on a failed node never stops, so another follower then takes its place. The preStop hook `leave` times out after 110 s.
+    MINORITY_TIMEOUT_SECONDS = 60
 
     def initialize(members, cluster, epoch, proxy)
       @members = members
@@ -61,14 +61,14 @@ module Raft
       return true if @cluster.record['alone'] == @epoch.current
       return false if status.nil?
 
-      status.leads? ? first_needed? && first_has_all? : (spare? && first_in_term?(status)) || never_led?
+      status.leads? ? first_needed? && first_has_all? : (stops_first? && first_in_term?(status)) || never_led?
     end
 
-    # The followers with the highest ordinals make the minority.
-    def spare?
+    # True for the minority that stops before the handover: the followers with the highest ordinals.
+    def stops_first?
       return false if first_needed?
 
-      @deadline ||= now + PATIENCE
+      @deadline ||= now + MINORITY_TIMEOUT_SECONDS
       followers = [*1..@members.others.size] - [@proxy.leader]
       followers.max(@members.needed).include?(@members.own) || now > @deadline
     end
