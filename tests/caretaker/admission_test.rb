@@ -1,6 +1,6 @@
 require_relative 'support'
 
-Image.load('admission/operation', 'admission/transfer', 'runtime/seal')
+Image.load('admission/operation', 'admission/transfer')
 
 # The checks of VMs, with oned's documents as text. tests/long/engine/teams has the same with a real oned.
 class AdmissionTest < Minitest::Test
@@ -16,12 +16,12 @@ class AdmissionTest < Minitest::Test
     def show(kind, id, *) = objects.fetch([kind, id]) { raise Cloud::Refusal, "[one.#{kind}.info] Error getting #{kind}" }
     def everybodys(kind) = objects.select { |(other, _), _| other == kind }.values
     def select_ids(source) = source.include?("'kvm1'") ? [0] : []
+    def query(_) = [{ 'body' => Key.current.id }]
     def update(*arguments) = updates << arguments.last
     def document(method, *) = Nokogiri::XML("<POOL>#{method == 'system.config' ? ZONE : show('vm', 7)}</POOL>").root
   end
 
   def setup
-    File.write(Image.path('/var/lib/one/.one/one_key'), 'key')
     @cloud = FakeCloud.new({}, [])
     @file = Image.path('/tmp/file')
     add('image', 0, **ADMINISTRATOR, SOURCE: SOURCE, DATASTORE_ID: 1, FORMAT: 'raw', PERSISTENT: 0, VMS: { ID: 7 })
@@ -125,17 +125,19 @@ class AdmissionTest < Minitest::Test
   end
 
   def test_gives_a_console_the_loopback_and_a_password_unless_an_administrator_names_an_address
-    password = Console::Password.derive(7)
+    passwords = []
     protect = lambda do |graphics, values, **fields|
       check(:DEPLOY, { GRAPHICS: { TYPE: 'vnc', **graphics } }, domain: "<graphics type='vnc'#{values}/>", **fields)
-      File.read(@file).scan(/(?:listen|passwd)='([^']*)'/).flatten
+      listen, passwords[passwords.size] = File.read(@file).scan(/(?:listen|passwd)='([^']*)'/).flatten
+      listen
     end
 
-    assert_equal ['127.0.0.1', password], protect.call({}, '')
-    assert_equal ['127.0.0.1', 'own'], protect.call({ LISTEN: '::' }, " listen='::' passwd='own'", **ADMINISTRATOR)
-    assert_equal ['127.0.0.1', password], protect.call({ LISTEN: '10.0.0.1' }, " listen='10.0.0.1'")
-    assert_equal ['10.0.0.1', password], protect.call({ LISTEN: '10.0.0.1' }, " listen='10.0.0.1'", **ADMINISTRATOR)
-    assert_equal ['10.0.0.1', password], protect.call({}, " listen='10.0.0.1'")
+    assert_equal '127.0.0.1', protect.call({}, '')
+    assert_equal '127.0.0.1', protect.call({ LISTEN: '::' }, " listen='::' passwd='own'", **ADMINISTRATOR)
+    assert_equal '127.0.0.1', protect.call({ LISTEN: '10.0.0.1' }, " listen='10.0.0.1'")
+    assert_equal '10.0.0.1', protect.call({ LISTEN: '10.0.0.1' }, " listen='10.0.0.1'", **ADMINISTRATOR)
+    assert_equal '10.0.0.1', protect.call({}, " listen='10.0.0.1'")
+    assert_equal [8, 3, 8, 8, 8], passwords.uniq.map(&:size)
   end
 
   def test_unpacks_only_a_tpms_files_and_uefi_variables
@@ -168,17 +170,5 @@ class AdmissionTest < Minitest::Test
 
     assert_nil transfer(script, { DISK: { **DISK, IMAGE_ID: 1 } })
     assert_match(/CEPH_CONF/, transfer(script, { DISK: { **DISK, CEPH_CONF: '/canary' } }))
-  end
-
-  def test_seals_a_datastores_secrets_once_and_for_this_cloud_only
-    add('datastore', 100, TEMPLATE: { RESTIC_PASSWORD: 'sëcret', RESTIC_S3_BUCKET: 'vms' })
-    Seal.protect(@cloud, 100)
-    sealed = @cloud.updates.first.fetch('RESTIC_PASSWORD')
-    add('datastore', 100, TEMPLATE: { RESTIC_PASSWORD: sealed })
-    Seal.protect(@cloud, 100)
-
-    assert_equal [[{ 'RESTIC_PASSWORD' => sealed }], 'sëcret'], [@cloud.updates, Seal.open(sealed)]
-    File.write(Image.path('/var/lib/one/.one/one_key'), 'another')
-    assert_raises(Problem) { Seal.open(sealed) }
   end
 end

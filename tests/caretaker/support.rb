@@ -40,8 +40,10 @@ module Image
       folder = "#{ROOT}/#{SCRIPTS}"
       install_scripts(folder) unless File.exist?(folder)
       WRITTEN.each { |place| FileUtils.mkdir_p("#{ROOT}/#{place}") }
-      FileUtils.mkdir_p("#{ROOT}/var/lib/one/.one")
-      File.write("#{ROOT}/var/lib/one/.one/one_key", 'key')
+      %w[.one/one_key .ssh/id_rsa].each do |name|
+        FileUtils.mkdir_p(File.dirname("#{ROOT}/var/lib/one/#{name}"))
+        File.write("#{ROOT}/var/lib/one/#{name}", 'key')
+      end
       ENV.update('LIBRARY' => folder, 'HOME' => "#{ROOT}/var/lib/one", 'TMPDIR' => "#{ROOT}/tmp", 'ROLE' => 'oned', 'LANG' => 'C.UTF-8',
                  'PATH' => "#{PROJECT}/tests/fixtures/restic:#{ENV.fetch('PATH')}")
     end

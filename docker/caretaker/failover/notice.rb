@@ -7,6 +7,7 @@ require_relative '../site-restore/marker'
 module Failover
   # The object in the bucket of the first site's VM copies with which a second site announces that it has taken over. That bucket is the only place
   # that both sites reach. The notice is signed with oned's key and names the first site's ID, so it doesn't apply to that site after a failback.
+  # No other key is the same at both sites after a rotation. Tenants can read it, but can't write to that bucket.
   module Notice
     KEY = 'failover-notice'.freeze
     MAX_BYTES = 1024
@@ -17,7 +18,7 @@ module Failover
       # Returns false if the store isn't a bucket or rejects the notice.
       def write(store, first_site)
         bucket = store.bucket or return false
-        body = SiteRestore::Marker.encode("notice #{first_site}", 'time' => Time.now.to_i).values.first
+        body = SiteRestore::Marker.encode("notice #{first_site}", { 'time' => Time.now.to_i }, Key.oned).values.first
         bucket.client.put_object(bucket: bucket.name, key: "#{bucket.root}#{KEY}", body: body, content_md5: OpenSSL::Digest.base64digest('MD5', body))
         true
       rescue *Restic::Bucket::ERRORS => e
@@ -42,7 +43,7 @@ module Failover
 
       # Returns true if a second site of this cloud has written the notice for this site.
       def valid?(text)
-        !SiteRestore::Marker.decode("notice #{SiteRestore::Marker.site_id}", text).nil?
+        !SiteRestore::Marker.decode("notice #{SiteRestore::Marker.site_id}", text, Key.oned).nil?
       end
 
       # Prints the notice once a minute, for the recovery pod.

@@ -13,8 +13,6 @@ module SiteRestore
 
     TERMINATION_SECONDS = 120
     BACKUP_IMAGE = '6'.freeze
-    # The marker's subject until OpenNebula has assigned the VM an ID.
-    UNALLOCATED = 'unallocated'.freeze
 
     # `predecessor` is nil unless a restore has created the VM from the backup of the VM with that ID.
     Vm = Struct.new(:id, :state, :created_at, :summary, :marker, :lcm_state) do
@@ -103,7 +101,7 @@ module SiteRestore
       id, state, lcm_state, created_at = %w[ID STATE LCM_STATE STIME].map { |name| fields[name].text.to_i }
       value = Xml.index_children(fields['USER_TEMPLATE'])[Marker::ATTRIBUTE]&.text
       marker = Marker.decode(id, value)
-      marker ||= Marker.decode(UNALLOCATED, value) if state == MachineState::HOLD && fields['UID'].text == '0'
+      marker ||= Marker.decode(Marker::UNALLOCATED, value) if state == MachineState::HOLD && fields['UID'].text == '0'
       Vm.new(id, state, created_at, summarize(element), marker, lcm_state)
     end
 

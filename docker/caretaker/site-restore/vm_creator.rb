@@ -31,7 +31,7 @@ module SiteRestore
       template = built.template
       entry.differences |= built.differences
       entry.missing |= built.missing
-      TemplateBuilder.append(template, Marker.encode(Inventory::UNALLOCATED, marker.update(entry.dump_notes)))
+      TemplateBuilder.append(template, Marker.encode(Marker::UNALLOCATED, marker.update(entry.dump_notes)))
       delete_original(entry) if entry.original && !@plan.request.isolated
       begin
         Integer(@cloud.call('vm.allocate', template.to_xml, true))

@@ -1,3 +1,4 @@
+require_relative '../admission/approvals'
 require_relative '../runtime/second_site'
 require_relative '../runtime/states'
 require_relative 'attempt'
@@ -37,6 +38,7 @@ module VmBackup
         attempt.read(backup)
         images = import(backup, saved.disks, datastore_for(original), name, attempt)
         template, notes = templates_of(saved, name, images, owner, attempt, &change)
+        renew_approvals(notes, original) if original
         machine = attempt.machine(start(template))
         @cloud.call('vm.update', machine, notes.to_xml, Cloud::REPLACE)
         attempt.finish(origin(backup)) { |id| @purpose ? Remains.mark(@purpose, id) : {} }
@@ -147,6 +149,12 @@ module VmBackup
       made.notes.xpath(OURS).each(&:remove)
       add(made.notes, STATE => Nvram.files(made.nvram, free, saved.tpm), **attempt.mark)
       [made.element, made.notes]
+    end
+
+    # The key may have changed since the backup, and then only the original has valid signatures.
+    def renew_approvals(notes, original)
+      stored = notes.at_xpath(Admission::Approvals::ATTRIBUTE) or return
+      stored.content = (stored.text.split | original.text("USER_TEMPLATE/#{stored.name}").to_s.split).join(' ')
     end
 
     def add(template, attributes)

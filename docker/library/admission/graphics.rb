@@ -1,4 +1,4 @@
-require_relative '../console/password'
+require 'securerandom'
 
 module Admission
   # Keeps a VM's console from the network.
@@ -15,7 +15,8 @@ module Admission
       domain.sub(%r{<graphics( type=[^>]*)/>}) do
         values = Regexp.last_match(1).scan(/(\w+)='([^']*)'/).to_h
         values['listen'] = '127.0.0.1' unless named_by_administrator?(values['listen'].to_s, machine)
-        values['passwd'] ||= Console::Password.derive(machine.id)
+        # VNC allows eight characters.
+        values['passwd'] ||= SecureRandom.base64(6)
         "<graphics #{values.map { |name, value| "#{name}='#{value}'" }.join(' ')}/>"
       end
     end

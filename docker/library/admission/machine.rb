@@ -26,6 +26,8 @@ module Admission
 
     # @return [Nokogiri::XML::Element]
     attr_reader :element
+    # @return [Cloud]
+    attr_reader :cloud
 
     # @param cloud [Cloud]
     # @param element [Nokogiri::XML::Element]

@@ -66,6 +66,10 @@ keep_reconciling() {
 
 reconcile_periodically() {
   local elected_at=$EPOCHSECONDS options=(--takeover)
+  until /usr/bin/ruby "$LIBRARY/identity/resigning.rb"; do
+    say "failed to renew the signatures in the database, for the reason above. Retrying"
+    pause 10
+  done &
   while true; do
     /usr/bin/ruby "$LIBRARY/operations/reconciler.rb" "$elected_at" "${options[@]}" ||
       say "failed to look for interrupted operations, for the reason above"

@@ -99,6 +99,11 @@ class Cloud
          false)
   end
 
+  # Changes an object where the API doesn't allow it. The texts must have no quotes, and a concurrent update by oned can undo it.
+  def replace_text(table, id, former, current)
+    call('system.sql', "UPDATE #{table} SET body = REPLACE(body, '#{former}', '#{current}') WHERE oid = #{id}", false)
+  end
+
   # The rows of an SQL query, each as text by column name.
   def query(sql)
     document('system.sqlquery', sql).xpath('RESULT/ROW').map { |row| row.element_children.to_h { |column| [column.name, column.text] } }

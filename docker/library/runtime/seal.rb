@@ -12,12 +12,13 @@ module Seal
     # @return [Hash{String => Object}] the same, with its secrets sealed
     def close_all(attributes) = attributes.to_h { |name, value| [name, exposed?(name, value) ? close(value) : value] }
 
-    # Seals the secrets that an administrator or an earlier release has stored.
+    # Seals the secrets that an administrator has stored, or that a former key has sealed.
     # @param cloud [Cloud]
     # @param id [Integer] a datastore
     def protect(cloud, id)
-      exposed = cloud.show('datastore', id, true).xpath('TEMPLATE/*').select { |element| exposed?(element.name, element.text) }
-      cloud.update('datastore', id, close_all(exposed.to_h { |element| [element.name, element.text] })) if exposed.any?
+      stored = cloud.show('datastore', id, true).xpath('TEMPLATE/*').to_h { |element| [element.name, element.text] }.slice(*ATTRIBUTES)
+      outdated = stored.reject { |_, text| text.empty? || (text.start_with?(PREFIX) && decrypt(text, Key.current)) }
+      cloud.update('datastore', id, outdated.transform_values { |text| close(Seal.open(text)) }) if outdated.any?
     end
 
     # @param id [String] the datastore that the driver is about to monitor
@@ -35,12 +36,8 @@ module Seal
     def open(text)
       return text unless text.start_with?(PREFIX)
 
-      nonce, tag, data = [text.delete_prefix(PREFIX)].pack('H*').unpack('a12a16a*')
-      cipher = create_cipher(:decrypt, nonce)
-      cipher.auth_tag = tag
-      (cipher.update(data) + cipher.final).force_encoding('UTF-8')
-    rescue OpenSSL::Cipher::CipherError, ArgumentError
-      raise Problem, "a secret of the backup datastore was sealed by another cloud. Set #{ATTRIBUTES.join(' or ')} again with `onedatastore update`"
+      Key.list.lazy.filter_map { |key| decrypt(text, key) }.first or
+        raise Problem, "a secret of the backup datastore was sealed by another cloud. Set #{ATTRIBUTES.join(' or ')} again with `onedatastore update`"
     end
 
     private
@@ -49,14 +46,23 @@ module Seal
 
     def close(text)
       nonce = OpenSSL::Random.random_bytes(12)
-      cipher = create_cipher(:encrypt, nonce)
+      cipher = create_cipher(:encrypt, Key.current, nonce)
       data = cipher.update(text) + cipher.final
       PREFIX + (nonce + cipher.auth_tag + data).unpack1('H*')
     end
 
-    def create_cipher(direction, nonce)
+    def decrypt(text, key)
+      nonce, tag, data = [text.delete_prefix(PREFIX)].pack('H*').unpack('a12a16a*')
+      cipher = create_cipher(:decrypt, key, nonce)
+      cipher.auth_tag = tag
+      (cipher.update(data) + cipher.final).force_encoding('UTF-8')
+    rescue OpenSSL::Cipher::CipherError, ArgumentError
+      nil
+    end
+
+    def create_cipher(direction, key, nonce)
       OpenSSL::Cipher.new('aes-256-gcm').public_send(direction).tap do |cipher|
-        cipher.key = Key.derive('datastore secrets')
+        cipher.key = key.derive('datastore secrets')
         cipher.iv = nonce
       end
     end

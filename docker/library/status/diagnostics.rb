@@ -10,7 +10,7 @@ module Status
   class Diagnostics
     STATE_FILES = ['/run/one/{check.json,interrupted.json,volume-full,members,leader}',
                    '/run/one/raft/{status.json,replicas.json,blocked,diverged,unfit,unsure,older,election-hold,rollout-hold}'].freeze
-    SECRET_FILES = ["#{Dir.home}/.one/{*_auth,one_key}", '/etc/opennebula/{credentials/oneadmin-password,database/password}'].freeze
+    SECRET_FILES = ["#{Dir.home}/.one/{*_auth,one_key,derived_key_*}", '/etc/opennebula/{credentials/oneadmin-password,database/password}'].freeze
     MAX_OBJECTS = 5000
     # The arguments of each pool's API call, and the XPaths of the fields to print.
     POOLS = {

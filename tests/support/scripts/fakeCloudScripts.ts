@@ -39,7 +39,7 @@ export class FakeCloudScripts {
   ): Promise<CommandResult> {
     this.directory.write("cloud", JSON.stringify(cloud));
     return this.scripts.script(
-      `export LIBRARY=${imageLibraryDir}; mkdir -p ~/.one; echo key >~/.one/one_key; echo oneadmin:secret >~/.one/one_auth
+      `export LIBRARY=${imageLibraryDir}; mkdir -p ~/.one ~/.ssh; echo key | tee ~/.one/one_key >~/.ssh/id_rsa; echo oneadmin:secret >~/.one/one_auth
       played() { ruby -r "$FIXTURE" "$@"; }
       ${script}`,
       input,

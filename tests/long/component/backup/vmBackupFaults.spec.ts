@@ -66,7 +66,7 @@ describe("repeated VM backups with injected faults", function () {
    */
   const runRounds = () =>
     scripts.script(
-      `mkdir -p ~/.one /tmp/bin && echo key >~/.one/one_key && echo oneadmin:secret >~/.one/one_auth
+      `mkdir -p ~/.one ~/.ssh /tmp/bin && echo key | tee ~/.one/one_key >~/.ssh/id_rsa && echo oneadmin:secret >~/.one/one_auth
       printf '#!/bin/bash\\n[[ $* != *" ruby "* ]] || exec echo "$HOST"\\nhostname; ps -C restic -o pid= || true\\n' >/tmp/bin/ssh
       chmod +x /tmp/bin/* && export PATH=/tmp/bin:$PATH LIBRARY=${library}
       cat >/tmp/settings

@@ -37,6 +37,7 @@ const toolsByFile: Readonly<Record<string, string>> = {
   histories: "qemu-img",
   images: "jq restic sqlite3",
   imports: "curl gem:rexml/document gem:webrick qemu-img",
+  key: "sqlite3",
   large_packets: "ip nsenter ping unshare",
   leaving: "pkill",
   leftovers: "qemu-img",

@@ -1,4 +1,5 @@
-# Connects stdin and stdout to the VNC port of a running VM, through SSH to its host: tunnel.rb VM_ID
+# Serves the VNC console of a running VM, through SSH to its host: vnc.rb connect|password VM_ID
+require_relative '../runtime/command'
 require_relative '../runtime/oned'
 
 # Sunstone's consoles.
@@ -20,7 +21,19 @@ module Console
   rescue Oned::Silent => e
     abort e.message
   end
+
+  # Only the running domain has the password that admission/graphics.rb has generated.
+  # @param host [String]
+  # @param id [Integer] a VM
+  # @return [String] empty if the console has no password
+  def self.read_password(host, id)
+    result = Command.run('ssh', *SSH_OPTIONS, '--', host, "virsh --connect qemu:///system dumpxml --security-info one-#{id}", silence: 30)
+    abort "the console password of VM #{id} can't be read on #{host}: #{result.reason}" unless result.success?
+    Nokogiri::XML(result.out).at_xpath('/domain/devices/graphics[@type="vnc"]/@passwd')&.value.to_s
+  end
 end
 
-host, port = Console.find_vnc_address(Integer(ARGV.fetch(0)))
-exec('ssh', *Console::SSH_OPTIONS, '-W', "127.0.0.1:#{port}", '--', host)
+id = Integer(ARGV.fetch(1))
+host, port = Console.find_vnc_address(id)
+exec('ssh', *Console::SSH_OPTIONS, '-W', "127.0.0.1:#{port}", '--', host) if ARGV.first == 'connect'
+print Console.read_password(host, id)
