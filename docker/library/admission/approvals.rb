@@ -57,7 +57,7 @@ module Admission
 
       within(RESIGNING_SECONDS, every: 0.5) { Notes.new(@machine.cloud).read(SIGNER) == Key.current.id } or
         raise Problem, 'its approvals are still being signed with a new key'
-      @stored = @machine.cloud.show('vm', @machine.id).at_xpath("USER_TEMPLATE/#{ATTRIBUTE}")&.text.to_s.split
+      @stored = Machine.load(@machine.cloud, @machine.id).read("USER_TEMPLATE/#{ATTRIBUTE}").split
       @stored.include?(sign(attribute))
     end
 

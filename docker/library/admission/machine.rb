@@ -24,6 +24,11 @@ module Admission
     # @return [String] such as "OS/KERNEL"
     def self.name_attribute(attribute) = [attribute.parent.name, attribute.name].join('/').delete_prefix('TEMPLATE/')
 
+    # @param cloud [Cloud]
+    # @param id [Integer]
+    # @return [Machine] the VM as oned has it now
+    def self.load(cloud, id) = new(cloud, cloud.show('vm', id))
+
     # @return [Nokogiri::XML::Element]
     attr_reader :element
     # @return [Cloud]

@@ -1,5 +1,5 @@
-require_relative '../vm-backup/machine'
 require_relative 'archive'
+require_relative 'backups'
 require_relative 'graphics'
 require_relative 'machine'
 
@@ -24,7 +24,7 @@ module Admission
     def check
       @root.xpath('HOST[string()] | MIGR_HOST[string()]').each { |host| @machine.check_host(host.text) }
       check_input if @name == :EXEC
-      check_backup_job if @name == :BACKUP
+      Backups.new(@machine).check if @name == :BACKUP
       check_context if @root.at_xpath('TM_COMMAND')&.text&.start_with?('CONTEXT')
       return remove_invalid unless CHECKED.include?(@name)
 
@@ -56,14 +56,6 @@ module Admission
     def check_context
       @machine.check_syntax(%w[TEMPLATE/CONTEXT])
       @machine.check_privileges(%w[CONTEXT/FILES])
-    end
-
-    # oned lets any user put any VM into a backup job, whose KEEP_LAST then deletes the VM's backups.
-    def check_backup_job
-      job = @machine.look_up('backupjob', @machine.read('BACKUPS/BACKUP_CONFIG/BACKUP_JOB_ID'))
-      return if job.nil? || Machine.administrators?(job) || VmBackup::Machine.new(@machine.element).managed_by?(*job.xpath('UID | GID').map(&:text))
-
-      raise Refusal, "The backup is refused, because the owner of backup job #{job.at_xpath('ID').text} may not manage the VM. Remove the VM from that job."
     end
 
     def prepare_domain

@@ -1,5 +1,6 @@
 require_relative '../imports/header'
 require_relative '../runtime/clock'
+require_relative 'backups'
 require_relative 'machine'
 
 module Admission
@@ -30,6 +31,7 @@ module Admission
       check_disks
       @machine.element.xpath('HISTORY_RECORDS/HISTORY/HOSTNAME').each { |host| @machine.check_host(host.text) if @script.include?(" #{host.text}:") }
       @script.each_line { |line| check_raw_disk(line) } unless @machine.administrators? || File.exist?(SIMULATION)
+      record_retention if @machine.new?
       @file
     end
 
@@ -53,6 +55,12 @@ module Admission
     def check_disks
       @machine.check_syntax(['TEMPLATE/DISK', 'HISTORY_RECORDS/HISTORY', *('TEMPLATE/OS' if CREATION.match?(@script))])
       @machine.check_disks(@script.lines.all?(/\A(?:DELETE\b|\s*\z)/) ? :find_foreign_connection : :find_foreign)
+    end
+
+    # No backup job has run for a VM without disks, so the setting is that of its template.
+    def record_retention
+      backups = Backups.new(@machine)
+      backups.record_retention if backups.keep_last.positive?
     end
 
     # A guest decides what a raw disk's first bytes are.

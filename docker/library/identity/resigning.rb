@@ -1,4 +1,4 @@
-require_relative '../admission/machine'
+require_relative '../admission/backups'
 require_relative '../runtime/program'
 require_relative '../site-restore/marker'
 
@@ -28,10 +28,18 @@ class Resigning
     else
       puts "the key #{signer} is missing, so its signatures no longer count. `check` lists the VMs that can't start again"
     end
+    record_retentions unless signer
     @notes.write(Admission::Approvals::SIGNER, Key.current.id)
   end
 
   private
+
+  # A database of 0.1.0 or of another installation has no notes yet, so nothing can tell who has set these.
+  def record_retentions
+    @cloud.select_ids("vm_pool WHERE state <> #{MachineState::DONE} AND body LIKE '%<KEEP_LAST>%' AND body NOT LIKE '%<KEEP_LAST><![CDATA[0]%'").each do |id|
+      Admission::Backups.new(Admission::Machine.load(@cloud, id)).record_retention
+    end
+  end
 
   def plan(kind)
     ids = @cloud.select_ids("#{TABLES[kind]} WHERE #{ATTRIBUTES.map { |name| "body LIKE '%<#{name}>%'" }.join(' OR ')}")

@@ -60,6 +60,7 @@ const toolsByFile: Readonly<Record<string, string>> = {
   restored_template: "gem:webrick",
   restored: "jq rsync sqlite3",
   restores: "gem:webrick qemu-img",
+  retention: "cc sqlite3",
   room: "gem:webrick qemu-img",
   rounds: "gem:webrick qemu-img",
   saturated_leader: "sqlite3",
