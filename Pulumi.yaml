@@ -76,6 +76,9 @@ config:
   internetProxy:
     description: "HTTP proxy through which OpenNebula reaches marketplaces and downloads disk images. Members: url, except. Empty: none."
     default: {}
+  importRanges:
+    description: "CIDR ranges from which users who aren't administrators may import images by URL, besides public addresses. Empty: none."
+    default: []
   storage:
     description: "Persistent volume for the database, disk images and keys. Members: size, storageClass, accessMode, existingClaim, retain, datastores. Empty: a 20Gi PersistentVolumeClaim that `pulumi destroy` retains."
     default: {}

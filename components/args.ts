@@ -155,6 +155,11 @@ export interface OpenNebulaArgs {
    */
   internetProxy?: InternetProxy;
   /**
+   * CIDR ranges from which users who aren't administrators may import images by URL, besides public addresses. The
+   * front-end itself and link-local addresses are always refused. Default: none. @group Networking
+   */
+  importRanges?: pulumi.Input<pulumi.Input<string>[]>;
+  /**
    * Persistent volume for the database, disk images and keys. Default: a 20Gi PersistentVolumeClaim that `pulumi
    * destroy` retains. Pod restart: sometimes.
    */

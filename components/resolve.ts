@@ -14,6 +14,7 @@ import { checkExtras, resolveExtras } from "./extras";
 import { checkFederation, resolveFederation } from "./federation";
 import { resolveEnrollment, resolveHypervisors, resolveRecovery } from "./hypervisors";
 import { resolveImage, resolvePackageLogin, versionRule } from "./image";
+import { resolveImportRanges } from "./imports";
 import { resolveInternetProxy } from "./internetProxy";
 import { checkAnnotations, checkLabels, resolveScopeArgs } from "./kubernetes";
 import { checkLogin, resolveLogin } from "./login";
@@ -113,6 +114,7 @@ function resolveArguments(problems: Problems, name: string, args: OpenNebulaArgs
     terminatedVmRetentionDays: resolveRetention(problems, args),
     metrics: resolveMetrics(problems, args.metrics),
     internetProxy: resolveInternetProxy(problems, args.internetProxy),
+    importRanges: resolveImportRanges(problems, args),
     ...resolveNetwork(problems, args),
     ...resolveScopeArgs(problems, name, args),
     ...resolveReplicaArgs(problems, args),

@@ -6,9 +6,9 @@ FROM ${BASE_IMAGE} AS libraries
 # hadolint ignore=DL3008
 RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends gcc libc6-dev
 COPY sqlite/changes.c mysql/failures.c mysql/tls.h caretaker/undo/calls.c library/raft/election_timer.c library/raft/address_cache.c \
-    library/configuration/mounts.c library/admission/documents.c /
+    library/configuration/mounts.c library/admission/documents.c library/imports/caller.c /
 RUN for each in changes failures election_timer address_cache mounts; do gcc -Wall -Wextra -O2 -shared -fPIC -o "/$each.so" "/$each.c"; done && \
-    gcc -Wall -Wextra -O2 -shared -fPIC -o /calls.so /calls.c /documents.c
+    gcc -Wall -Wextra -O2 -shared -fPIC -o /calls.so /calls.c /caller.c /documents.c
 
 # Extracts the package list, so that editing a role keeps the package layer cached.
 FROM ${BASE_IMAGE} AS packages

@@ -6,6 +6,7 @@ import { type DaemonSettings, listOptInDaemons } from "../daemons";
 import { buildExtrasPart } from "../extras";
 import { createFederation } from "../federation";
 import { createMigratorsLogin } from "../image";
+import { buildImportPart } from "../imports";
 import { createInternetProxy } from "../internetProxy";
 import { createLdapCaVolume } from "../login";
 import { createMetrics } from "../metrics";
@@ -60,6 +61,7 @@ export function createPodFeatures(
     replicas,
     restore,
     createInternetProxy(settings, network),
+    buildImportPart(settings),
     createFederation(settings, network),
     createMetrics(scope, runtime, settings, { volumes, tls, backupResult, copyResult }),
     createLdapCaVolume(scope, settings.login),

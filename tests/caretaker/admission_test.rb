@@ -4,6 +4,8 @@ Image.load('admission/operation', 'admission/transfer')
 
 # The checks of VMs, with oned's documents as text. tests/long/engine/teams has the same with a real oned.
 class AdmissionTest < Minitest::Test
+  include SimulatedCloud
+
   SOURCE = "/var/lib/one/datastores/1/#{'a' * 32}".freeze
   DISK = { IMAGE_ID: 0, DISK_ID: 0, TYPE: 'FILE', SOURCE: SOURCE, DATASTORE_ID: 1, TM_MAD: 'local', CLONE: 'YES', DRIVER: 'raw' }.freeze
   NIC = { NETWORK_ID: 0, BRIDGE: 'br0', IP: '10.0.0.5', MAC: '02:00:00:00:00:05', TARGET: 'one-7-0', FILTER_IP_SPOOFING: 'YES' }.freeze
@@ -37,7 +39,8 @@ class AdmissionTest < Minitest::Test
   # Returns the message for the driver, or the refusal.
   def check(name, template, host: 'kvm1', domain: '<domain/>', **fields)
     File.write(@file, domain)
-    message = "<DATA><HOST>#{host}</HOST><LOCAL_DEPLOYMENT_FILE>#{@file}</LOCAL_DEPLOYMENT_FILE>#{add_vm(template, **fields)}</DATA>"
+    datastore = "<DATASTORE><BASE_PATH>#{Image.path('/tmp/datastores')}</BASE_PATH></DATASTORE>"
+    message = "<DATA><HOST>#{host}</HOST><LOCAL_DEPLOYMENT_FILE>#{@file}</LOCAL_DEPLOYMENT_FILE>#{datastore}#{add_vm(template, **fields)}</DATA>"
     Admission::Operation.new(@cloud, name, [message].pack('m0')).check.unpack1('m')
   rescue Admission::Refusal => e
     e.message
@@ -162,7 +165,26 @@ class AdmissionTest < Minitest::Test
     assert_nil transfer(script, { DISK: DISK })
     File.binwrite(image, ["QFI\xFB", 2, 72].pack('a4L>Q>'))
 
-    assert_match(/raw disk 0 .* backing file/, transfer(script, { DISK: DISK }))
+    [USER, ADMINISTRATOR].each { |owner| assert_match(/raw disk 0 .* backing file/, transfer(script, { DISK: DISK }, **owner)) }
+  end
+
+  def test_reads_a_raw_disk_on_a_bridge_that_responds_and_before_a_live_migration
+    FileUtils.mkdir_p(directory = Image.path('/tmp/datastores/7'))
+    File.binwrite("#{directory}/disk.0", ["QFI\xFB", 2, 72].pack('a4L>Q>'))
+    clone = lambda do |bridges|
+      add('datastore', 1, TM_MAD: 'local', TEMPLATE: { BRIDGE_LIST: bridges })
+      transfer("CLONE shared front:#{directory}/disk.0 kvm1:/datastores/0/7/disk.0 7 1\n", { DISK: DISK })
+    end
+
+    playing('ssh' => '[[ $3 == kvm1 ]] || exit 255; exec bash -c "$4"') do
+      assert_match(/raw disk 0 .* backing file/, clone.call('kvm2 kvm1'))
+      assert_raises(Problem) { clone.call('kvm2') }
+      assert_match(/raw disk 0 .* backing file/, check(:MIGRATE, { DISK: DISK }))
+      File.write("#{directory}/disk.0", 'boot sector')
+
+      assert_nil clone.call('kvm1')
+      refute_match(/refused/, check(:MIGRATE, { DISK: DISK }))
+    end
   end
 
   def test_deletes_a_disk_whose_image_is_released_but_none_with_a_foreign_connection

@@ -48,31 +48,31 @@ end
 
 # Nothing is sent to any of these addresses.
 class DownloadDestinationTest < Minitest::Test
-  NAMES = { '10.96.0.1' => 'kubernetes.default.svc.cluster.local', '10.97.1.1' => 'db.shop.svc.example', '10.244.7.7' => 'db-0.db.shop.svc.example',
-            '192.0.2.5' => %w[192-0-2-5.exporter.metrics.svc.example 192-0-2-5.kubernetes.default.svc.example], '192.0.2.6' => 'files.example.net' }.freeze
-  Dns = Struct.new(:names, :timeouts) do
-    def getnames(address) = Array(names[address])
+  LOCAL = %w[127.0.0.2 0.0.0.0 ::1 :: ::ffff:127.0.0.1 10.244.1.2 169.254.0.9 ::ffff:169.254.0.9 64:ff9b::a9fe:9 fe80::9%eth0 168.63.129.16].freeze
+  PRIVATE = %w[10.96.0.1 172.31.0.1 192.168.0.1 100.64.0.1 198.18.0.1 224.0.0.1 255.255.255.255 fd00::1 ::ffff:10.0.0.7 64:ff9b::a00:7 2002:a00:7::
+               2001:db8::1 34.118.224.1].freeze
+  PUBLIC = %w[1.0.0.1 172.32.0.1 223.1.1.1 2a00::1 ::ffff:1.0.0.1 64:ff9b::100:1].freeze
+
+  def list_allowed(ranges)
+    destination = Imports::Destination.new(own: %w[10.244.1.2 fe80::1%eth0], allowed: ranges)
+    (LOCAL + PRIVATE + PUBLIC).select do |address|
+      destination.check('host', address)
+      true
+    rescue Imports::Refusal
+      false
+    end
   end
 
-  def allowed?(address, names = NAMES)
-    Imports::Destination.new(own: %w[10.244.1.2 fe80::1%eth0], api: '10.96.0.1', dns: Dns.new(names)).check('host', address)
-    true
-  rescue Imports::Refusal
-    false
+  def test_allows_only_public_addresses_by_default
+    assert_equal PUBLIC, list_allowed('')
   end
 
-  def test_refuses_the_pod_its_cluster_and_link_local_addresses
-    addresses = %w[127.0.0.2 0.0.0.0 ::1 :: ::ffff:127.0.0.1 10.244.1.2 169.254.0.9 ::ffff:169.254.0.9 fe80::9%eth0 10.96.0.1 10.97.1.1 10.244.7.7]
-    assert_empty(addresses.select { |address| allowed?(address) })
+  def test_allows_the_ranges_of_the_input_in_each_notation_of_an_address
+    assert_equal %w[fd00::1 ::ffff:10.0.0.7 64:ff9b::a00:7] + PUBLIC, list_allowed('10.0.0.0/24 fd00::/64')
   end
 
-  def test_allows_the_lan_including_the_control_plane
-    assert_empty(%w[192.0.2.5 192.0.2.6 10.0.0.7 10.97.1.2 2001:db8::1].reject { |address| allowed?(address) })
-  end
-
-  def test_refuses_the_range_of_services_without_their_reverse_zone
-    refute allowed?('10.97.1.2', {})
-    assert allowed?('10.0.0.7', {})
+  def test_refuses_the_pod_and_link_local_addresses_even_for_an_administrator
+    assert_equal PRIVATE + PUBLIC, list_allowed(Imports::Destination::EVERYWHERE)
   end
 end
 
@@ -115,24 +115,28 @@ class DownloadTest < Minitest::Test
 
   def test_reaches_the_loopback_only_for_a_disk_that_the_pod_offers
     Image.load('vm-backup/disk_server')
-    assert_raises(Imports::Refusal) { download(locate('/disk'), Imports::Destination.new(api: nil)) }
+    assert_raises(Imports::Refusal) { download(locate('/disk'), Imports::Destination.new) }
     File.write(file = "#{Image::ROOT}/tmp/offered", 'restored')
     address = VmBackup::DiskServer.offer(file) do |server|
-      assert_equal 'restored', download(server.address, Imports::Destination.new(api: nil))
+      assert_equal 'restored', download(server.address, Imports::Destination.new)
       server.address
     end
-    assert_raises(Imports::Refusal) { download(address, Imports::Destination.new(api: nil)) }
+    assert_raises(Imports::Refusal) { download(address, Imports::Destination.new) }
   end
 end
 
 class ImportRequestTest < Minitest::Test
   def check(image)
-    message = ["<DS_DRIVER_ACTION_DATA><IMAGE>#{image}</IMAGE></DS_DRIVER_ACTION_DATA>"].pack('m0')
-    Imports::Request.check(:stat, message) { |reason| return reason }.unpack1('m')
+    message = ["<DS_DRIVER_ACTION_DATA><IMAGE>#{image}</IMAGE><DATASTORE/></DS_DRIVER_ACTION_DATA>"].pack('m0')
+    Imports::Request.check(:stat, '1', message) { |reason| return reason }.unpack1('m')
   end
 
   def test_a_url_stays_text
     assert_includes check("<PATH><![CDATA[http://a.example.net/Bob's dïsk?a=1&b=%20]]></PATH>"), '<PATH>http://a.example.net/Bob%27s%20d%C3%AFsk?a=1&amp;b=%20</PATH>'
+  end
+
+  def test_an_attribute_adds_no_other_part_to_the_request
+    assert_includes check('</IMAGE><DATASTORE/><IMAGE>'), 'its attributes have XML'
   end
 
   def test_other_attributes_must_be_plain

@@ -39,7 +39,7 @@ class UndoCallsTest < Minitest::Test
   def setup
     @folder = Dir.mktmpdir
     File.write("#{@folder}/program.c", PROGRAM)
-    build('-shared', '-fPIC', '-o', "#{@folder}/calls.so", "#{ENV.fetch('LIBRARY')}/undo/calls.c")
+    build('-shared', '-fPIC', '-o', "#{@folder}/calls.so", *%w[undo/calls.c imports/caller.c].map { |file| "#{ENV.fetch('LIBRARY')}/#{file}" })
     build('-pthread', '-o', "#{@folder}/program", "#{@folder}/program.c")
   end
 

@@ -40,6 +40,7 @@ const inputUses: Record<keyof OpenNebulaArgs, InputUse> = {
   gateway: { drill: false, twin: false, migrate: false, plan: "feature" },
   access: { drill: true, twin: false, migrate: false, plan: "value" },
   internetProxy: { drill: true, twin: false, migrate: false, plan: "feature" },
+  importRanges: { drill: true, twin: false, migrate: false, plan: "value" },
   storage: { drill: false, twin: false, migrate: false, plan: "fields" },
   credentials: { drill: true, twin: false, migrate: false, plan: "value" },
   keyRotation: { drill: false, twin: false, migrate: false, plan: "value" },

@@ -29,6 +29,9 @@ static int shown = CALLS;
 static const char *const methods[] = {".delete ", ".delrule ", ".update ", ".chown ", ".chmod ", ".rename ", ".passwd ", ".chgrp ",
                                       ".delgroup ", ".deladmin ", ".quota ", ".add_ar ", ".rm_ar ", ".update_ar "};
 
+/* In library/imports/caller.c. */
+void remember_caller(const char *text, size_t length);
+
 typedef FILE *open_file(const char *, const char *);
 typedef size_t write_file(const void *, size_t, size_t, FILE *);
 typedef int put(int, FILE *);
@@ -126,6 +129,7 @@ size_t fwrite(const void *text, size_t size, size_t count, FILE *file)
         own = (write_file *)dlsym(RTLD_NEXT, "fwrite");
     if (file != stderr)
         return own(text, size, count, file);
+    remember_caller(text, size * count);
     if (is_change(text, size * count))
         note(text, size * count);
     if (shown >= CALLS || size != 1)

@@ -2,6 +2,7 @@ require_relative 'archive'
 require_relative 'backups'
 require_relative 'graphics'
 require_relative 'machine'
+require_relative 'raw_disk'
 
 module Admission
   # A message from oned to the virtualization driver.
@@ -29,6 +30,7 @@ module Admission
       return remove_invalid unless CHECKED.include?(@name)
 
       @machine.check
+      check_raw_disks if @name == :MIGRATE
       @name == :DEPLOY ? prepare_domain : @message
     end
 
@@ -56,6 +58,12 @@ module Admission
     def check_context
       @machine.check_syntax(%w[TEMPLATE/CONTEXT])
       @machine.check_privileges(%w[CONTEXT/FILES])
+    end
+
+    # The script creates each disk at the destination, with the format and the size that `qemu-img` guesses.
+    def check_raw_disks
+      host, datastore = %w[HOST DATASTORE/BASE_PATH].map { |path| @root.at_xpath(path).text }
+      RawDisk.list(@machine).each { |disk| disk.check_copy(host, "#{datastore}/#{@machine.id}/disk.#{disk.id}") }
     end
 
     def prepare_domain

@@ -1,7 +1,7 @@
-require_relative '../imports/header'
 require_relative '../runtime/clock'
 require_relative 'backups'
 require_relative 'machine'
+require_relative 'raw_disk'
 
 module Admission
   # A script from oned to the transfer driver. The drivers read the VM's attributes from oned themselves.
@@ -12,7 +12,6 @@ module Admission
     # These steps let `qemu-img` guess the format of their first file.
     GUESS = %r{^(?<step>CLONE|CPDS|MVDS|RESIZE)\S* \S+ (?<host>[^\s:]+):(?<file>/\S+)}
     DISK = %r{/disk\.(\d+)\s}
-    SIMULATION = '/var/lib/one/remotes/simulation'.freeze
 
     # @param cloud [Cloud]
     # @param id [Integer] a VM
@@ -30,7 +29,7 @@ module Admission
       @machine = read_machine
       check_disks
       @machine.element.xpath('HISTORY_RECORDS/HISTORY/HOSTNAME').each { |host| @machine.check_host(host.text) if @script.include?(" #{host.text}:") }
-      @script.each_line { |line| check_raw_disk(line) } unless @machine.administrators? || File.exist?(SIMULATION)
+      @script.each_line { |line| check_raw_disk(line) }
       record_retention if @machine.new?
       @file
     end
@@ -63,20 +62,10 @@ module Admission
       backups.record_retention if backups.keep_last.positive?
     end
 
-    # A guest decides what a raw disk's first bytes are.
     def check_raw_disk(line)
-      guess = GUESS.match(line)
-      return unless guess && @machine.read("TEMPLATE/DISK[DISK_ID='#{line[DISK, 1]}']/DRIVER") == 'raw'
-
-      reference = Imports::Header.find_reference(read_head(guess)) or return
-      raise Refusal, "The operation is refused, because raw disk #{line[DISK, 1]} begins with a disk image that refers to " \
-                     "#{Imports::Header.describe(reference)}. Overwrite the start of that disk."
-    end
-
-    def read_head(guess)
-      command = "[ ! -e '#{guess[:file]}' ] || head -c #{Imports::Header::BYTES} '#{guess[:file]}' | base64"
-      result = guess[:step] == 'CLONE' ? Command.run('sh', '-c', command) : Command.ssh(guess[:host], command)
-      result.success? ? result.out.unpack1('m') : raise(Problem, "#{guess[:file]} can't be read: #{result.reason}")
+      guess = GUESS.match(line) or return
+      disk = RawDisk.list(@machine).find { |raw| raw.id == line[DISK, 1] }
+      guess[:step] == 'CLONE' ? disk&.check_image(guess[:file]) : disk&.check_copy(guess[:host], guess[:file])
     end
   end
 end

@@ -1,28 +1,26 @@
 require 'ipaddr'
-require 'resolv'
 require 'socket'
 require_relative 'refusal'
 
 module Imports
   # Decides whether a download may connect to an address. Users choose the URL, and the pod reaches more than they do.
   class Destination
-    # The loopback, the unspecified address that leads to it, link-local addresses, and AWS's metadata service for IPv6.
-    LOCAL = %w[127.0.0.0/8 0.0.0.0/8 169.254.0.0/16 ::1 :: fe80::/10 fd00:ec2::/32].map { |range| IPAddr.new(range) }.freeze
-    # Kubernetes names a Service's address NAME.NAMESPACE.svc.DOMAIN, and puts one more label before that for an endpoint.
-    SERVICE = /\A[^.]+\.[^.]+\.svc\./
-    ENDPOINT = /\A[^.]+\.[^.]+\.[^.]+\.svc\./
-    CONTROL_PLANE = /\A[^.]+\.kubernetes\.default\.svc\./
-    # The cluster's DNS server answers for its own addresses at once. It forwards other queries, which may get no answer.
-    DNS_SECONDS = [0.5, 1].freeze
+    # Has the ranges besides the public addresses that the download may use.
+    VARIABLE = 'OPENNEBULA_IMPORT_RANGES'.freeze
+    EVERYWHERE = '0.0.0.0/0 ::/0'.freeze
+    # The loopback, the unspecified address that leads to it, link-local addresses, and the other metadata services of AWS, Azure and Alibaba.
+    LOCAL = %w[127.0.0.0/8 0.0.0.0/8 169.254.0.0/16 ::1 :: fe80::/10 fd00:ec2::/32 168.63.129.16 100.100.100.200].map { |range| IPAddr.new(range) }.freeze
+    # What IANA doesn't list as globally reachable, and the range of GKE's Services.
+    PRIVATE = %w[10.0.0.0/8 100.64.0.0/10 172.16.0.0/12 192.0.0.0/24 192.0.2.0/24 192.88.99.0/24 192.168.0.0/16 198.18.0.0/15 198.51.100.0/24
+                 203.0.113.0/24 224.0.0.0/3 ::/3 2001::/23 2001:db8::/32 2002::/16 3fff::/20 4000::/2 8000::/1 34.118.224.0/20]
+              .map { |range| IPAddr.new(range) }.freeze
+    NAT64 = IPAddr.new('64:ff9b::/96')
 
     # @param own [Array<String>] the pod's addresses
-    # @param api [String, nil] the address of the Kubernetes API's Service, or nil outside a cluster
-    # @param dns [Resolv::DNS]
-    def initialize(own: Socket.ip_address_list.map(&:ip_address), api: ENV.fetch('KUBERNETES_SERVICE_HOST', nil), dns: Resolv::DNS.new)
+    # @param allowed [String] CIDR ranges
+    def initialize(own: Socket.ip_address_list.map(&:ip_address), allowed: ENV.fetch(VARIABLE, ''))
       @own = own.map { |address| parse(address) }
-      @api = api
-      @dns = dns
-      @dns.timeouts = DNS_SECONDS
+      @allowed = allowed.split.map { |range| IPAddr.new(range) }
     end
 
     # @param host [String] the name in the URL
@@ -30,30 +28,20 @@ module Imports
     # @raise [Refusal]
     def check(host, address)
       address = parse(address)
-      place = if [*LOCAL, *@own].any? { |range| contains?(range, address) }
-                'the front-end itself or a link-local address'
-              elsif @api && in_cluster?(address)
-                'a Service of the Kubernetes cluster'
-              end
-      raise Refusal, "The download from #{host} is refused, because it leads to #{place}. Use a web server outside the cluster." if place
+      raise Refusal, "The download is refused, because #{host} is the front-end itself or link-local. Use another server." if within?(LOCAL + @own, address)
+      return if !within?(PRIVATE, address) || within?(@allowed, address)
+
+      raise Refusal, "The download is refused, because #{host} isn't public. Upload the file, or ask an administrator to add the server to `importRanges`."
     end
 
     private
 
-    def parse(address) = IPAddr.new(address.sub(/%.*/, '')).native
-
-    # The control plane's endpoints are servers on the LAN. In a single-node cluster, that may be the only server.
-    def in_cluster?(address)
-      names = find_names(address)
-      return true if names.any?(SERVICE)
-      return true if names.any?(ENDPOINT) && names.none?(CONTROL_PLANE)
-
-      # Without the cluster's reverse zone, any address in the widest range of Services may be one.
-      api = parse(Addrinfo.ip(@api).ip_address)
-      contains?(api.mask(api.ipv4? ? 12 : 108), address) && find_names(api).none?(SERVICE)
+    # An IPv6 address may stand for an IPv4 address.
+    def parse(text)
+      address = IPAddr.new(text.sub(/%.*/, '')).native
+      within?([NAT64], address) ? IPAddr.new(address.to_i & 0xffffffff, Socket::AF_INET) : address
     end
 
-    def find_names(address) = @dns.getnames(address.to_s).map(&:to_s)
-    def contains?(range, address) = range.family == address.family && range.include?(address)
+    def within?(ranges, address) = ranges.any? { |range| range.family == address.family && range.include?(address) }
   end
 end

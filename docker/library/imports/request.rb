@@ -1,7 +1,8 @@
 require 'rexml/document'
 require_relative '../runtime/oned'
-require_relative 'header'
+require_relative 'destination'
 require_relative 'refusal'
+require_relative 'stored_disk'
 
 module Imports
   # A message from oned to the datastore driver. The driver's scripts put a user's attributes into shell commands, and read any source that
@@ -16,16 +17,17 @@ module Imports
     BACKUP_URL = %r{\A(?:restic|rsync)(?:\+rbd)?://(?<datastore>\d+)/\d*/(?<chain>[^/]+)/}
     # With these drivers, PATH names something on a host.
     HOST_DRIVERS = %w[dev dummy iscsi_libvirt virtiofs].freeze
-    # The number of the user oneadmin and of its group.
-    ONEADMIN = '0'.freeze
+    # caller.c links this, followed by the ID of a request for a size, to the ID of the user who asks.
+    CALLER = '/run/one/size-request-'.freeze
 
     # @param action [Symbol]
+    # @param id [String] of the image, or of a request for a size
     # @param message [String] in Base64
     # @return [String] the message for the action's script
     # @yieldparam reason [String] why the action is refused
-    def self.check(action, message)
-      ACTIONS.include?(action) ? new(message).check(action) : message
-    rescue Refusal, Oned::Silent => e
+    def self.check(action, id, message)
+      ACTIONS.include?(action) ? new(message).check(action, id) : message
+    rescue Refusal, Problem, Oned::Silent => e
       yield e.message
     end
 
@@ -37,15 +39,19 @@ module Imports
     end
 
     # @param action [Symbol]
+    # @param id [String]
     # @return [String] the message for the action's script
     # @raise [Refusal]
-    def check(action)
+    def check(action, id)
       return check_stored_disk(action) if %i[clone export].include?(action)
 
+      user = action == :stat ? take_caller(id) : read('IMAGE/UID')
       PLAIN_ATTRIBUTES.each { |name| require_plain(name) }
       check_path unless @path.empty? || url?
-      # oned doesn't tell `stat` who asks, and that action returns only a size.
-      authorize(action) unless action == :stat || administrator?
+      is_administrator = administrator?(user)
+      # `stat` returns only a size.
+      authorize(action) unless action == :stat || is_administrator
+      Confinement::Driver.action.environment = { Destination::VARIABLE => Destination::EVERYWHERE } if is_administrator || administrators_market?
       url? && UNSAFE_IN_URL.match?(@path.b) ? encode_url : @message
     end
 
@@ -54,16 +60,27 @@ module Imports
     def read(path, parent = @root) = list(path, parent).first.to_s
     def list(path, parent = @root) = parent.get_elements(path).map { |element| REXML::XPath.match(element, './/text()').map(&:value).join }
     def url? = @path.match?(%r{\Ahttps?://})
-    def administrator? = [read('IMAGE/UID'), read('IMAGE/GID')].include?(ONEADMIN)
-    def owner = Oned.new(port: 2633, timeout: 60).as(read('IMAGE/UNAME'))
+    def oned = Oned.new(port: 2633, timeout: 60)
+    def owner = oned.as(read('IMAGE/UNAME'))
+    def administrator?(user) = user == '0' || (!user.empty? && !oned.document('one.user.info', Integer(user, 10)).at_xpath('/USER/GROUPS[ID=0]').nil?)
+    def administrators_market? = administrator?(read('MARKETPLACE/UID'))
+
+    # oned copies an attribute of the user's into this message without escaping it, so the datastore's settings must be its own.
+    def take_caller(id)
+      raise Refusal, 'The image is refused, because its attributes have XML. Remove it.' unless @root.elements.map(&:name) == %w[IMAGE DATASTORE]
+
+      File.readlink("#{CALLER}#{id}").tap { File.delete("#{CALLER}#{id}") }
+    rescue Errno::ENOENT
+      ''
+    end
 
     def host_device? = (HOST_DRIVERS - ['dummy']).include?(read('DATASTORE/DS_MAD'))
 
     # These scripts let `qemu-img` guess the format, and a guest decides what the first bytes of a saved raw disk are.
     def check_stored_disk(action)
-      original = Oned.new(port: 2633, timeout: 60).document('one.image.info', Integer(read(action == :clone ? 'IMAGE/CLONING_ID' : 'IMAGE/ID'), 10)).root
-      format, file = %w[FORMAT SOURCE].map { |name| original.at_xpath(name).text }
-      reference = Header.find_reference(File.binread(file, Header::BYTES).to_s) if format == 'raw' && File.file?(file)
+      original = oned.document('one.image.info', Integer(read(action == :clone ? 'IMAGE/CLONING_ID' : 'IMAGE/ID'), 10)).root
+      format, file, datastore = %w[FORMAT SOURCE DATASTORE_ID].map { |name| original.at_xpath(name).text }
+      reference = StoredDisk.find_image_reference(file, oned.document('one.datastore.info', Integer(datastore, 10)).root) if format == 'raw'
       reference ? raise(Refusal, "The copy is refused, because the raw image begins with a disk image that refers to #{Header.describe(reference)}.") : @message
     end
 
@@ -98,8 +115,9 @@ module Imports
     def authorize(action)
       raise Refusal, 'The image is refused, because its datastore uses devices of the hosts. Ask an administrator to create it.' if host_device?
       return if action == :mkfs
-      return owner.call('one.marketapp.info', Integer(read('IMAGE/TEMPLATE/FROM_APP'), 10)) if @root.elements['MARKETPLACE']
-      return if !@path.include?('://') || url? || own_backup?
+
+      owner.call('one.marketapp.info', Integer(read('IMAGE/TEMPLATE/FROM_APP'), 10)) if @root.elements['MARKETPLACE']
+      return if administrators_market? || !@path.include?('://') || url? || own_backup?
 
       raise Refusal, "The image is refused, because its PATH isn't an HTTP URL, a file or a backup that its owner may use. Correct PATH."
     end

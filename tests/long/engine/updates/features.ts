@@ -62,6 +62,7 @@ export const features: Readonly<Record<string, Partial<OpenNebulaArgs>>> = {
     onegateEndpoint: "http://192.0.2.9:5030",
     clusterDomain: "cluster.example",
     internetProxy: { url: "http://proxy.example.net:3128" },
+    importRanges: ["192.0.2.0/24"],
   },
   tls: { tls: { selfSigned: {} }, publicUrl: "https://cloud.example.net", ingress: {} },
   access: {
