@@ -79,6 +79,7 @@ resources:
   kubernetes:core/v1:Secret one-secret-remotes: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:Secret one-secret-settings: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:Secret one-tls: opennebula-kubernetes:index:OpenNebula one
+  kubernetes:core/v1:Secret one-tls-ca: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:Secret one-trial-secret-remotes: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:Secret one-trial-secret-settings: opennebula-kubernetes:index:OpenNebula one
   kubernetes:core/v1:Secret one-vm-backup: opennebula-kubernetes:index:OpenNebula one
@@ -205,6 +206,7 @@ objects:
   kubernetes:core/v1:Secret one-secret-remotes: auto-named by Pulumi
   kubernetes:core/v1:Secret one-secret-settings: auto-named by Pulumi
   kubernetes:core/v1:Secret one-tls: one-tls
+  kubernetes:core/v1:Secret one-tls-ca: one-tls-ca
   kubernetes:core/v1:Secret one-trial-secret-remotes: auto-named by Pulumi
   kubernetes:core/v1:Secret one-trial-secret-settings: auto-named by Pulumi
   kubernetes:core/v1:Secret one-vm-backup: auto-named by Pulumi

@@ -222,7 +222,7 @@ function buildCertificateAlert({ certificateDays }: AlertSettings): Alert {
     for: "5m",
     summary: "The front-end's TLS certificate expires in {{ $value | humanizeDuration }}.",
     description:
-      "For a self-signed certificate, run `pulumi up --refresh`. With cert-manager, check the Certificate object. Otherwise, update the Secret.",
+      "For the generated certificate, read the log of the container `tls`. With cert-manager, check the Certificate object. Otherwise, update the Secret.",
   };
 }
 

@@ -3,7 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import {
   buildMount,
   buildObjectMetadata,
-  buildSecretVolume,
   getClientSelector,
   getCommonLabels,
   getObjectAnnotations,
@@ -14,7 +13,7 @@ import {
   createFilesConfigMap,
 } from "../kubernetes";
 import { type AccessSettings, allowPeers } from "../network";
-import type { PodPart } from "../pod";
+import { type PodPart, servedCertificate } from "../pod";
 import type { PodVolumes } from "../storage";
 import { buildContainerSpec, type Runtime } from "../workload";
 import { type AlertRuleSettings, buildAlertRules } from "./alertRules";
@@ -135,8 +134,6 @@ function getFrontEndLabel(scope: Pick<Scope, "name" | "namespace">): pulumi.Outp
   return pulumi.interpolate`${scope.namespace}/${scope.name}`;
 }
 
-const certificate = buildMount("shown-certificate");
-
 /** Builds the exporter container, which runs in the front-end pod and queries oned. */
 function buildExporterPart(
   scope: Scope,
@@ -146,26 +143,24 @@ function buildExporterPart(
   replicatedKinds: readonly string[],
 ): PodPart {
   const results = { "backup-result": backupResult, "copy-result": copyResult };
-  const volumes = [
-    ...Object.entries(results).flatMap(([name, result]) =>
-      result === undefined ? [] : [{ name, configMap: { name: result.metadata.name } }],
-    ),
-    // Mounts only the public certificate, not the private key.
-    ...(secretName === undefined
-      ? []
-      : [buildSecretVolume(certificate.name, secretName, "tls.crt")]),
-  ];
+  const volumes = Object.entries(results).flatMap(([name, result]) =>
+    result === undefined ? [] : [{ name, configMap: { name: result.metadata.name } }],
+  );
+  const certificates = secretName === undefined ? [] : [servedCertificate];
   const variables = {
     OPENNEBULA_FRONT_END: getFrontEndLabel(scope),
-    ...(secretName && { OPENNEBULA_CERTIFICATE: `${certificate.mountPath}/tls.crt` }),
     ...(copyResult && { OPENNEBULA_COPIES: replicatedKinds.join(" ") }),
   };
   const container = {
     ...buildContainerSpec("metrics", runtime),
-    env: toEnv(variables),
+    env: [...toEnv(variables), ...certificates.map(({ variable }) => variable)],
     ports: [{ name: metricsPort.name, containerPort: metricsPort.number, protocol: "TCP" }],
     resources,
-    volumeMounts: [...daemonMounts, ...volumes.map(({ name }) => buildMount(name))],
+    volumeMounts: [
+      ...daemonMounts,
+      ...volumes.map(({ name }) => buildMount(name)),
+      ...certificates.map(({ mount }) => mount),
+    ],
   };
   return { containers: [container], volumes };
 }

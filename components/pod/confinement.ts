@@ -1,7 +1,7 @@
 // The mounts of daemons that handle users' input. docker/library/identity/daemon-homes.sh fills their directories.
 import type * as k8s from "@pulumi/kubernetes";
 import type { Daemon } from "../daemons";
-import { dataVolume, runMount, tmpMount } from "../kubernetes";
+import { buildMount, dataVolume, runMount, tmpMount } from "../kubernetes";
 
 type VolumeMount = k8s.types.input.core.v1.VolumeMount;
 
@@ -14,6 +14,14 @@ export const publicRunMount = {
   mountPath: "/run/one",
   subPath: publicRun,
   readOnly: true,
+};
+
+const servedMount = buildMount("served-certificate");
+
+/** Where the TLS proxy publishes the certificate that it serves, without the key. */
+export const servedCertificate = {
+  mount: servedMount,
+  variable: { name: "OPENNEBULA_CERTIFICATE", value: `${servedMount.mountPath}/tls.crt` },
 };
 
 /** Builds the mounts that a confined daemon has in place of those of oned. */

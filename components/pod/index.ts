@@ -7,7 +7,7 @@ export {
   buildTimeZonePart,
   getPodAnnotations,
 } from "./parts";
-export { publicRunMount } from "./confinement";
+export { publicRunMount, servedCertificate } from "./confinement";
 export {
   buildDrainPart,
   type DrainSettings,

@@ -73,7 +73,7 @@ export function createPodFeatures(
     migratorsLogin.podPart,
     buildExtrasPart(settings.pod, runtime),
   ];
-  const prerequisites = [tls.certificate, migratorsLogin.secret, hostAddresses.staged];
+  const prerequisites = [...(tls.resources ?? []), migratorsLogin.secret, hostAddresses.staged];
   return { podParts, prerequisites, hostAddresses, remotes, tls, backupResult, copyResult };
 }
 

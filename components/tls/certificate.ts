@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
@@ -45,7 +46,7 @@ export function createCertificate(
       names,
       timeoutSeconds,
     });
-    return { secretName, certificate, caCertificate: authority };
+    return { secretName, resources: [certificate], caCertificate: authority };
   }
   return selfSigned === undefined
     ? { caCertificate: authority }
@@ -121,7 +122,7 @@ export function describeIssuerTimeout(
 // Clients have supported P-256 since 2014, and it costs the front-end a tenth of the CPU time of RSA.
 const keyArgs: tls.PrivateKeyArgs = { algorithm: "ECDSA", ecdsaCurve: "P256" };
 
-/** Creates a long-lived CA, and a renewable server certificate that the CA signs. */
+/** Creates a long-lived CA, and a server certificate that the pods renew with the CA's key. */
 function createSelfSigned(
   scope: Scope,
   resource: string,
@@ -129,7 +130,8 @@ function createSelfSigned(
   names: CertificateNames,
 ): Certificate {
   const { name, opts } = scope;
-  const ca = createCa(`${resource}-ca`, name, opts);
+  const caSecretName = `${resource}-ca`;
+  const ca = createCa(caSecretName, name, opts);
   const { privateKeyPem } = new tls.PrivateKey(resource, keyArgs, opts);
   const subject = { commonName: name };
   const request = new tls.CertRequest(resource, { privateKeyPem, subject, ...names }, opts);
@@ -143,21 +145,27 @@ function createSelfSigned(
   };
   const certificate = new tls.LocallySignedCert(resource, args, opts);
   const caCertificate = pulumi.unsecret(ca.certPem);
-  const stringData = {
-    "tls.crt": certificate.certPem,
-    "tls.key": privateKeyPem,
-    "ca.crt": caCertificate,
-  };
-  // The Secret has a fixed name, so that a running pod receives a renewed certificate. New content replaces the Secret,
-  // and Pulumi would then replace every resource that uses one of its outputs, so the name is returned as a plain
-  // string.
-  const secretArgs = { metadata: buildObjectMetadata(resource, scope), type: "kubernetes.io/tls" };
-  const secret = new k8s.core.v1.Secret(
-    resource,
-    { ...secretArgs, stringData },
-    getReplaceableOptions(scope),
-  );
-  return { secretName: resource, certificate: secret, caCertificate };
+  const resources = [
+    createTlsSecret(scope, resource, {
+      "tls.crt": certificate.certPem,
+      "tls.key": privateKeyPem,
+      "ca.crt": caCertificate,
+    }),
+    createTlsSecret(scope, caSecretName, { "tls.crt": caCertificate, "tls.key": ca.privateKeyPem }),
+  ];
+  return { secretName: resource, caSecretName, resources, caCertificate };
+}
+
+// The Secret has a fixed name, so that a running pod receives a new certificate. New content replaces the Secret, and
+// Pulumi would then replace every resource that uses one of its outputs, so pods refer to the name as a plain string.
+function createTlsSecret(
+  scope: Scope,
+  resource: string,
+  stringData: Record<string, pulumi.Input<string>>,
+): k8s.core.v1.Secret {
+  const metadata = buildObjectMetadata(resource, scope);
+  const args = { metadata, type: "kubernetes.io/tls", stringData };
+  return new k8s.core.v1.Secret(resource, args, getReplaceableOptions(scope));
 }
 
 function createCa(
@@ -165,15 +173,18 @@ function createCa(
   name: string,
   opts: pulumi.CustomResourceOptions,
 ): tls.SelfSignedCert {
-  const { privateKeyPem } = new tls.PrivateKey(resource, keyArgs, opts);
+  const { privateKeyPem, publicKeyPem } = new tls.PrivateKey(resource, keyArgs, opts);
+  // Trust stores confuse CAs that have the same name.
+  const id = publicKeyPem.apply((key) => hash("sha256", key).slice(0, 8));
   const args: tls.SelfSignedCertArgs = {
     privateKeyPem,
     isCaCertificate: true,
     setSubjectKeyId: true,
     allowedUses: ["cert_signing", "crl_signing"],
-    subject: { commonName: `OpenNebula ${name}` },
+    subject: { commonName: pulumi.interpolate`OpenNebula ${name} ${id}` },
     validityPeriodHours: caValidityDays * 24,
     earlyRenewalHours: 730 * 24,
   };
-  return new tls.SelfSignedCert(resource, args, opts);
+  // An existing CA keeps its name, because clients trust it under that name.
+  return new tls.SelfSignedCert(resource, args, { ...opts, ignoreChanges: ["subject"] });
 }

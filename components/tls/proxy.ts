@@ -1,9 +1,15 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { getDaemon, getListeningPorts, type PortSettings } from "../daemons";
-import { buildMount, buildSecretVolume, type Scope, tmpMount } from "../kubernetes";
+import {
+  buildMemoryVolume,
+  buildMount,
+  buildSecretVolume,
+  type Scope,
+  tmpMount,
+} from "../kubernetes";
 import { type Addresses, listLoopbackDaemons } from "../network";
-import { buildDaemonContainer, type PodPart, publicRunMount } from "../pod";
+import { buildDaemonContainer, type PodPart, publicRunMount, servedCertificate } from "../pod";
 import type { Runtime } from "../workload";
 import { createCertificate } from "./certificate";
 import type { TlsNetworkSettings } from "./certificateNames";
@@ -19,17 +25,37 @@ export function createTls(
   const { tls } = settings;
   if (tls === undefined) return { caCertificate: pulumi.output("") };
   const certificate = createCertificate(scope, tls, settings, addresses);
-  const { secretName = "" } = certificate;
+  const { secretName = "", caSecretName } = certificate;
   const loopbackOnly = listLoopbackDaemons(settings);
   // No `subPath`, because the kubelet wouldn't update such a mount when the certificate is renewed.
   const mount = buildMount("certificate", "tls");
+  // Rendered manifests have no CA, because their users create the certificate.
+  const caVolumes =
+    caSecretName === undefined
+      ? []
+      : [
+          {
+            name: "tls-ca",
+            secret: { secretName: caSecretName, defaultMode: 0o440, optional: true },
+          },
+        ];
   const part = {
-    env: [buildPortMapVariable(settings)],
-    volumeMounts: [tmpMount, mount, publicRunMount],
+    env: [buildPortMapVariable(settings), servedCertificate.variable],
+    volumeMounts: [
+      tmpMount,
+      mount,
+      publicRunMount,
+      { ...servedCertificate.mount, readOnly: false },
+      ...caVolumes.map(({ name }) => buildMount(name)),
+    ],
   };
   return {
     ...certificate,
-    volumes: [buildSecretVolume("certificate", secretName)],
+    volumes: [
+      buildSecretVolume("certificate", secretName),
+      buildMemoryVolume(servedCertificate.mount.name),
+      ...caVolumes,
+    ],
     containers: [buildDaemonContainer(getDaemon("tls"), runtime, settings, [part])],
     prepare: { env: [{ name: "OPENNEBULA_HIDDEN_ROLES", value: loopbackOnly.join(" ") }] },
   };

@@ -15,11 +15,14 @@ import {
 /** Validity of the generated CA: 20 years, because a new CA would have to be distributed to all clients. */
 export const caValidityDays = 7300;
 
+// Apple's systems reject a certificate that is valid for more than 825 days.
+const defaultValidityDays = 730;
+
 /** A certificate that the component issues with a generated CA. */
 export interface SelfSigned {
   /**
-   * Validity of the certificate in days, from 1 to 7300. In the last third of that period, `up --refresh` renews the
-   * certificate with the same CA, without a restart. Apple's systems accept at most 825. Default: 7300.
+   * Validity of the certificate in days, from 1 to 7300. In the last third of that period, the front-end renews the
+   * certificate with the same CA. Apple's systems accept at most 825. Default: 730.
    */
   validityDays?: number;
 }
@@ -72,8 +75,10 @@ export interface TlsSettings extends WithDefaults<Tls, "names" | "publicNames" |
 export interface Certificate {
   /** Name of the Secret; undefined without TLS. */
   readonly secretName?: pulumi.Input<string>;
-  /** Resource that must exist before the pods start; undefined for a user-supplied Secret. */
-  readonly certificate?: pulumi.Resource;
+  /** Name of the Secret with the generated CA's key; undefined for any other source. */
+  readonly caSecretName?: string;
+  /** Resources that must exist before the pods start. */
+  readonly resources?: readonly pulumi.Resource[];
   /** PEM certificate of the generated CA, or "" if there is none. */
   readonly caCertificate: pulumi.Output<string>;
 }
@@ -115,7 +120,7 @@ export function resolveTls(
     names,
     publicNames,
     hasDefaultSource,
-    selfSigned: selfSigned && { validityDays: caValidityDays, ...selfSigned },
+    selfSigned: selfSigned && { validityDays: defaultValidityDays, ...selfSigned },
     issuer: issuer && resolveIssuer(problems, "tls.issuer", issuer),
   };
   return checkFields<TlsSettings>(problems, "tls", settings, {

@@ -155,12 +155,16 @@ export async function readCertificateValidity(
   statefulSet: StatefulSet | undefined,
 ): Promise<CertificateValidity> {
   const volumes = getPodSpec(statefulSet).volumes ?? [];
-  const volume = volumes.find(({ name }) => name === "certificate");
-  const name = volume?.secret?.secretName;
-  if (name === undefined) return {};
   const namespace = statefulSet && getNamespace(statefulSet);
+  const findSecret = async (volume: string) => {
+    const name = volumes.find((each) => each.name === volume)?.secret?.secretName;
+    return name === undefined
+      ? undefined
+      : api.find({ apiVersion: "v1", kind: "Secret", name, namespace });
+  };
   try {
-    const secret = await api.find({ apiVersion: "v1", kind: "Secret", name, namespace });
+    // The pods renew a certificate for as long as its generated CA is valid.
+    const secret = (await findSecret("tls-ca")) ?? (await findSecret("certificate"));
     const pem = Buffer.from(secret?.data?.["tls.crt"] ?? "", "base64");
     const { validFrom, validTo } = new X509Certificate(pem);
     return {
@@ -187,5 +191,5 @@ export function formatCertificateExpiry(
   const warningMs = Math.max(14 * dayMs, Math.min(60 * dayMs, renewalMs));
   if (Date.parse(expiry) > now + warningMs) return undefined;
   const verb = Date.parse(expiry) > now ? "expires" : "expired";
-  return `${verb} on ${expiry.slice(0, 10)}: run ${commandName} up --refresh to renew a self-signed certificate, or replace your custom certificate`;
+  return `${verb} on ${expiry.slice(0, 10)}: run ${commandName} up --refresh to replace the generated CA, or replace your custom certificate`;
 }

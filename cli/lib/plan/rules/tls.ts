@@ -40,10 +40,10 @@ function describeProtocol(service: PlanStep): PlanItems {
 }
 
 function describeCertificate(change: FrontEndChange): PlanItem | undefined {
-  const { name, steps } = change;
+  const { steps } = change;
   const kinds = ["SelfSignedCert", "CertRequest", "LocallySignedCert", "Certificate"];
   const related = [
-    ...steps.filter((step) => step.kind === "Secret" && step.name === `${name}-tls`),
+    ...steps.filter((step) => step.kind === "Secret" && isTlsKey(change, step)),
     ...steps.filter(({ kind }) => kinds.includes(kind)),
   ];
   if (related.length === 0) return undefined;
@@ -77,7 +77,7 @@ function listLostNames(steps: readonly PlanStep[]): string[] {
   return before.filter((name) => name !== undefined).filter((name) => !after.includes(name));
 }
 
-/** Returns true if a key belongs to the TLS certificate or its CA. */
+/** Returns true if a key or a Secret belongs to the TLS certificate or its CA. */
 export function isTlsKey({ name }: FrontEndChange, step: PlanStep): boolean {
   return [`${name}-tls`, `${name}-tls-ca`].includes(step.name);
 }
