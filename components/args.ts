@@ -136,11 +136,11 @@ export interface OpenNebulaArgs {
   publicUrl?: pulumi.Input<string>;
   /**
    * Creates an Ingress that routes `publicUrl` to Sunstone. Mutually exclusive with `gateway`. Default: none. Pod
-   * restart: no. @group Networking
+   * restart: sometimes. @group Networking
    */
   ingress?: SunstoneIngress;
   /**
-   * Gateway (Gateway API 1.2 or later) that routes `publicUrl` to Sunstone. Default: none. Pod restart: no.
+   * Gateway (Gateway API 1.2 or later) that routes `publicUrl` to Sunstone. Default: none. Pod restart: sometimes.
    * @group Networking
    */
   gateway?: SunstoneGateway;

@@ -20,6 +20,7 @@ import {
 } from "../pod";
 import type { FilesPart } from "../remotes";
 import { buildStartedMarkerPart, type PodVolumes } from "../storage";
+import { buildRoutingPart } from "../sunstone";
 import { type Certificate, createTls } from "../tls";
 import { createConfigurationFiles } from "./configuration";
 import type { StepContext } from "./context";
@@ -67,6 +68,7 @@ export function createPodFeatures(
     createLdapCaVolume(scope, settings.login),
     vmBackupVolume,
     buildTimeZonePart(settings),
+    buildRoutingPart(settings),
     buildViewsPart(settings),
     buildDrainPart(settings),
     buildStartedMarkerPart(settings),

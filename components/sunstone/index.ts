@@ -1,3 +1,3 @@
 // Exposes Sunstone at a public URL through an Ingress or a Gateway.
 export * from "./publicUrl";
-export { createSunstoneRouting } from "./routing";
+export { buildRoutingPart, createSunstoneRouting } from "./routing";

@@ -12,7 +12,8 @@ import {
   type Scope,
   skipAwait,
 } from "../kubernetes";
-import { type AccessSettings, allowPeers } from "../network";
+import { type AccessSettings, allowPeers, hasIngressOrGateway } from "../network";
+import type { PodPart } from "../pod";
 import { mapInput } from "../validation";
 import type { PublicUrlSettings, SunstoneGateway, SunstoneIngressSettings } from "./publicUrl";
 
@@ -51,6 +52,15 @@ export function createSunstoneRouting(scope: Scope, settings: SunstoneSettings):
     const metadata = buildObjectMetadata(name, scope);
     new k8s.apiextensions.CustomResource(name, { ...kind, metadata, spec }, opts);
   }
+}
+
+/** Tells FireEdge's gate the scheme of a route, so that the gate redirects what a plain listener forwards. */
+export function buildRoutingPart(settings: PublicUrlSettings): PodPart {
+  const { publicUrl } = settings;
+  if (publicUrl === undefined || !hasIngressOrGateway(settings)) return {};
+  const value = mapInput(publicUrl, (url) => new URL(url).protocol.replace(":", ""));
+  const env = [{ name: "OPENNEBULA_PUBLIC_SCHEME", value }];
+  return { byDaemon: (daemon) => (daemon === "fireedge" ? { env } : {}) };
 }
 
 function getBackendName(name: string): string {

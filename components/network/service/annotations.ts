@@ -32,19 +32,30 @@ const features: readonly HarmfulFeature[] = [
     patterns: [/(aws-load-balancer-ssl-cert|default-tls-container-ref)=./],
     unless: /aws-load-balancer-ssl-ports=[^*]/,
     effect:
-      "terminates TLS on every port, which breaks SSH and monitoring. Limit it to the clients' ports, or use `tls`.",
+      "terminates TLS on every port, which breaks SSH and monitoring. Remove it, and give the front-end your certificate with `tls`.",
   },
 ];
 
+// The front-end's ports then get plain HTTP, which they redirect or reject.
+const offloading: HarmfulFeature = {
+  patterns: [
+    /(-ssl-cert|-cert-id|-certificate-(ids?|name)|http-certificates|-tls-secret|tls-container-ref)=./,
+    /linode-loadbalancer-port-\d+=.*tls-secret-name/s,
+  ],
+  effect:
+    "makes the load balancer terminate TLS, but the front-end requires TLS too, so Sunstone would redirect forever. Remove it, and use `tls.certificateSecret` or `tls.issuer`. To send unencrypted traffic from the load balancer instead, set `tls.enabled: false`.",
+};
+
 /** Warns about annotations that keep a load balancer from forwarding connections unchanged. */
-export function listAnnotationWarnings(annotations: Annotations): string[] {
+export function listAnnotationWarnings(annotations: Annotations, hasTls: boolean): string[] {
   const findKey = (pattern: RegExp) =>
     Object.entries(annotations).find((entry) => pattern.test(entry.join("=")))?.[0];
-  return features
+  const harmful = [...features, ...(hasTls ? [offloading] : [])]
     .filter(({ unless }) => unless === undefined || findKey(unless) === undefined)
     .flatMap(({ patterns, effect }) =>
-      patterns
-        .flatMap((pattern) => findKey(pattern) ?? [])
-        .map((key) => `expose.annotations: "${key}" ${effect}`),
+      patterns.flatMap((pattern) => findKey(pattern) ?? []).map((key) => ({ key, effect })),
     );
+  return harmful
+    .filter(({ key }, index) => harmful.findIndex((other) => other.key === key) === index)
+    .map(({ key, effect }) => `expose.annotations: "${key}" ${effect}`);
 }

@@ -109,7 +109,8 @@ export function createServices(scope: Scope, settings: NetworkSettings): k8s.cor
   }
   if (isLoadBalancer) {
     pulumi.output(expose.annotations).apply((resolved) => {
-      for (const warning of listAnnotationWarnings(resolved)) void pulumi.log.warn(warning);
+      for (const warning of listAnnotationWarnings(resolved, settings.tls !== undefined))
+        void pulumi.log.warn(warning);
     });
   }
   return services;

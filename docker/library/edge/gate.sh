@@ -113,6 +113,24 @@ print_instance_header() {
   echo "  http-response set-header X-Front-End-Instance $(</run/one/instance) if { var(txn.path_test) -m bool }"
 }
 
+# print_browser_rules: FireEdge doesn't know that a proxy has terminated TLS. Cookies ignore ports, so a browser would send one without
+# `Secure` to any plain port. An Ingress or a Gateway may also route its plain listener to Sunstone.
+print_browser_rules() {
+  cat <<'RULES'
+  acl encrypted fc_rcvd_proxy
+  acl encrypted req.hdr(x-forwarded-proto) -i https
+  acl encrypted req.hdr(origin) -m beg https://
+  http-request set-var(txn.encrypted) bool(1) if encrypted
+  http-response replace-header set-cookie (?i)^(?!.*;\s*secure\s*(?:;|$))(.*) "\1; Secure" if { var(txn.encrypted) -m bool }
+RULES
+  [[ ${OPENNEBULA_PUBLIC_SCHEME:-} == https ]] || return 0
+  cat <<'RULES'
+  acl unencrypted req.hdr(x-forwarded-proto) -i http ws
+  http-request redirect scheme https if unencrypted METH_GET
+  http-request return status 400 content-type text/plain string "Sunstone requires TLS. Use https:// instead of http://\n" if unencrypted
+RULES
+}
+
 # print_gate PORT PROTOCOL KNOWN_REQUESTS
 print_gate() {
   local address addresses port=$1 protocol=$2 wire=
@@ -161,6 +179,7 @@ print_gate() {
     ;;
   # Node.js needs no thread for a request, and fireedge/strangers.js limits the bodies. Only logins wait for oned.
   web)
+    print_browser_rules
     echo '  acl known path_reg -i ^(?!/fireedge/api/auth)'
     echo '  http-request set-var(txn.rejection) int(401) unless known'
     echo '  acl rejected status,sub(txn.rejection) eq 0'

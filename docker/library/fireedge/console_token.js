@@ -19,11 +19,10 @@ async function readConnection(caller, zone, vmId, type) {
 }
 
 /** Identifies the browser to a console server that won't get its session: in OpenNebula 7.0, or in another zone. */
-function setReconnectCookie({ headers }, { id, login }, response) {
+function setReconnectCookie({ id, login }, response) {
   response.cookie(reconnectCookie, seal("reconnect", { userId: id, expiry: login.expiry * 1000 }), {
     httpOnly: true,
     sameSite: "strict",
-    secure: headers.referer?.startsWith("https:"),
   });
 }
 
@@ -32,7 +31,7 @@ async function issueConsoleToken(request, caller, response) {
   const [vmId, zone, type] = [parseId(params.id), getZoneId(query), params.type.toLowerCase()];
   const { user } = await readConnection(caller, zone, vmId, type);
   const needsCookie = zone !== ownZone || findCaller({ cookie: headers.cookie }) === undefined;
-  if (needsCookie) setReconnectCookie(request, caller, response);
+  if (needsCookie) setReconnectCookie(caller, response);
   return seal("console", {
     needsCookie,
     // Another zone doesn't know this zone's logins.

@@ -137,11 +137,19 @@ describe("load balancer annotations", () => {
       ["service.beta.kubernetes.io/do-loadbalancer-protocol", "http2", "tcp"],
       ["service.beta.kubernetes.io/linode-loadbalancer-default-proxy-protocol", "v2", "none"],
     ] as const) {
-      expect(listAnnotationWarnings({ [key]: harmful }), key).to.have.length(1);
-      expect(listAnnotationWarnings({ [key]: harmless }), key).to.deep.equal([]);
+      expect(listAnnotationWarnings({ [key]: harmful }, true), key).to.have.length(1);
+      expect(listAnnotationWarnings({ [key]: harmless }, true), key).to.deep.equal([]);
     }
-    const limited = { [`${aws}-ssl-cert`]: "arn:aws:acm:a", [`${aws}-ssl-ports`]: "2616" };
-    expect(listAnnotationWarnings(limited)).to.deep.equal([]);
+  });
+
+  it("cause a warning if they terminate TLS before the front-end's own TLS", async () => {
+    const annotations = { [`${aws}-ssl-cert`]: "arn:aws:acm:a", [`${aws}-ssl-ports`]: "2616" };
+    const listWarnings = async (tls?: { enabled: boolean }) =>
+      (await deploy({ ...single, tls, expose: { ...single.expose, annotations } })).warnings.join();
+    expect(await listWarnings()).to.contain(`${aws}-ssl-cert`);
+    expect(await listWarnings({ enabled: false })).not.to.contain(`${aws}-ssl-cert`);
+    const other = { "service.beta.kubernetes.io/do-loadbalancer-certificate-id": "a" };
+    expect(listAnnotationWarnings(other, true)).to.have.length(1);
   });
 
   it("are checked once they resolve", async () => {

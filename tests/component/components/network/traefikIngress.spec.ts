@@ -106,12 +106,12 @@ describe("Traefik in front of Sunstone", () => {
     expect((await getResponse(sendRequest("websecure", "/other").end())).statusCode).to.equal(404);
   });
 
-  it("redirects HTTP to HTTPS with the documented settings", async () => {
+  it("tells the gate of a plain request, whatever the client claims", async () => {
     const page = `http://${traefik?.addresses["web"] ?? ""}/fireedge/sunstone`;
-    const [response] = (await once(get(page, { headers: { host } }), "response")) as [
-      IncomingMessage,
-    ];
-    expect(response.headers.location).to.equal(`https://${host}/fireedge/sunstone`);
+    const received = once(sunstone, "request");
+    get(page, { headers: { host, "x-forwarded-proto": "https" } }, (response) => response.resume());
+    const [{ headers }] = (await received) as [IncomingMessage];
+    expect(headers["x-forwarded-proto"]).to.equal("http");
   });
 
   it("keeps consoles open, and slow uploads too with the documented settings", async () => {

@@ -33,11 +33,14 @@ describe("A gate", () => {
     daemon = createServer((incoming, response) => {
       void text(incoming)
         .then(answer)
-        .then(([status, body]) => response.writeHead(status).end(body));
+        .then(([status, body]) =>
+          response.writeHead(status, { "set-cookie": "a=b; HttpOnly" }).end(body),
+        );
     });
     await once(daemon.listen(port, "127.0.0.1"), "listening");
     const { code, stderr } = await scripts.script(`. $LIBRARY/load edge/gate
       list_gate_addresses() { echo 127.0.1.1; }
+      OPENNEBULA_PUBLIC_SCHEME=https
       print_gate_configuration ${port}/${protocol}/64 | sed '${setUp}' >/tmp/gate.cfg`);
     expect(code, stderr).to.equal(0);
     const args = ["-db", "-f", scripts.path("/tmp/gate.cfg")];
@@ -62,6 +65,30 @@ describe("A gate", () => {
     const time = Math.floor(Date.now() / 1000) - secondsAgo;
     writeFileSync(scripts.path("/run/one/login-refused"), String(time));
   }
+
+  it("keeps Sunstone's login and its cookie from unencrypted connections", async () => {
+    await start("web", () => [200, ""]);
+    const send = async (method: string, headers: Record<string, string>) => {
+      const url = `http://127.0.1.1:${port}/fireedge/api/auth`;
+      const response = await fetch(url, { method, headers, redirect: "manual" });
+      return (
+        response.headers.get("set-cookie") ?? response.headers.get("location") ?? response.status
+      );
+    };
+    expect([
+      await send("POST", {}),
+      await send("POST", { "x-forwarded-proto": "https" }),
+      await send("POST", { origin: "https://cloud.example.net" }),
+      await send("POST", { "x-forwarded-proto": "http" }),
+      await send("GET", { "x-forwarded-proto": "http" }),
+    ]).to.deep.equal([
+      "a=b; HttpOnly",
+      "a=b; HttpOnly; Secure",
+      "a=b; HttpOnly; Secure",
+      400,
+      `https://127.0.1.1:${port}/fireedge/api/auth`,
+    ]);
+  });
 
   it("gives a guest no response if OneGate has stopped", async () => {
     await start("rest", () => [200, ""]);
