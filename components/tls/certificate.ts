@@ -172,7 +172,7 @@ function createCa(
   resource: string,
   name: string,
   opts: pulumi.CustomResourceOptions,
-): tls.SelfSignedCert {
+): Record<"certPem" | "privateKeyPem", pulumi.Output<string>> {
   const { privateKeyPem, publicKeyPem } = new tls.PrivateKey(resource, keyArgs, opts);
   // Trust stores confuse CAs that have the same name.
   const id = publicKeyPem.apply((key) => hash("sha256", key).slice(0, 8));
@@ -186,5 +186,9 @@ function createCa(
     earlyRenewalHours: 730 * 24,
   };
   // An existing CA keeps its name, because clients trust it under that name.
-  return new tls.SelfSignedCert(resource, args, { ...opts, ignoreChanges: ["subject"] });
+  const { certPem } = new tls.SelfSignedCert(resource, args, {
+    ...opts,
+    ignoreChanges: ["subject"],
+  });
+  return { certPem, privateKeyPem };
 }
