@@ -22,6 +22,29 @@ class FindingsTest < Minitest::Test
     assert_match(/\A\d+ findings repaired, nothing lost\z/, judge(3, 30, 4).repair)
   end
 
+  def test_consoles_on_every_address_are_found_with_their_remedy
+    in_cloud(machines: 9) do |cloud|
+      consoles = [%w[-vnc 0.0.0.0:1,audiodev=audio1], %w[-vnc [::]:2], %w[-spice port=5903,addr=0.0.0.0], %w[-vnc 127.0.0.1:4], %w[-vnc [::1]:5]]
+      running = cloud.machines.values.select { |machine| machine.state == FolderCloud::ACTIVE }
+      consoles.zip(running) { |options, machine| cloud.start(machine, options: options) }
+      assert_includes first(check(cloud), :advice), "onevm poweroff #{running.first(3).map(&:id).join(',')}`"
+    end
+  end
+
+  def test_acl_rules_for_all_networks_are_found_with_their_remedy
+    in_cloud do |cloud|
+      rules = [['@100 NET/* USE #0', 0x200000064, 0x4400000000, 1], ['* VM+NET/* USE+MANAGE *', 0x400000000, 0x5400000000, 3],
+               ['@100 NET/* CREATE #0', 0x200000064, 0x4400000000, 8], ['@100 NET/#5 USE #0', 0x200000064, 0x4100000005, 1],
+               ['@0 NET/* USE *', 0x200000000, 0x4400000000, 1], ['@100 IMAGE/* USE #0', 0x200000064, 0x8400000000, 1]]
+      xml = rules.each_with_index.map do |(text, *bits), id|
+        format('<ACL><ID>%d</ID><STRING>%s</STRING><USER>%x</USER><RESOURCE>%x</RESOURCE><RIGHTS>%x</RIGHTS></ACL>', id, text, *bits)
+      end
+      cloud.define_singleton_method(:acl_info) { "<ACL_POOL>#{xml.join}</ACL_POOL>" }
+      advice = first(check(cloud), :advice)
+      assert_equal ["oneacl create '* VM/* USE+MANAGE *'", 'oneacl delete 0,1'], advice.scan(/oneacl [^`]*/)
+    end
+  end
+
   def test_a_machine_in_danger_is_locked_until_the_danger_is_gone
     in_cloud do |cloud|
       web, danger = cloud.machines[2], 'vm2 is running on kvm1 and on kvm3, with the same disk.'

@@ -7,8 +7,8 @@ module Check
     class Unreadable < Problem; end
 
     # A virtual machine that QEMU or libvirt knows there. `process` is false where only libvirt does, and `domain` where only QEMU does.
-    # HALTED is true if libvirt has paused it because it couldn't read or write its disk.
-    Sighting = Struct.new(:machine, :uuid, :state, :process, :domain, :files, :halted, keyword_init: true) do
+    # HALTED is true if libvirt has paused it because it couldn't read or write its disk. EXPOSED is true if its console listens on every address.
+    Sighting = Struct.new(:machine, :uuid, :state, :process, :domain, :files, :halted, :exposed, keyword_init: true) do
       # True if it does something. A migration that arrives, or didn't end, is paused.
       def active?
         state != :paused
@@ -141,7 +141,7 @@ module Check
       state = STATES.fetch(@domains.to_h[id]) { one['arriving'] && @domains.nil? ? :paused : :running }
       files = one['files'] && list(one['files']).select { |path,| PATH.match?(path) }.map { |path, writes, gone| OpenFile.new(path, writes == true, gone == true) }
       Sighting.new(machine: id, uuid: text(one['uuid'], UUID), state: state, process: true, domain: @domains&.key?(id), files: files,
-                   halted: @halted.include?(id))
+                   halted: @halted.include?(id), exposed: one['exposed'] == true)
     end
 
     def folder(one)

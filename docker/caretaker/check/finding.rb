@@ -40,7 +40,7 @@ module Check
     'running-twice' => 'danger', 'one-disk-twice' => 'danger', 'running-elsewhere' => 'danger', 'another-machine' => 'danger',
     'lost-by-libvirt' => 'danger', 'deleted-disk' => 'danger', 'unmerged-overlay' => 'danger', 'disk-elsewhere' => 'danger',
     'other-datastore' => 'danger', 'older-next-time' => 'danger', 'two-copies' => 'danger', 'missing-base' => 'danger', 'missing-disk' => 'danger', 'image-twice' => 'danger',
-    'invalid-deploy-id' => 'danger', 'private-key' => 'wrong',
+    'invalid-deploy-id' => 'danger', 'private-key' => 'wrong', 'open-consoles' => 'wrong', 'open-networks' => 'wrong',
     'broken-path' => 'wrong', 'host-attributes' => 'wrong', 'stale-proxy' => 'wrong', 'stale-onegate-url' => 'wrong', 'duplicate-host' => 'wrong',
     'halted' => 'wrong', 'other-storage' => 'wrong', 'running-though-off' => 'wrong', 'not-running' => 'wrong', 'missing-snapshot' => 'wrong', 'address-twice' => 'wrong', 'free-address' => 'wrong',
     'foreign-file' => 'wrong', 'missing-image' => 'wrong', 'free-image' => 'wrong', 'used-image' => 'wrong', 'interrupted' => 'wrong', 'placement-stopped' => 'wrong',

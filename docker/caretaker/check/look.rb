@@ -5,6 +5,7 @@ require_relative '../runtime/reality'
 require_relative 'addresses'
 require_relative 'disks'
 require_relative 'duplicates'
+require_relative 'exposures'
 require_relative 'foreign_files'
 require_relative 'forgeries'
 require_relative 'hypervisors'
@@ -88,7 +89,7 @@ module Check
       silent = @hypervisors.silent.merge(duplicates.reasons)
       @picture = Picture.new(before, answers.except(*silent.keys), silent, settled, (after.keys - before.keys).to_set)
       [*RULES.map { |rule| rule.new(@picture, @stores) }, Forgeries.new(@picture, @cloud), Refusals.new(@picture, @cloud), duplicates,
-       PrivateKeys.new(answers), StalledPlacement.new(@cloud)].flat_map(&:findings)
+       Exposures.new(@picture, @cloud), PrivateKeys.new(answers), StalledPlacement.new(@cloud)].flat_map(&:findings)
     end
 
     def records

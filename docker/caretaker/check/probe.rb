@@ -95,10 +95,15 @@ module Check
       words = File.binread("#{folder}/cmdline").split("\0")
       named = words.each_cons(2).to_h
       number = named['-name'].to_s[NAME, 1] or return
-      { machine: number.to_i, uuid: named['-uuid'].to_s, arriving: words.include?('-incoming'), files: (open_files(folder) unless @brief) }
+      { machine: number.to_i, uuid: named['-uuid'].to_s, arriving: words.include?('-incoming'), exposed: exposed?(named), files: (open_files(folder) unless @brief) }
     rescue SystemCallError
       # It has just ended.
       nil
+    end
+
+    # True if QEMU's options give a console the wildcard address.
+    def exposed?(named)
+      [named['-vnc'].to_s[/\A(.*?):\d+(?:,|\z)/, 1], named['-spice'].to_s[/(?:\A|,)addr=([^,]*)/, 1]].compact.any? { |address| address =~ /\A[0:.\[\]]*\z/ }
     end
 
     # Files of all processes that oneadmin may see, such as the drivers that copy disks.

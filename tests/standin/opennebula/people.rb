@@ -9,6 +9,8 @@ module Standin
       "<USER><ID>#{id}</ID>#{Item.tags(user.fields)}<TEMPLATE>#{Item.tags(user.template)}</TEMPLATE>#{user.more}</USER>"
     end
 
+    def acl_info = '<ACL_POOL/>'
+
     def userpool_info(*) = with_quotas('user', 'USER')
 
     def grouppool_info(*) = with_quotas('group', 'GROUP')
