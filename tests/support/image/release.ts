@@ -10,6 +10,9 @@ import { createTempDir } from "../util/tempDir";
 /** The commit of the previous release. Upgrade tests start from it. */
 export const previousRelease = "60ba8b1b";
 
+/** Release 0.1.0, which derived its secrets from oned's key. */
+export const firstRelease = "962337d4";
+
 /** The commit with which benchmarks compare. The variable selects another one than the previous release. */
 export const baseline = process.env["OPENNEBULA_TEST_BASELINE"] ?? previousRelease;
 

@@ -51,7 +51,10 @@ export async function createObjects(cloud: TenantCloud): Promise<Objects> {
   return { vm, app, market, service: -1, serviceTemplate: -1, serviceVm: -1 };
 }
 
-export async function listRoutes(cloud: TenantCloud, server: Server): Promise<string[]> {
+export async function listRoutes(
+  cloud: Pick<TenantCloud, "runIn">,
+  server: Server,
+): Promise<string[]> {
   if (server !== "fireedge") {
     const source = await cloud.runIn(server, `cat /usr/lib/one/${server}/${server}-server.rb`);
     return [...source.matchAll(/^(get|post|put|patch|delete)[ (]+['"](.*?)['"]/gm)].map(

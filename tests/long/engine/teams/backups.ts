@@ -137,6 +137,58 @@ export async function expectNoForeignJob(): Promise<void> {
   await runAs("bob", `onebackupjob delete ${job}`);
 }
 
+const listOwnBackups = async () =>
+  (await run("onevm show 0 -x | xmllint --xpath '//BACKUP_IDS/ID/text()' -")).split("\n");
+
+async function backUpAsOwner(): Promise<string> {
+  await waitFor(0, /^POWEROFF/);
+  expect(await runAs("anna", "onevm backup 0 -d vm-backup")).to.equal("");
+  return waitFor(0, /^POWEROFF/);
+}
+
+/** Continues after a stranger's job has left its KEEP_LAST on VM 0. */
+export async function expectOwnersRetention(): Promise<void> {
+  expect(await read("onevm show 0", "BACKUPS/BACKUP_CONFIG/KEEP_LAST")).to.equal("1");
+  const before = await listOwnBackups();
+  await backUpAsOwner();
+  expect(await listOwnBackups())
+    .to.include.members(before)
+    .and.have.length(before.length + 1);
+
+  await runAs("anna", "onevm updateconf 0 --append <<<'BACKUP_CONFIG=[KEEP_LAST=2]'");
+  await backUpAsOwner();
+  const isPruned = async () => (await listOwnBackups()).length === 2;
+  await eventually("the owner's own setting deletes old backups", isPruned, 120, 1000);
+}
+
+export async function expectOwnBackupsOnly(): Promise<void> {
+  const canary = await create(
+    "bob",
+    "oneimage create -d default",
+    "NAME=canary TYPE=DATABLOCK SIZE=1",
+  );
+  await waitForImages();
+  const list = `<BACKUPS><BACKUP_IDS><ID>${canary}</ID></BACKUP_IDS></BACKUPS>`;
+  await runAs("anna", "onevm update 0 --append", `NOTE="${list}"`);
+  expect(await read("onevm show 0", "USER_TEMPLATE/NOTE"), "text stays text").to.equal(list);
+  const outside = `]]></NOTE></USER_TEMPLATE>${list}<USER_TEMPLATE><NOTE><![CDATA[`;
+  await runAs("anna", "onevm update 0 --append", `NOTE="${outside}"`);
+  expect(await listOwnBackups()).not.to.include(String(canary));
+
+  // As in a database from before that validation.
+  const [listed, unlisted] = [`'<BACKUP_IDS><ID>${canary}</ID>'`, "'<BACKUP_IDS>'"];
+  const replace = (from: string, to: string) =>
+    run(
+      `ruby ${library}/database/through_oned.rb`,
+      `UPDATE vm_pool SET body = REPLACE(body, ${from}, ${to}) WHERE oid = 0;\n`,
+    );
+  await replace(unlisted, listed);
+  expect(await backUpAsOwner()).to.contain(`lists image ${canary}`);
+  expect(await read(`oneimage show ${canary}`, "STATE")).to.equal("1");
+  await replace(listed, unlisted);
+  await runAs("bob", `oneimage delete ${canary}`);
+}
+
 export async function expectRawDisks(server: KvmHost): Promise<void> {
   const template = await create(
     "anna",
@@ -156,6 +208,14 @@ export async function expectRawDisks(server: KvmHost): Promise<void> {
   );
   await runAs("anna", `onevm disk-resize ${vm} 0 2`);
   expect(await waitFor(vm, /^POWEROFF/)).to.contain("refused, because raw disk 0");
+  await runAs("anna", `onevm resume ${vm}`);
+  await waitFor(vm, /RUNNING/);
+  await run(
+    `onedatastore enable second; onevm migrate --live ${vm} kvm1 second; onedatastore disable second`,
+  );
+  expect(await waitFor(vm, /RUNNING/)).to.match(/MIGRATE: .*refused, because raw disk 0/);
+  await runAs("anna", `onevm poweroff --hard ${vm}`);
+  await waitFor(vm, /^POWEROFF/);
   await runAs(
     "anna",
     `onevm updateconf ${vm} --append <<<'BACKUP_CONFIG=[BACKUP_VOLATILE=YES]'; onevm backup ${vm} -d vm-backup`,

@@ -22,7 +22,9 @@ import {
   backupPassword,
   expectCheckedClones,
   expectNoForeignJob,
+  expectOwnBackupsOnly,
   expectOwnersBackups,
+  expectOwnersRetention,
   expectRawDisks,
   expectSealedCredentials,
 } from "./backups";
@@ -304,6 +306,10 @@ describe("Two teams on a real host", function () {
     expectCheckedClones());
 
   it("can't back up each other's VMs with a job", () => expectNoForeignJob());
+
+  it("keep the backups that the owner's own KEEP_LAST allows", () => expectOwnersRetention());
+
+  it("can't make a backup delete another image", () => expectOwnBackupsOnly());
 
   it("can't make a driver follow what a guest has written into a raw disk", () =>
     expectRawDisks(server));
