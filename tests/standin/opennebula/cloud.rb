@@ -55,7 +55,7 @@ module Standin
       'vn.hold' => 'is', 'cluster.addhost' => 'ii', 'cluster.addvnet' => 'ii', 'allocate' => 's', 'vm.allocate' => 's(b|$)', 'vm.action' => 'si',
       'vm.deploy' => 'ii(b|$)', 'vm.migrate' => 'iib(b|$)', 'vm.recover' => 'ii', 'vm.restore' => 'iiii', 'vm.backupcancel' => 'i', 'vm.backup' => 'iib',
       'vmpool.info' => 'iiii', 'vmpool.infoextended' => 'iiii', 'imagepool.info' => 'iii', 'vnpool.info' => 'iii', 'templatepool.info' => 'iii',
-      'backupjobpool.info' => 'iii', 'vmgrouppool.info' => 'iii', 'vmpool.infoset' => 'sb'
+      'backupjobpool.info' => 'iii', 'vmgrouppool.info' => 'iii', 'vmpool.infoset' => 'sb', 'acl.info' => '$'
     }.transform_values { |types| /\A#{types}/ }.freeze
 
     # The objects, by kind and number; what has changed something; and the seconds of its time.
