@@ -2,7 +2,10 @@ require 'open3'
 require 'webrick'
 require_relative 'support'
 
-Image.load('imports/download', 'imports/header', 'imports/request')
+# The classes of OpenNebula that confinement/driver.rb patches.
+OpenNebulaDriver = Class.new
+DriverExecHelper = Module.new
+Image.load('confinement/driver', 'imports/download', 'imports/header', 'imports/request')
 
 # QEMU's own tool writes the disks, and says which of them need another file.
 class ImportedDiskTest < Minitest::Test
@@ -125,8 +128,68 @@ class DownloadTest < Minitest::Test
   end
 end
 
+# The downloader's steps, against a server that misbehaves.
+class DownloaderTest < Minitest::Test
+  include SimulatedCloud
+
+  DISK = Random.new(1).bytes(300_000).freeze
+
+  def setup
+    @folder = Dir.mktmpdir('downloads-', Image::ROOT)
+    File.binwrite("#{@folder}/disk", DISK)
+  end
+
+  def pack(command) = IO.popen(command, 'rb', chdir: @folder, &:read)
+
+  # Returns the stored file, or the errors if there is none. Each action answers one connection.
+  def import(*actions, variables: {}, seconds: 60)
+    server = TCPServer.new('127.0.0.1', 0)
+    thread = Thread.new { actions.each { |action| server.accept.tap { |client| client.gets("\r\n\r\n") }.tap(&action).close } }
+    url = "http://127.0.0.1:#{server.addr[1]}/disk"
+    FileUtils.mkdir_p(Imports::Download::OFFERS)
+    FileUtils.touch(Imports::Download.locate_offer(url))
+    script = %(TO=stored; . "$LIBRARY/imports/downloader.sh"; set -o pipefail; download_url | decompress cat "$TO")
+    errors, status = playing('curl' => %(set -- "$@" --speed-time #{seconds})) { Open3.capture2e(variables, 'bash', '-c', script, 'bash', url, chdir: @folder) }
+    assert_equal status.success?, File.exist?("#{@folder}/stored"), errors
+    status.success? ? File.binread("#{@folder}/stored") : errors
+  ensure
+    thread.kill.join
+    server.close
+  end
+
+  def send_file(body, bytes = body.bytesize) = ->(client) { client.write("HTTP/1.1 200 OK\r\nContent-Length: #{body.bytesize}\r\n\r\n".b + body[0, bytes]) }
+  def send_status(status) = ->(client) { client.write("HTTP/1.1 #{status} Error\r\nContent-Length: 0\r\n\r\n") }
+  def reset = ->(client) { client.setsockopt(Socket::Option.linger(true, 0)) }
+
+  def test_decompresses_what_it_receives_with_one_request
+    ['cat disk', 'gzip -c disk', 'bzip2 -c disk', 'xz -0 -c disk'].each { |command| assert DISK == import(send_file(pack(command))), command }
+    assert_equal "a\0", import(send_file("a\0"))
+  end
+
+  def test_tries_again_until_the_first_byte_but_not_for_a_missing_file
+    assert DISK == import(reset, send_file(pack('xz -0 -c disk')))
+    assert DISK == import(send_status(503), send_file(DISK))
+    assert_includes import(send_status(404), send_file(DISK)), '404'
+  end
+
+  def test_fails_if_the_file_is_incomplete
+    assert_match(/curl: \(18\)/, import(send_file(DISK, 100_000), send_file(DISK)))
+    assert_match(/curl: \(28\)/, import(->(client) { send_file(DISK, 1).call(client) && client.read }, seconds: 1))
+    assert_includes import(send_file(pack('gzip -c disk')[0, 100_000])), 'unexpected end'
+  end
+
+  def test_refuses_an_archive_unless_the_datastore_keeps_files_as_they_are
+    { 'tar -c disk' => 'tar', 'tar --format=ustar -cz disk' => 'tar', 'gzip -c disk | xz -0' => 'gzip', "printf 'PK\\3\\4'" => 'ZIP' }.each do |command, kind|
+      archive = pack(command)
+      assert_includes import(send_file(archive)), "is a #{kind} file"
+      assert archive == import(send_file(archive), variables: { 'NO_DECOMPRESS' => 'yes', Imports::Header::KEEP_ARCHIVES => 'yes' }), command
+    end
+  end
+end
+
 class ImportRequestTest < Minitest::Test
   def check(image)
+    Thread.current[:confined_action] = Confinement::Driver::Action.new
     message = ["<DS_DRIVER_ACTION_DATA><IMAGE>#{image}</IMAGE><DATASTORE/></DS_DRIVER_ACTION_DATA>"].pack('m0')
     Imports::Request.check(:stat, '1', message) { |reason| return reason }.unpack1('m')
   end

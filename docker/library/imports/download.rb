@@ -10,9 +10,12 @@ module Imports
     CA_FILE = '/etc/one/download-ca.crt'.freeze
     # Has a file for each URL at which this pod offers a disk to oned: vm-backup/disk_server.rb.
     OFFERS = '/run/one/offered-disks'.freeze
-    MAX_REDIRECTS = 10
+    MAX_REDIRECTS = 50
+    # Seconds before each further attempt.
+    RETRY_SECONDS = [1, 3, 5].freeze
     # With a limit of 0, curl reports a redirect without printing its body.
-    CURL = %w[curl --disable --fail --silent --show-error --globoff --connect-timeout 30 --location --max-redirs 0].freeze
+    CURL = %w[curl --disable --fail --silent --show-error --globoff --connect-timeout 30 --speed-time 60 --location --max-redirs 0].freeze
+    REPORT = "%{stderr}\n%{size_download} %{http_code} %{redirect_url}".freeze # rubocop:disable Style/FormatStringToken
     # curl's exit codes.
     WRITE_ERROR = 23
     REDIRECTED = 47
@@ -36,7 +39,7 @@ module Imports
     # @raise [Refusal]
     def run(url)
       MAX_REDIRECTS.times do
-        code, error, target = run_curl(url)
+        code, error, target = request(url)
         next url = target if code == REDIRECTED
         raise Refusal, "The certificate of #{URI(url).host} isn't trusted. Ask an administrator to add its CA. #{error.lines.first}" if code == UNTRUSTED
 
@@ -49,12 +52,24 @@ module Imports
 
     private
 
+    # curl's own --retry would repeat the bytes that it has already written to the pipe.
+    def request(url)
+      [*RETRY_SECONDS, nil].each do |delay|
+        code, error, report = run_curl(url)
+        bytes, status, target = report.split(' ', 3)
+        is_final = [0, WRITE_ERROR, REDIRECTED, UNTRUSTED].include?(code) || bytes != '0' || status.match?(/\A4(?!08|29)/)
+        return [code, error, target] if is_final || delay.nil?
+
+        sleep delay
+      end
+    end
+
     def run_curl(url)
       IO.pipe do |reader, writer|
-        pid = spawn(*CURL, *@options, *choose_route(url), '--write-out', "%{stderr}\n%{redirect_url}", '--url', url, err: writer) # rubocop:disable Style/FormatStringToken
+        pid = spawn(*CURL, *@options, *choose_route(url), '--write-out', REPORT, '--url', url, err: writer)
         writer.close
-        error, _, target = reader.read.scrub.rpartition("\n")
-        [Process.wait2(pid).last.exitstatus || WRITE_ERROR, error.strip, target]
+        error, _, report = reader.read.scrub.rpartition("\n")
+        [Process.wait2(pid).last.exitstatus || WRITE_ERROR, error.strip, report]
       end
     end
 

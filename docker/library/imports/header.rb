@@ -8,8 +8,18 @@ module Imports
     BACKING_FORMAT_EXTENSION = 0xE2792ACA
     # QEMU's test for a VMDK that is only a list of files.
     VMDK_DESCRIPTOR = /\A(?:#[^\n]*\n|\s)*version=[123]\r?\n/n
+    # The first bytes of archives and compressed files. An OVA is a tar file.
+    ARCHIVES = { 'tar' => /\A.{257}ustar[\0 ]/mn, 'ZIP' => /\APK\x03\x04/n, '7-Zip' => /\A7z\xBC\xAF\x27\x1C/n, 'RAR' => /\ARar!\x1A\x07/n,
+                 'gzip' => /\A\x1F\x8B\x08/n, 'bzip2' => /\ABZh\d1AY&SY/n, 'XZ' => /\A\xFD7zXZ\0/n, 'Zstandard' => /\A\x28\xB5\x2F\xFD/n,
+                 'LZ4' => /\A\x04\x22\x4D\x18/n }.freeze
+    # request.rb sets this variable for a datastore that stores files as they are.
+    KEEP_ARCHIVES = 'OPENNEBULA_KEEP_ARCHIVES'.freeze
 
     class << self
+      # @param head [String]
+      # @return [String, nil] the name of its format, if it is an archive or is compressed
+      def find_archive(head) = ARCHIVES.find { |_, pattern| pattern.match?(head.b) }&.first
+
       # @param head [String] the first BYTES of a disk, or all of a smaller one
       # @return [Symbol, nil] the kind of reference, or nil if the disk is self-contained
       def find_reference(head)

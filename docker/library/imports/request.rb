@@ -17,6 +17,7 @@ module Imports
     BACKUP_URL = %r{\A(?:restic|rsync)(?:\+rbd)?://(?<datastore>\d+)/\d*/(?<chain>[^/]+)/}
     # With these drivers, PATH names something on a host.
     HOST_DRIVERS = %w[dev dummy iscsi_libvirt virtiofs].freeze
+    FILES_DATASTORE = '2'.freeze
     # caller.c links this, followed by the ID of a request for a size, to the ID of the user who asks.
     CALLER = '/run/one/size-request-'.freeze
 
@@ -51,7 +52,8 @@ module Imports
       is_administrator = administrator?(user)
       # `stat` returns only a size.
       authorize(action) unless action == :stat || is_administrator
-      Confinement::Driver.action.environment = { Destination::VARIABLE => Destination::EVERYWHERE } if is_administrator || administrators_market?
+      Confinement::Driver.action.environment = { Destination::VARIABLE => (Destination::EVERYWHERE if is_administrator || administrators_market?),
+                                                 Header::KEEP_ARCHIVES => ('yes' if keeps_archives?) }.compact
       url? && UNSAFE_IN_URL.match?(@path.b) ? encode_url : @message
     end
 
@@ -74,6 +76,7 @@ module Imports
       ''
     end
 
+    def keeps_archives? = read('DATASTORE/TYPE') == FILES_DATASTORE || read('DATASTORE/TEMPLATE/NO_DECOMPRESS').casecmp?('yes')
     def host_device? = (HOST_DRIVERS - ['dummy']).include?(read('DATASTORE/DS_MAD'))
 
     # These scripts let `qemu-img` guess the format, and a guest decides what the first bytes of a saved raw disk are.

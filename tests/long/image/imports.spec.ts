@@ -18,7 +18,7 @@ import { TestCa } from "../../support/util/testCa";
 const createDisks = `
 head -c 3M /dev/urandom >raw; cp raw "Bob's (disk)"
 for format in qcow2 vmdk vdi; do qemu-img convert -O $format raw $format; done
-gzip -k qcow2; xz -0 -k qcow2
+gzip -k qcow2; xz -0 -k qcow2; tar -cf ova vmdk
 qemu-img create -q -f qcow2 -u -b /var/tmp/canary -F raw backed 1M; gzip -k backed
 qemu-img create -q -f qcow2 -o data_file=canary split 1M
 qemu-img create -q -f vmdk -o subformat=monolithicFlat flat.vmdk 1M
@@ -32,13 +32,21 @@ describe("Images that an ordinary user imports", function () {
   const servers: Server[] = [];
   let [directory, origin, tlsOrigin, ca, checksum] = ["", "", "", "", ""];
   let oned: RunningContainer;
-  let count = 0;
+  let [count, requests] = [0, 0];
 
   const serve: RequestListener = ({ url = "" }, response) => {
     const { pathname, searchParams } = new URL(url, origin);
     const location = searchParams.get("to");
     const file = join(directory, decodeURIComponent(pathname));
-    if (location !== null) response.writeHead(302, { location }).end("moved");
+    const fault = searchParams.get("fault");
+    // Each fault hits one request of an import.
+    const isHit = fault !== null && requests++ === Number(searchParams.get("request"));
+    if (isHit && fault === "reset") response.socket?.resetAndDestroy();
+    else if (isHit) {
+      const content = readFileSync(file);
+      response.writeHead(200, { "content-length": content.length });
+      response.write(content.subarray(0, 1000), () => response.destroy());
+    } else if (location !== null) response.writeHead(302, { location }).end("moved");
     else if (existsSync(file)) response.end(readFileSync(file));
     else response.writeHead(404).end();
   };
@@ -78,7 +86,7 @@ describe("Images that an ordinary user imports", function () {
     origin = `http://${await listen(createServer(serve))}`;
     const tls = createTlsServer({ cert: files["tls.crt"], key: files["tls.key"] }, serve);
     tlsOrigin = `https://${await listen(tls)}`;
-    oned = await pod.boot();
+    oned = await pod.boot({ OPENNEBULA_IMPORT_RANGES: `${getWorkstationAddress()}/32` });
     await run(`oneuser create alice Password-of-alice; echo alice:Password-of-alice >/tmp/alice
       for store in 'raw DRIVER=raw DS_MAD=fs' 'fixed DS_MAD=dummy'; do
         echo "NAME=$store TM_MAD=local" >/tmp/store; onedatastore create /tmp/store
@@ -100,6 +108,33 @@ describe("Images that an ordinary user imports", function () {
     }
     expect(await importImage(`${origin}/raw`, `TYPE=CDROM MD5=${checksum}`)).to.contain(checksum);
     expect(await importImage(`${origin}/qcow2`, "", "raw")).to.equal(`raw ${checksum}`);
+  });
+
+  it("survive a reset of any request, and leave no file after a truncation", async () => {
+    const listFiles = () => run("find /var/lib/one/datastores/ -type f | sort");
+    for (const [file, format, total] of [
+      ["qcow2.xz", "qcow2", 2],
+      ["raw", "raw", 4],
+    ] as const) {
+      for (let request = 0; request < total; request++) {
+        requests = 0;
+        const url = `${origin}/${file}?request=${request}`;
+        expect(await importImage(`${url}&fault=reset`), url).to.equal(`${format} ${checksum}`);
+        expect(requests, "requests, with the repeated one").to.equal(total + 1);
+      }
+      const files = await listFiles();
+      for (const request of [0, total - 1]) {
+        requests = 0;
+        const url = `${origin}/${file}?request=${request}&fault=cut`;
+        expect(await importImage(url), url).to.contain("curl: (18)");
+      }
+      expect(await listFiles()).to.equal(files);
+    }
+  });
+
+  it("are no archives, except in a files datastore", async () => {
+    expect(await importImage(`${origin}/ova`)).to.contain("is a tar file");
+    expect(await importImage(`${origin}/ova`, "TYPE=CONTEXT", "files")).to.match(/^raw [\da-f]+$/);
   });
 
   it("come from a file only in a safe directory", async () => {
@@ -126,7 +161,7 @@ describe("Images that an ordinary user imports", function () {
   it("don't come from the pod itself, even by a redirect", async () => {
     const own = `http://${await pod.address()}:2633/`;
     for (const url of ["http://localhost:2633/", own, `${origin}/moved?to=${own}`]) {
-      expect(await importImage(url), url).to.contain("leads to the front-end itself");
+      expect(await importImage(url), url).to.contain("is the front-end itself");
     }
   });
 
