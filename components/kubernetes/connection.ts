@@ -20,13 +20,20 @@ export interface Connection {
 /** Returns the value of a setting of the Kubernetes provider. */
 type GetSetting = (name: string) => unknown;
 
+const namespaceType = "kubernetes:core/v1:Namespace";
+const readStackSetting: GetSetting = (name) => new pulumi.Config("kubernetes").get(name);
+
 /** Connects to the cluster of a component's Kubernetes provider. If that fails, it warns and returns no client. */
 export async function connectToCluster(component: pulumi.Resource): Promise<Connection> {
-  if (!isEngineAttached() || (await isOfflineEvaluation())) return { isDeployment: false };
+  if (!isEngineAttached() || (await isOfflineEvaluation())) {
+    if (!component.getProvider(namespaceType)) warnOfClientSideApply(readStackSetting);
+    return { isDeployment: false };
+  }
   let getSetting: GetSetting | undefined;
   try {
     getSetting = await readProviderSettings(component);
     if (!getSetting || getSetting("renderYamlToDirectory")) return { isDeployment: true };
+    warnOfClientSideApply(getSetting);
     return { isDeployment: true, cluster: await openCluster(getSetting) };
   } catch (error) {
     const reason = getErrorMessage(error).replace(/\.$/, "");
@@ -46,13 +53,19 @@ export async function connectToCluster(component: pulumi.Resource): Promise<Conn
   }
 }
 
+function warnOfClientSideApply(getSetting: GetSetting): void {
+  const setting =
+    getSetting("enableServerSideApply") ?? process.env["PULUMI_K8S_ENABLE_SERVER_SIDE_APPLY"];
+  if (setting !== false && setting !== "false") return;
+  void pulumi.log.warn(
+    "With enableServerSideApply: false, the Kubernetes provider rejects the component's patches. Remove that setting, or give the component a provider without it.",
+  );
+}
+
 /** Returns the provider's settings, or undefined if a preview doesn't know them yet. */
 async function readProviderSettings(component: pulumi.Resource): Promise<GetSetting | undefined> {
-  const provider = component.getProvider("kubernetes:core/v1:Namespace");
-  if (provider === undefined) {
-    const config = new pulumi.Config("kubernetes");
-    return (name) => config.get(name);
-  }
+  const provider = component.getProvider(namespaceType);
+  if (provider === undefined) return readStackSetting;
   // Query the engine for the settings, because a component in a plugin gets only a reference to the provider.
   const state = await readResourceState(provider.urn);
   // Don't connect if a provider setting is unknown, because Pulumi then also previews without the cluster.

@@ -11,7 +11,7 @@ class AdmissionTest < Minitest::Test
   NIC = { NETWORK_ID: 0, BRIDGE: 'br0', IP: '10.0.0.5', MAC: '02:00:00:00:00:05', TARGET: 'one-7-0', FILTER_IP_SPOOFING: 'YES' }.freeze
   LEASES = { AR: { LEASES: { LEASE: { VM: 7, IP: '10.0.0.5', MAC: '02:00:00:00:00:05' } } } }.freeze
   ADMINISTRATOR = { UID: 0, GID: 0 }.freeze
-  ZONE = '<FEDERATION><ZONE_ID>0</ZONE_ID></FEDERATION>'.freeze
+  CONFIG = '<FEDERATION><ZONE_ID>0</ZONE_ID></FEDERATION><VM_RESTRICTED_ATTR>RAW/DATA</VM_RESTRICTED_ATTR>'.freeze
   USER = { UID: 2, GID: 100 }.freeze
 
   FakeCloud = Struct.new(:objects, :updates) do
@@ -20,13 +20,14 @@ class AdmissionTest < Minitest::Test
     def select_ids(source) = source.include?("'kvm1'") ? [0] : []
     def query(_) = [{ 'body' => Key.current.id }]
     def update(*arguments) = updates << arguments.last
-    def document(method, *) = Nokogiri::XML("<POOL>#{method == 'system.config' ? ZONE : show('vm', 7)}</POOL>").root
+    def document(method, *) = Nokogiri::XML("<POOL>#{method == 'system.config' ? CONFIG : everybodys(method[/acl|vm/]).map(&:to_xml).join}</POOL>").root
   end
 
   def setup
     @cloud = FakeCloud.new({}, [])
     @file = Image.path('/tmp/file')
     add('image', 0, **ADMINISTRATOR, SOURCE: SOURCE, DATASTORE_ID: 1, FORMAT: 'raw', PERSISTENT: 0, VMS: { ID: 7 })
+    add('group', 0, USERS: { ID: 5 })
     add('user', 2, GROUPS: { ID: 100 })
     add('datastore', 1, TM_MAD: 'local', TEMPLATE: { CEPH_USER: 'libvirt' })
     add('vn', 0, **ADMINISTRATOR, PARENT_NETWORK_ID: '', BRIDGE: 'br0', TEMPLATE: { FILTER_IP_SPOOFING: 'YES', CONF: 'a=1' }, AR_POOL: LEASES)
@@ -34,7 +35,7 @@ class AdmissionTest < Minitest::Test
 
   def add(kind, id, fields) = @cloud.objects[[kind, id]] = Nokogiri::XML(Cloud.template(ID: id, **fields)).root.tap { |root| root.name = kind.upcase }
 
-  def add_vm(template, **fields) = add('vm', 7, { **USER, TEMPLATE: template, HISTORY_RECORDS: { HISTORY: { SEQ: 0, HOSTNAME: 'kvm1' } }, **fields })
+  def add_vm(template, **fields) = add('vm', 7, { **USER, STATE: 3, TEMPLATE: template, HISTORY_RECORDS: { HISTORY: { SEQ: 0, HOSTNAME: 'kvm1' } }, **fields })
 
   # Returns the message for the driver, or the refusal.
   def check(name, template, host: 'kvm1', domain: '<domain/>', **fields)
@@ -46,7 +47,10 @@ class AdmissionTest < Minitest::Test
     e.message
   end
 
-  def find_refused(template, **fields) = check(:DEPLOY, template, **fields)[/\AThe VM is refused, because its (\S+)/, 1]
+  # Returns the attribute that the remedy names, within the part that reaches the VM's ERROR.
+  def read_remedy(message) = message.to_s[0, 61][%r{\A(?:Remove|Use plain characters in|Define the VM without|Detach the) ([A-Z/_\d]+)[^.]*\.}, 1]
+
+  def find_refused(template, **fields) = read_remedy(check(:DEPLOY, template, **fields))
 
   def transfer(script, template, **fields)
     add_vm(template, **fields)
@@ -93,6 +97,57 @@ class AdmissionTest < Minitest::Test
     changes = { BRIDGE: 'br1', IP: '10.0.0.6', VROUTER_IP: '10.0.0.6', IP6_GLOBAL: '2001:db8::1', FILTER_IP_SPOOFING: 'NO', VLAN_ID: 5, TARGET: 'one-8-0' }
 
     assert_equal(changes.keys.map { |name| "NIC/#{name}" }, changes.map { |name, value| find_refused({ NIC: { **NIC, name => value } }) })
+  end
+
+  def test_accepts_the_random_mac_of_a_shared_address_but_not_that_of_another_lease
+    @cloud.show('vn', 0).at_xpath('AR_POOL/AR/LEASES').inner_html = '<LEASE><VM>7</VM><IP>10.0.0.9</IP></LEASE><LEASE><VM>8</VM><MAC>02:00:00:00:00:05</MAC></LEASE>'
+
+    %i[NIC NIC_ALIAS].each do |kind|
+      assert_nil find_refused({ kind => { **NIC, IP: '10.0.0.9', MAC: '02:00:12:34:56:78' } })
+      assert_equal "#{kind}/MAC", find_refused({ kind => { **NIC, IP: '10.0.0.9' } })
+    end
+  end
+
+  def test_takes_each_member_of_oneadmin_for_an_administrator_whatever_the_objects_group
+    template = { RAW: { DATA: '<a/>' } }
+
+    assert_nil find_refused(template, UID: 5)
+    assert_equal 'RAW/DATA', find_refused(template, GID: 0)
+    add('template', 0, UID: 5, GID: 100, PERMISSIONS: { GROUP_U: 1 }, TEMPLATE: template).name = 'VMTEMPLATE'
+
+    assert_nil find_refused(template)
+  end
+
+  def test_takes_only_restricted_attributes_from_a_template_that_others_may_change
+    values = { RAW: { DATA: '<a/>' }, SPICE_OPTIONS: 'canary' }
+    share = lambda do |permissions|
+      add('template', 0, UID: 5, GID: 100, PERMISSIONS: { GROUP_U: 1, **permissions }, TEMPLATE: values).name = 'VMTEMPLATE'
+      values.map { |name, value| find_refused({ name => value }) }
+    end
+
+    assert_equal [nil, nil], share.call({})
+    assert_equal [nil, 'SPICE_OPTIONS'], share.call(GROUP_M: 1)
+    add('acl', 0, USER: '100000003', RESOURCE: '20200000064', RIGHTS: '3', ZONE: '400000000')
+
+    assert_equal [nil, 'SPICE_OPTIONS'], share.call({})
+  end
+
+  def test_refuses_before_it_copies_a_disk_unless_the_vm_is_deployed_only_for_its_backup
+    script = "MKSWAP local 1 kvm1:/datastores/0/7/disk.0 7 1\n"
+    disk = { DISK: { DISK_ID: 0, TYPE: 'swap' } }
+    refused = [{ EMULATOR: '/canary' }, { NIC_ALIAS: { **NIC, FILTER_IP_SPOOFING: 'NO' } }, { VIDEO: { TYPE: "'" } }]
+
+    assert_equal(%w[EMULATOR NIC_ALIAS/FILTER_IP_SPOOFING VIDEO/TYPE], refused.map { |template| read_remedy(transfer(script, { **disk, **template })) })
+    assert_nil transfer(script, { **disk, **refused.first, OS: { MACHINE: VmBackup::MachineTemplate::NO_BOOT } })
+  end
+
+  def test_escapes_a_consoles_password_if_the_domain_has_it_once
+    password = %(a'/><b c="&)
+    graphics = "<graphics type='vnc' passwd='#{password}'/>"
+    check(:DEPLOY, { GRAPHICS: { PASSWD: password } }, domain: graphics)
+
+    assert_equal password, Nokogiri::XML(File.read(@file), &:strict).root['passwd']
+    [graphics * 2, graphics.sub('b', 'c')].each { |domain| assert_equal 'GRAPHICS/PASSWD', find_refused({ GRAPHICS: { PASSWD: password } }, domain: domain) }
   end
 
   def test_compares_a_users_reservation_with_its_parent

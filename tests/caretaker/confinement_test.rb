@@ -78,12 +78,13 @@ class ConfinementTest < Minitest::Test
     assert_equal [['CANCEL', 'SUCCESS', 7, 'a]] > CANCEL SUCCESS 8 canary'], %w[LOG E 7 canary]], driver.sent
   end
 
-  def test_names_the_input_only_after_a_refused_login
+  def test_names_the_input_only_after_a_refused_login_that_is_no_migration
     driver = OpenNebulaDriver.new
     Thread.current[:confined_action] = Confinement::Driver::Action.new('7')
-    [%w[TRANSFER FAILURE 7 full], ['LOG', 'I', 7, 'kvm2: Permission denied (publickey).'], %w[TRANSFER FAILURE 7 failed]].each { driver.send_message(*_1) }
+    [%w[TRANSFER FAILURE 7 full], ['LOG', 'I', 7, 'kvm2: Permission denied (publickey).'], %w[TRANSFER FAILURE 7 failed], %w[MIGRATE FAILURE 7 failed]]
+      .each { driver.send_message(*_1) }
 
-    assert_equal([false, false, true], driver.sent.map { |message| message.last.include?('`forwardSshKey`') })
+    assert_equal([nil, nil, 'forwardSshKey', 'accept certificates'], driver.sent.map { |message| message.last[/forwardSshKey|accept certificates/] })
   end
 
   def test_accepts_only_a_plain_name_for_a_domain_or_a_snapshot

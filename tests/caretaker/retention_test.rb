@@ -37,14 +37,14 @@ class RetentionTest < Minitest::Test
 
     assert_nil find_refusal(listed: 1, INCREMENTAL_BACKUP_ID: 1)
     assert_nil find_refusal(listed: 9, INCREMENTAL_BACKUP_ID: -1)
-    assert_match(/image 2,/, find_refusal(listed: 2))
-    assert_match(/image 3,/, find_refusal(listed: 3))
-    assert_match(/image 2,/, find_refusal(listed: 1, INCREMENTAL_BACKUP_ID: 2))
+    assert_match(/image 2 /, find_refusal(listed: 2))
+    assert_match(/image 3 /, find_refusal(listed: 3))
+    assert_match(/image 2 /, find_refusal(listed: 1, INCREMENTAL_BACKUP_ID: 2))
   end
 
   def test_refuses_a_strangers_job_but_not_the_owners
     assert_nil find_refusal(BACKUP_JOB_ID: 1)
-    assert_match(/job 2 may not manage/, find_refusal(BACKUP_JOB_ID: 2))
+    assert_match(/Remove the VM from backup job 2/, find_refusal(BACKUP_JOB_ID: 2))
   end
 
   def test_keeps_as_many_backups_as_the_owner_or_the_owners_job_has_asked_for

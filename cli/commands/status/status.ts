@@ -106,7 +106,7 @@ async function readDrift(
 ): Promise<ObjectDrift[]> {
   const pairs = live.pairs.filter((pair) => !mayExistElsewhere(pair));
   const built = images.map(({ name }) => name);
-  const drift = await detectDrift(api, omitFinishedPods({ ...live, pairs }), built);
+  const drift = await detectDrift(api, omitFinished({ ...live, pairs }), built);
   const services = pairs.flatMap(({ live: object = {} }) => {
     const { namespace, name } = getObjectKey(object);
     return getKind(object) === "Service" ? [[`${namespace}/${name}`, object] as const] : [];
@@ -203,15 +203,17 @@ function readPods(api: KubeApi, declared: StatefulSet, replicas: readonly Replic
 }
 
 /**
- * Omits completed helper pods that were since deleted, as by a drain or garbage collection. Before the first
+ * Omits completed helper pods and Jobs that were since deleted, as by a drain or garbage collection. Before the first
  * deployment, they count as missing like every other object.
  */
-function omitFinishedPods({ pairs, leftOver }: LiveStack): LiveStack {
+function omitFinished({ pairs, leftOver }: LiveStack): LiveStack {
   const deployed = new Set(
     pairs.flatMap(({ live }) => (live && isFrontEnd(live) ? [getInstanceName(live)] : [])),
   );
   const isFinished = ({ declared, live }: ObjectPair): boolean =>
-    live === undefined && getKind(declared) === "Pod" && deployed.has(getInstanceName(declared));
+    live === undefined &&
+    ["Pod", "Job"].includes(getKind(declared)) &&
+    deployed.has(getInstanceName(declared));
   return { pairs: pairs.filter((pair) => !isFinished(pair)), leftOver };
 }
 

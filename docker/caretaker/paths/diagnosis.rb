@@ -22,6 +22,7 @@ module Paths
       'copy' => "reached another server with this front-end's host key at %<target>s",
       'untrusted' => "don't trust this front-end's host key at %<target>s",
       'agentless' => 'get no forwarded SSH agent to log in to %<target>s',
+      'uncertified' => 'refuse a login with a certificate from %<target>s',
       'stopped' => 'have a stopped proxy daemon for %<target>s'
     }.freeze
     # The causes that no other address would remove.
@@ -30,7 +31,9 @@ module Paths
       'stopped' => 'Run `npx opennebula-kubernetes check --repair`. /var/log/one_tproxy*.log on the host shows why a daemon exits.',
       'untrusted' => "Run the `enrolCommand` output on each host as root, which adds the key to oneadmin's known_hosts.",
       'agentless' => "Set `AllowAgentForwarding yes` in each host's sshd_config, remove any restriction from oneadmin's authorized_keys, " \
-                     "and let the host's SSH client use ECDSA certificates."
+                     "and let the host's SSH client use Ed25519 or ECDSA certificates.",
+      'uncertified' => "Let each host's sshd read oneadmin's ~/.ssh/authorized_keys, and add the certificates of the type of oneadmin's key, " \
+                       'such as rsa-sha2-512-cert-v01@openssh.com, to its `PubkeyAcceptedAlgorithms`.'
     }.freeze
 
     # Returns "a", "a and b", or "a, b, c and 4 more".
@@ -117,7 +120,7 @@ module Paths
 
     def describe_effect(path, cause)
       case path.kind
-      when 'ssh' then 'VMs fail to deploy'
+      when 'ssh' then cause == 'uncertified' ? "VMs can't migrate to them" : 'VMs fail to deploy'
       when 'onegate' then "VMs can't reach OneGate"
       when 'proxy' then "VMs can't use port #{path.service_port} of the proxy"
       else cause == 'unresolved' ? "monitoring agents keep their previous address, or can't start without one" : 'VM states and metrics are minutes late'

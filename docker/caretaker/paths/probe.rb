@@ -34,7 +34,7 @@ module Paths
       # OpenNebula's agent does the same.
       @address = path['address'] == 'auto' ? ENV.fetch('SSH_CLIENT').split.first : path['address']
       @seconds, @instance, @host_key, @is_enrolling = request.values_at('seconds', 'instance', 'hostKey', 'enrolling')
-      @key_type = request['keyType']
+      @key_types = request['keyTypes']
       @directory = directory
       record('unresolved', 'no response from DNS')
     end
@@ -134,7 +134,7 @@ module Paths
     # The setting has another name before OpenSSH 8.5.
     def lacks_agent?
       accepted = ssh_settings.values_at('pubkeyacceptedalgorithms', 'pubkeyacceptedkeytypes').join
-      !ENV.key?('SSH_AUTH_SOCK') || !accepted.include?(@key_type.to_s)
+      !ENV.key?('SSH_AUTH_SOCK') || @key_types&.none? { |type| accepted.include?(type) }
     end
 
     # ssh adds an unknown host key to the first file.

@@ -1,6 +1,7 @@
 require 'json'
 require 'time'
 require_relative 'configuration'
+require_relative 'destinations'
 require_relative 'diagnosis'
 require_relative 'inventory'
 require_relative 'survey'
@@ -23,6 +24,7 @@ module Paths
       tested = periodic ? configuration.paths.select(&:front_end?) : configuration.paths
       paths = hosts.to_h { |host| [host, inventory.select_needed(tested, host)] }
       survey = Survey.new(paths, grace_seconds: GRACE_SECONDS, periodic: periodic, enrolling: enrolling)
+      Destinations.check(survey.results) if enrolling
       diagnosis = Diagnosis.new(survey.results, inventory, configuration.facts)
       @findings = diagnosis.explain + diagnosis.find_unknown_networks(configuration.paths)
       @untested = survey.untested

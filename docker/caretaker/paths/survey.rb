@@ -95,7 +95,7 @@ module Paths
 
     def run_probe(host, paths, tokens, seconds)
       request = { key: File.read(KEY), hostKey: File.read(HOST_KEY), instance: File.read(INSTANCE).chomp, seconds: seconds,
-                  enrolling: @enrolling, keyType: (Confinement::Grant::KEY_TYPE unless Confinement::Grant.forwarding?),
+                  enrolling: @enrolling, keyTypes: (Confinement::Grant::TYPES.values unless Confinement::Grant.forwarding?),
                   paths: paths.map { |path| { **path.to_h, token: tokens[[host, path]] } } }
       input = "#{PROBE}__END__\n#{JSON.generate(request)}\n"
       command = Command.ssh(host, 'ruby', '--disable=gems', '-', input: input, tries: 1, silence: LOGIN_SECONDS + seconds, settings: @settings)

@@ -8,6 +8,8 @@ module Placement
 
     PLACES = %w[TEMPLATE HOST_SHARE HOST_SHARE/DATASTORES MONITORING/CAPACITY MONITORING/SYSTEM . CLUSTER_TEMPLATE].freeze
     COMPARISON = /\s*(@\s*>|!\s*=|=|<|>)\s*/.freeze
+    # oned's lexer skips each character that begins no token, such as a single quote. A string is kept.
+    IGNORED = %r{("[^"]*")|[^\w@!&|=><()*+/^. -]}.freeze
     # An attribute's XPath. Other axes and functions could take any time.
     STEP = /(?:[A-Za-z_]\w*|\*)(?:\[(?:\d+|\w+ *= *(?:\d+|'[^']*'))\])?/.freeze
     PATH = %r{\A#{STEP}(?:/#{STEP})*\z}.freeze
@@ -21,10 +23,10 @@ module Placement
 
     # The host is an element of OpenNebula's XML.
     def met?(host)
-      return true if @text.strip.empty?
-
-      @host, @scanner, @depth, @known = host, StringScanner.new(@text), 0, {}
+      @host, @scanner, @depth, @known = host, StringScanner.new(@text.gsub(IGNORED, '\\1 ')), 0, {}
       refuse if @text.size > LONGEST
+      return true if @scanner.rest.strip.empty?
+
       result = expression
       refuse unless @scanner.eos?
 

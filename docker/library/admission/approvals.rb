@@ -62,9 +62,8 @@ module Admission
     end
 
     def templated?(attribute)
-      path = "TEMPLATE/#{Machine.name_attribute(attribute)}"
-      path += " | TEMPLATE/NIC_DEFAULT/#{attribute.name}" if attribute.parent.name == 'NIC'
-      @machine.list_templates.flat_map { |template| template.xpath(path).map(&:text) }.any? do |value|
+      paths = [Machine.name_attribute(attribute), *("NIC_DEFAULT/#{attribute.name}" if attribute.parent.name == 'NIC')]
+      paths.flat_map { |path| @machine.list_templates(path).flat_map { |template| template.xpath("TEMPLATE/#{path}").map(&:text) } }.any? do |value|
         attribute.parent.name == 'CONTEXT' ? expands_to?(value, attribute.text) : value == attribute.text
       end
     end

@@ -36,7 +36,7 @@ module Admission
         tar.add_file_simple(entry.full_name, 0o644, content.bytesize) { |file| file.write(content) }
       end
 
-      def refuse = raise(Refusal, "The VM is refused, because its TPM_STATE isn't a TPM's saved state of at most #{MAX_BYTES >> 20} MiB. Remove it.")
+      def refuse = raise(Refusal, "Remove TPM_STATE. The VM is refused, because that isn't a TPM's saved state of at most #{MAX_BYTES >> 20} MiB.")
     end
   end
 end

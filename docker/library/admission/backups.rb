@@ -20,11 +20,11 @@ module Admission
     # @raise [Refusal]
     def check
       if job && !managers?(job)
-        raise Refusal, "The backup is refused, because the owner of backup job #{job.at_xpath('ID').text} may not manage the VM. Remove the VM from that job."
+        raise Refusal, "Remove the VM from backup job #{job.at_xpath('ID').text}. The backup is refused, because that job's owner may not manage the VM."
       end
 
       foreign = @machine.element.xpath('BACKUPS/BACKUP_IDS/ID | BACKUPS/BACKUP_CONFIG/INCREMENTAL_BACKUP_ID').map(&:text).find { |id| foreign?(id) }
-      raise Refusal, "The backup is refused, because the VM lists image #{foreign}, which isn't its backup. Ask an administrator to correct that." if foreign
+      raise Refusal, "Ask an administrator to correct the VM's backup list. The backup is refused, because image #{foreign} isn't the VM's." if foreign
     end
 
     # Call it only when the setting is known to come from a user who may manage the VM.
@@ -50,7 +50,7 @@ module Admission
 
     def name_note = "KEEP_LAST of VM #{@machine.id}"
     def job = @machine.look_up('backupjob', @machine.read('BACKUPS/BACKUP_CONFIG/BACKUP_JOB_ID'))
-    def managers?(job) = Machine.administrators?(job) || VmBackup::Machine.new(@machine.element).managed_by?(*job.xpath('UID | GID').map(&:text))
+    def managers?(job) = @machine.administrators?(job) || VmBackup::Machine.new(@machine.element).managed_by?(*job.xpath('UID | GID').map(&:text))
 
     def foreign?(id)
       image = @machine.look_up('image', id)

@@ -21,7 +21,7 @@ module Admission
       return [] unless @machine.new? || read('ATTACH') == 'YES'
 
       select(*CONNECTION).reject do |attribute|
-        sources = [datastore, (image if image && Machine.administrators?(image))].compact
+        sources = [datastore, (image if image && @machine.administrators?(image))].compact
         sources.any? { |source| source.at_xpath("TEMPLATE/#{attribute.name}")&.text == attribute.text }
       end
     end

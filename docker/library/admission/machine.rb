@@ -1,4 +1,5 @@
 require_relative '../runtime/acl'
+require_relative '../runtime/administrators'
 require_relative '../runtime/cloud'
 require_relative 'approvals'
 require_relative 'disk'
@@ -6,7 +7,7 @@ require_relative 'nic'
 require_relative 'syntax'
 
 module Admission
-  # An action must not run. The message is for the VM's owner.
+  # An action must not run. The message is for the VM's owner. Its remedy comes first, because only 61 characters of it may reach the VM's ERROR.
   class Refusal < Problem; end
   # A VM has an image or an address that oned hasn't given to it.
   class Unassigned < Refusal; end
@@ -15,10 +16,6 @@ module Admission
   class Machine
     # These name a file or a program on the host or the front-end, or are part of the domain's XML.
     PRIVILEGED = %w[CONTEXT/FILES EMULATOR HYPERV_OPTIONS HYPERV_TIMERS OS/BOOTLOADER OS/INITRD OS/KERNEL RAW/DATA SPICE_OPTIONS].freeze
-
-    # @param object [Nokogiri::XML::Element] of any kind
-    # @return [Boolean] true if it belongs to oneadmin or to oneadmin's group
-    def self.administrators?(object) = !object.at_xpath('UID[. = 0] | GID[. = 0]').nil?
 
     # @param attribute [Nokogiri::XML::Element]
     # @return [String] such as "OS/KERNEL"
@@ -46,8 +43,9 @@ module Admission
     # @return [Integer]
     def id = Integer(read('ID'), 10)
 
-    # @return [Boolean]
-    def administrators? = Machine.administrators?(@element)
+    # @param object [Nokogiri::XML::Element] the VM, or an object of any other kind
+    # @return [Boolean] true if its owner is an administrator
+    def administrators?(object = @element) = (@cache[:administrators] ||= Administrators.new(@cloud)).include?(object.at_xpath('UID')&.text)
 
     # @return [Boolean] true until its disks have been created
     def new? = read('HISTORY_RECORDS/HISTORY/SEQ').to_i.zero? && read('HISTORY_RECORDS/HISTORY/RSTIME').to_i.zero?
@@ -68,13 +66,16 @@ module Admission
       raise unless e.missing?
     end
 
-    # @return [Array<Nokogiri::XML::Element>] the VM templates of administrators that the VM's owner may use
-    def list_templates
-      templates = @cache[:templates] ||= @cloud.everybodys('template').select { |template| Machine.administrators?(template) }
+    # @param path [String] of an attribute, such as "RAW/DATA"
+    # @return [Array<Nokogiri::XML::Element>] the VM templates that the VM's owner may use, and in which only administrators can set it
+    def list_templates(path)
+      templates = @cache[:templates] ||= @cloud.everybodys('template').select { |template| administrators?(template) }
       # A locked template keeps its permissions.
       templates.each { |template| template.xpath('LOCK').remove }
-      @cache[:acl] ||= Acl.new(@cloud, Integer(@cloud.document('system.config').at_xpath('FEDERATION/ZONE_ID').text))
-      @cache[:acl].select_allowed(templates, %w[UID GID].map { |name| Integer(read(name)) })
+      config = @cache[:config] ||= @cloud.document('system.config')
+      acl = @cache[:acl] ||= Acl.new(@cloud, Integer(config.at_xpath('FEDERATION/ZONE_ID').text))
+      usable = acl.select_allowed(templates, %w[UID GID].map { |name| Integer(read(name)) })
+      config.xpath('VM_RESTRICTED_ATTR').map(&:text).include?(path) ? usable : usable.reject { |template| acl.delegated?(template) }
     end
 
     # Makes the checks for a VM that gets a device.
@@ -95,7 +96,7 @@ module Admission
     # @param parts [Array<String>] keys of Syntax::PARTS
     # @raise [Refusal]
     def check_syntax(parts = Syntax::PARTS.keys)
-      refuse(Syntax.find_invalid(@element, parts), 'has special characters. Use only letters, digits and _./+@%:=,-')
+      refuse(Syntax.find_invalid(@element, parts), 'Use plain characters in %s', 'may have only letters, digits and _./+@%:=,-')
     end
 
     # @param search [Symbol] a method of Disk
@@ -104,7 +105,7 @@ module Admission
       return if administrators?
 
       foreign = @element.xpath('TEMPLATE/DISK').flat_map { |disk| Disk.new(self, disk).public_send(search) }
-      refuse(foreign, "doesn't match its image or datastore. Define the disk without such attributes")
+      refuse(foreign, 'Define the VM without %s', "doesn't match its image or datastore")
     end
 
     # @param name [String] a host that a driver is about to contact
@@ -112,14 +113,14 @@ module Admission
     def check_host(name)
       return if administrators? || (Syntax::WORD.match?(name) && @cloud.select_ids("host_pool WHERE name = '#{name}'").any?)
 
-      raise Refusal, "The VM is refused, because its host isn't one of the cloud's hosts. Ask an administrator to delete the VM."
+      raise Refusal, "Ask an administrator to delete the VM. It is refused, because its host isn't one of the cloud's hosts."
     end
 
     # @param device [Nokogiri::XML::Element] a disk or a NIC
     # @param source [String]
     # @raise [Unassigned]
     def report_unassigned(device, source)
-      raise Unassigned, "The VM is refused, because its #{device.name} isn't recorded in its #{source}. Detach it, or ask an administrator to run `check`."
+      raise Unassigned, "Detach the #{device.name}, or ask an administrator to run `check`. The VM is refused, because that device isn't recorded in its #{source}."
     end
 
     # Stores the approvals that the checks have found.
@@ -137,15 +138,15 @@ module Admission
     end
 
     def require_approval(attributes)
-      refuse(attributes.reject { |attribute| approvals.approve?(attribute) },
-             'needs an administrator. Remove it, or ask an administrator to put the same value into a VM template that you may use')
+      refuse(attributes.reject { |attribute| approvals.approve?(attribute) }, 'Remove %s or ask an administrator',
+             "needs the same value in a VM template that you may use, and in which only administrators can set it")
     end
 
     # oned copies KERNEL_DS and INITRD_DS into the VM's directory.
     def own_kernel?(attribute) = attribute.parent.name == 'OS' && attribute.text.match?(%r{\A/[\w/-]+/\d+/#{id}/(?:kernel|initrd)\z})
 
-    def refuse(attributes, reason)
-      raise Refusal, "The VM is refused, because its #{Machine.name_attribute(attributes.first)} #{reason}." if attributes.any?
+    def refuse(attributes, remedy, reason)
+      raise Refusal, "#{remedy % Machine.name_attribute(attributes.first)}. The VM is refused, because that attribute #{reason}." if attributes.any?
     end
   end
 end

@@ -41,7 +41,7 @@ module Admission
 
     # A user who reserves addresses can edit that reservation, so the network that it comes from decides.
     def list_values(name)
-      parent = @machine.look_up('vn', network.at_xpath('PARENT_NETWORK_ID').text) unless Machine.administrators?(network)
+      parent = @machine.look_up('vn', network.at_xpath('PARENT_NETWORK_ID').text) unless @machine.administrators?(network)
       (parent || network).xpath("#{name} | TEMPLATE/#{name} | AR_POOL/AR/#{name}").map(&:text)
     end
 
@@ -53,14 +53,20 @@ module Admission
       end
     end
 
-    # A lease's IPv6 addresses follow the prefixes of its range, which may have changed. A NIC with only a floating address has a random MAC.
+    # A lease's IPv6 addresses follow the prefixes of its range, which may have changed.
     def find_foreign_addresses
       return [] if leases.empty?
 
       select(*ADDRESSES).reject do |address|
         leased = leases.xpath(address.name.delete_prefix('VROUTER_')).map(&:text)
-        leased.include?(address.text) || (address.name.match?(/GLOBAL|ULA/) && leased.any?) || (address.name == 'MAC' && leases.at_xpath('VROUTER'))
+        leased.include?(address.text) || (address.name.match?(/GLOBAL|ULA/) && leased.any?) || (address.name == 'MAC' && random_mac?)
       end
+    end
+
+    # oned gives one to a NIC that has only a floating address, or an address of a shared range.
+    def random_mac?
+      is_leased = network.xpath('AR_POOL/AR/LEASES/LEASE/MAC').any? { |mac| mac.text.casecmp?(read('MAC')) }
+      !is_leased && leases.any? { |lease| lease.at_xpath('VROUTER') || !lease.at_xpath('MAC') }
     end
   end
 end

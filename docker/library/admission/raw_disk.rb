@@ -34,8 +34,8 @@ module Admission
     def refuse(reference)
       return unless reference
 
-      raise Refusal, "The operation is refused, because raw disk #{id} begins with a disk image that refers to #{Imports::Header.describe(reference)}. " \
-                     'Overwrite the start of that disk.'
+      raise Refusal, "Overwrite the start of raw disk #{id}. The operation is refused, because that disk begins with a disk image that refers to " \
+                     "#{Imports::Header.describe(reference)}."
     end
   end
 end

@@ -4,8 +4,6 @@ module Admission
     # One argument of a command, which isn't an option.
     WORD = %r{\A(?!-\D)[\w./+@%:=,-]*\z}
     WORDS = %r{\A[\w./+@%:=, -]*\z}
-    # XML text, which reaches no command.
-    TEXT = /\A[^<>&']*\z/
     # oned names an image's file by a hash, which only those who may use the image can know.
     IMAGE_FILE = %r{/[\w/-]+/\h{32}}
 
@@ -36,7 +34,7 @@ module Admission
         /\A[\w.:\[\] -]*\z/ => %w[CEPH_HOST GLUSTER_HOST ISCSI_HOST SERIAL SHEEPDOG_HOST]
       },
       'TEMPLATE/FEATURES' => { WORD => %w[GIC IOTHREADS MIGRATE_AUTO_CONVERGE VIRTIO_BLK_QUEUES VIRTIO_SCSI_QUEUES] },
-      'TEMPLATE/GRAPHICS' => { WORD => %w[KEYMAP PORT TYPE], TEXT => %w[LISTEN PASSWD] },
+      'TEMPLATE/GRAPHICS' => { WORD => %w[KEYMAP PORT TYPE], /\A[^<>&']*\z/ => %w[LISTEN] },
       'TEMPLATE/INPUT' => { WORD => %w[BUS TYPE] },
       'TEMPLATE/IOMMU' => { WORD => %w[MODE MODEL], WORDS => %w[OPTIONS] },
       'TEMPLATE/NIC' => NIC,

@@ -1,4 +1,5 @@
 require_relative '../runtime/clock'
+require_relative 'archive'
 require_relative 'backups'
 require_relative 'machine'
 require_relative 'raw_disk'
@@ -28,6 +29,7 @@ module Admission
       @script = File.read(@file, encoding: 'UTF-8').scrub
       @machine = read_machine
       check_disks
+      check_start if @machine.new? && CREATION.match?(@script)
       @machine.element.xpath('HISTORY_RECORDS/HISTORY/HOSTNAME').each { |host| @machine.check_host(host.text) if @script.include?(" #{host.text}:") }
       @script.each_line { |line| check_raw_disk(line) }
       record_retention if @machine.new?
@@ -54,6 +56,15 @@ module Admission
     def check_disks
       @machine.check_syntax(['TEMPLATE/DISK', 'HISTORY_RECORDS/HISTORY', *('TEMPLATE/OS' if CREATION.match?(@script))])
       @machine.check_disks(@script.lines.all?(/\A(?:DELETE\b|\s*\z)/) ? :find_foreign_connection : :find_foreign)
+    end
+
+    # The start would be refused only after the disks have been copied. A VM that is deployed for its backup doesn't start.
+    def check_start
+      return if VmBackup::Machine.new(@machine.element).boot_disabled?
+
+      @machine.check
+      @machine.check_privileges
+      @machine.element.xpath('USER_TEMPLATE/TPM_STATE[string()]').each { |state| Archive.repack(state.text) }
     end
 
     # No backup job has run for a VM without disks, so the setting is that of its template.

@@ -169,6 +169,11 @@ print_restricted_attributes() {
     is_added VM_RESTRICTED_ATTR "$name" || echo "$ONED_CONF ins VM_RESTRICTED_ATTR \"\\\"$name\\\"\""
     [[ ! -e $PRISTINE/etc/${gate##*/} ]] || is_added :restricted_attrs "$name" || echo "$gate ins :restricted_attrs \"$name\""
   done
+  # `onevm save` repeats a NIC's filters. admission/nic.rb keeps a user from turning them off.
+  for name in NIC/FILTER_{IP,MAC}_SPOOFING; do
+    grep -qsE "VM_RESTRICTED_ATTR.*$name" /etc/opennebula/{settings,secret-settings}/settings || ! grep -qs "^VM_RESTRICTED_ATTR.*$name" "$PRISTINE/etc/oned.conf" ||
+      echo "$ONED_CONF rm VM_RESTRICTED_ATTR \"\\\"$name\\\"\""
+  done
 }
 
 # is_added KEY VALUE: true if the user's settings insert this value. onecfg rejects duplicates.

@@ -8,7 +8,8 @@ module Confinement
   # An SSH agent that a driver forwards to a host during one operation. It has a certificate for that operation, and never oneadmin's key.
   class Grant
     KEY = '/var/lib/one/.ssh/id_rsa'.freeze
-    KEY_TYPE = 'ecdsa-sha2-nistp256-cert-v01@openssh.com'.freeze
+    # The certificates for the front-end, by the type of their key. Hardened hosts exclude ECDSA, and hosts in FIPS mode exclude Ed25519.
+    TYPES = { 'ed25519' => 'ssh-ed25519-cert-v01@openssh.com', 'ecdsa' => 'ecdsa-sha2-nistp256-cert-v01@openssh.com' }.freeze
     DIRECTORY = '/run/one/grants'.freeze
     # The role prepare creates this file for `forwardSshKey`.
     FORWARDING = '/run/one/forward-ssh-key'.freeze
@@ -28,6 +29,23 @@ module Confinement
       yield grant
     ensure
       grant&.close
+    end
+
+    # Makes a host trust the certificates that name it.
+    # @param host [String]
+    # @raise [Problem]
+    def self.prepare_destination(host)
+      line = %(cert-authority,principals="host:#{host}" #{File.read("#{KEY}.pub").split.first(2).join(' ')})
+      run('ssh', '-o', 'BatchMode=yes', '--', host, 'bash -s', stdin_data: "line=#{line.shellescape}\n#{TRUST}")
+    end
+
+    # @return [String] the command's output
+    # @raise [Problem]
+    def self.run(*command, **options)
+      output, status = Open3.capture2e(*command, **options)
+      raise Problem, "The host's login for this operation can't be created: #{output.scrub.lines.last&.strip} Retry the operation." unless status.success?
+
+      output
     end
 
     def initialize
@@ -50,9 +68,16 @@ module Confinement
     def allow_migration(host)
       return if Grant.forwarding?
 
-      line = %(cert-authority,principals="host:#{host}" #{File.read("#{KEY}.pub").split.first(2).join(' ')})
-      run('ssh', '-o', 'BatchMode=yes', '--', host, 'bash -s', stdin_data: "line=#{line.shellescape}\n#{TRUST}")
-      add_certificate("host:#{host}")
+      Grant.prepare_destination(host)
+      allow_hosts([host])
+    end
+
+    # The certificate's key is like oneadmin's, which every host accepts.
+    # @param hosts [Array<String>] prepared destinations
+    # @raise [Problem]
+    def allow_hosts(hosts)
+      bits, type = Grant.run('ssh-keygen', '-l', '-f', "#{KEY}.pub").match(/\A(\d+) .*\((\w+)\)$/).captures
+      add_certificates(hosts.map { |host| "host:#{host}" }.join(','), [['-t', type.downcase, '-b', bits]])
     end
 
     # Grants one image of the front-end, in the archive that the driver's own command would send.
@@ -78,21 +103,16 @@ module Confinement
 
     private
 
-    def allow_command(*command) = add_certificate('front-end', '-O', "force-command=exec #{command.shelljoin}")
+    def allow_command(*command) = add_certificates('front-end', TYPES.keys.map { |type| ['-t', type] }, '-O', "force-command=exec #{command.shelljoin}")
 
-    # Only the agent keeps the private key, so the certificate expires with it, whatever the clocks say.
-    def add_certificate(principal, *options)
-      key = "#{@directory}/key"
-      run('ssh-keygen', '-q', '-t', 'ecdsa', '-N', '', '-f', key)
-      run('ssh-keygen', '-q', '-s', KEY, '-I', principal, '-n', principal, '-O', 'clear', *options, "#{key}.pub")
-      run({ 'SSH_AUTH_SOCK' => socket }, 'ssh-add', '-q', key)
+    # Only the agent keeps the private keys, so the certificates expire with it, whatever the clocks say.
+    def add_certificates(principals, kinds, *options)
+      keys = kinds.each_index.map { |index| "#{@directory}/key#{index}" }
+      keys.zip(kinds) { |key, kind| Grant.run('ssh-keygen', '-q', *kind, '-N', '', '-f', key) }
+      Grant.run('ssh-keygen', '-q', '-s', KEY, '-I', principals, '-n', principals, '-O', 'clear', *options, *keys.map { |key| "#{key}.pub" })
+      Grant.run({ 'SSH_AUTH_SOCK' => socket }, 'ssh-add', '-q', *keys)
     ensure
-      FileUtils.rm_f(key)
-    end
-
-    def run(*command, **options)
-      output, status = Open3.capture2e(*command, **options)
-      raise Problem, "The host's login for this operation can't be created: #{output.scrub.lines.last&.strip} Retry the operation." unless status.success?
+      FileUtils.rm_f(keys)
     end
   end
 end

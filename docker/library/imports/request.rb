@@ -1,5 +1,6 @@
 require 'rexml/document'
-require_relative '../runtime/oned'
+require_relative '../runtime/administrators'
+require_relative '../runtime/cloud'
 require_relative 'destination'
 require_relative 'refusal'
 require_relative 'stored_disk'
@@ -64,7 +65,7 @@ module Imports
     def url? = @path.match?(%r{\Ahttps?://})
     def oned = Oned.new(port: 2633, timeout: 60)
     def owner = oned.as(read('IMAGE/UNAME'))
-    def administrator?(user) = user == '0' || (!user.empty? && !oned.document('one.user.info', Integer(user, 10)).at_xpath('/USER/GROUPS[ID=0]').nil?)
+    def administrator?(user) = !user.empty? && (@administrators ||= Administrators.new(Cloud.new(oned))).include?(user)
     def administrators_market? = administrator?(read('MARKETPLACE/UID'))
 
     # oned copies an attribute of the user's into this message without escaping it, so the datastore's settings must be its own.

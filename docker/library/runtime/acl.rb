@@ -31,6 +31,12 @@ class Acl
     objects.select { |object| !object.at_xpath('LOCK/LOCKED') && (permitted?(object, subjects) || granted?(object, own_rules)) }
   end
 
+  # @param template [Nokogiri::XML::Element]
+  # @return [Boolean] true if a permission or a rule lets others than its owner change it
+  def delegated?(template)
+    !template.at_xpath('self::*[PERMISSIONS/OTHER_M = 1 or (PERMISSIONS/GROUP_M = 1 and GID != 0)]').nil? || granted?(template, rules, MANAGE)
+  end
+
   private
 
   def rules
@@ -54,8 +60,8 @@ class Acl
     end
   end
 
-  def granted?(object, rules)
-    type, right = REQUESTS.fetch(object.name)
+  def granted?(object, rules, right = REQUESTS.fetch(object.name).last)
+    type = REQUESTS.fetch(object.name).first
     selectors = encode(object, 'ID', INDIVIDUAL) + encode(object, 'GID', GROUP)
     # Rules for all networks, or for those of a cluster, exclude reservations.
     selectors += [ALL, *encode(object, 'CLUSTER_ID | CLUSTERS/ID', CLUSTER)] unless object.at_xpath('PARENT_NETWORK_ID[. >= 0]')

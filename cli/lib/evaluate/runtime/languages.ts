@@ -173,10 +173,20 @@ function buildPythonCommand({ project, cwd, program, traces }: ProgramLaunch): R
 }
 
 function buildJavaCommand(launch: ProgramLaunch): RuntimeCommand {
-  const isGradle = existsSync(path.join(launch.cwd, "build.gradle"));
-  if (isGradle) return buildToolCommand(launch, "gradle", ["run", "--console=plain", "--quiet"]);
+  const find = (name: string): string | undefined =>
+    existsSync(path.join(launch.cwd, name)) ? path.join(launch.cwd, name) : undefined;
+  const gradleFiles = [
+    "settings.gradle",
+    "settings.gradle.kts",
+    "build.gradle",
+    "build.gradle.kts",
+  ];
+  if (gradleFiles.some(find)) {
+    const options = ["run", "--console=plain", "--quiet"];
+    return buildToolCommand(launch, find("gradlew") ?? "gradle", options);
+  }
   const options = ["--batch-mode", "--no-transfer-progress", "-q"];
-  return buildToolCommand(launch, "mvn", [...options, "compile", "exec:java"]);
+  return buildToolCommand(launch, find("mvnw") ?? "mvn", [...options, "compile", "exec:java"]);
 }
 
 function buildToolCommand(

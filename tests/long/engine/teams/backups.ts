@@ -131,7 +131,7 @@ export async function expectNoForeignJob(): Promise<void> {
   );
   await runAs("bob", `onebackupjob backup ${job}`);
   const isRefused = async () =>
-    (await read("onevm show 0", "USER_TEMPLATE/ERROR")).includes("may not manage the VM");
+    (await read("onevm show 0", "USER_TEMPLATE/ERROR")).includes("Remove the VM from backup job");
   await eventually("the backup is refused", isRefused, 90, 1000);
   expect(await run("oneimage list --no-header -l ID -f TYPE=BK")).to.equal(backups);
   await runAs("bob", `onebackupjob delete ${job}`);
@@ -207,13 +207,13 @@ export async function expectRawDisks(server: KvmHost): Promise<void> {
       qemu-img create -q -f qcow2 -F raw -b /var/tmp/canary header; dd if=header of=/var/lib/one/datastores/0/${vm}/disk.0 conv=notrunc`,
   );
   await runAs("anna", `onevm disk-resize ${vm} 0 2`);
-  expect(await waitFor(vm, /^POWEROFF/)).to.contain("refused, because raw disk 0");
+  expect(await waitFor(vm, /^POWEROFF/)).to.contain("Overwrite the start of raw disk 0.");
   await runAs("anna", `onevm resume ${vm}`);
   await waitFor(vm, /RUNNING/);
   await run(
     `onedatastore enable second; onevm migrate --live ${vm} kvm1 second; onedatastore disable second`,
   );
-  expect(await waitFor(vm, /RUNNING/)).to.match(/MIGRATE: .*refused, because raw disk 0/);
+  expect(await waitFor(vm, /RUNNING/)).to.match(/MIGRATE: .*Overwrite the start of raw disk 0/);
   await runAs("anna", `onevm poweroff --hard ${vm}`);
   await waitFor(vm, /^POWEROFF/);
   await runAs(

@@ -153,8 +153,10 @@ describe("Two teams on a real host", function () {
     expect((await runAs("anna", script, templates)).match(/^ID: /gm)).to.have.length(
       refused.length,
     );
-    const listErrors = async () =>
-      (await run("onevm list -x --extended")).match(/(?<=refused, because its )\S+/g) ?? [];
+    // A remedy must end within the VM's ERROR.
+    const remedy =
+      /(?<=: (?:Remove|Use plain characters in|Define the VM without|Detach the) )[A-Z\d/_]+(?=[\w ,`]*\. )/g;
+    const listErrors = async () => (await run("onevm list -x --extended")).match(remedy) ?? [];
     await eventually(
       "all are refused",
       async () => (await listErrors()).length === refused.length,
@@ -190,7 +192,9 @@ describe("Two teams on a real host", function () {
     const spice = "SPICE_OPTIONS=canary";
     await run("onetemplate create", `NAME=raw ${small} ${raw} ${graphics} ${spice}`);
     const unshared = await create("anna", "onevm create", `${small} ${spice}`);
-    expect(await waitFor(unshared, /FAILURE/)).to.contain("SPICE_OPTIONS needs an administrator");
+    expect(await waitFor(unshared, /FAILURE/)).to.contain(
+      "Remove SPICE_OPTIONS or ask an administrator.",
+    );
     await terminate("anna", unshared);
     await run("onetemplate chmod raw 644");
     const vm = await create("anna", "onetemplate instantiate raw </dev/null", "");

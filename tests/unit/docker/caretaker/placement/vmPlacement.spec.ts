@@ -160,6 +160,8 @@ describe("A VM's scheduling requirement", () => {
     ['GPU = "2.0"', false],
     ["GPU = 2.0", true],
     ["ARCH < 1", false],
+    ["GPU='2.0';", true],
+    ["GPU='none'", false],
     ["CURRENT_VMS = 4 & CURRENT_VMS != 9", true],
     ["CURRENT_VMS != 4", false],
     ['"//GPU" = 2', false],

@@ -72,6 +72,7 @@ describe("buildProgramCommand", () => {
     ["dotnet", "", "dotnet", "run"],
     ["java", "", "mvn", "--batch-mode", "--no-transfer-progress", "-q", "compile", "exec:java"],
     ["java", "build.gradle", "gradle", "run", "--console=plain", "--quiet"],
+    ["java", "settings.gradle.kts", "gradle", "run", "--console=plain", "--quiet"],
     ["{ name: java, options: { binary: a.jar } }", "", "java", "-jar", "./a.jar"],
     ["python", "", "python3", "-u", python, ".", "."],
     ["python", "venv/bin/python", "./venv/bin/python", "-u", python, ".", "."],
