@@ -220,7 +220,7 @@ class AdmissionTest < Minitest::Test
     assert_nil transfer(script, { DISK: DISK })
     File.binwrite(image, ["QFI\xFB", 2, 72].pack('a4L>Q>'))
 
-    [USER, ADMINISTRATOR].each { |owner| assert_match(/raw disk 0 .* backing file/, transfer(script, { DISK: DISK }, **owner)) }
+    [USER, ADMINISTRATOR].each { |owner| assert_match(/raw disk 0\. .* backing file/, transfer(script, { DISK: DISK }, **owner)) }
   end
 
   def test_reads_a_raw_disk_on_a_bridge_that_responds_and_before_a_live_migration
@@ -232,9 +232,9 @@ class AdmissionTest < Minitest::Test
     end
 
     playing('ssh' => '[[ $3 == kvm1 ]] || exit 255; exec bash -c "$4"') do
-      assert_match(/raw disk 0 .* backing file/, clone.call('kvm2 kvm1'))
+      assert_match(/raw disk 0\. .* backing file/, clone.call('kvm2 kvm1'))
       assert_raises(Problem) { clone.call('kvm2') }
-      assert_match(/raw disk 0 .* backing file/, check(:MIGRATE, { DISK: DISK }))
+      assert_match(/raw disk 0\. .* backing file/, check(:MIGRATE, { DISK: DISK }))
       File.write("#{directory}/disk.0", 'boot sector')
 
       assert_nil clone.call('kvm1')

@@ -49,7 +49,7 @@ module Admission
 
     private
 
-    def sign(attribute, key = Key.current) = key.derive("approval #{Machine.name_attribute(attribute)}=#{attribute.text}").unpack1('H16')
+    def sign(attribute, key = Key) = key.derive("approval #{Machine.name_attribute(attribute)}=#{attribute.text}").unpack1('H16')
 
     # oned may have sent the VM before its signatures were replaced.
     def resigned?(attribute)

@@ -12,6 +12,10 @@ class Key
     # @return [Key]
     def current(home = HOME) = new(OpenSSL::HMAC.hexdigest('SHA256', File.read("#{home}/.ssh/id_rsa").strip, 'opennebula-kubernetes secrets'))
 
+    # @param purpose [String]
+    # @return [String] 32 bytes from the current key
+    def derive(purpose) = current.derive(purpose)
+
     # Every user can read oned's key, so it proves only to which cloud something belongs. Release 0.1.0 derived everything from it.
     # @return [Key]
     def oned = new(File.read("#{HOME}/.one/one_key").chomp)

@@ -15,14 +15,14 @@ describe("entrypoint command preflight", () => {
   const pod = usePod({ each: true });
 
   /** Runs the command with an oned that exits while a shell condition holds. `$starts` counts its starts. */
-  async function runPreflight(failsIf: string) {
+  async function runPreflight(failsIf: string, error = "Driver initialization time out") {
     await pod.asRoot("install -d -o 9869 /pod/data/{home,log} && cp /usr/bin/oned /pod/tmp/");
     const lines = settings.map((setting) => `/etc/one/oned.conf set ${setting}\n`);
     await pod.write("settings/settings", lines.join(""));
     const script = `#!/bin/bash
 echo >>/tmp/starts
 starts=$(wc -l </tmp/starts)
-if ${failsIf}; then echo '[E]: Driver initialization time out'; exit 255; fi
+if ${failsIf}; then echo '[E]: ${error}'; exit 255; fi
 exec /tmp/oned "$@"\n`;
     const wrapper = new TempDir(createTempDir()).write("oned", script, 0o755);
 
@@ -35,8 +35,16 @@ exec /tmp/oned "$@"\n`;
     return { code, output: stdout + stderr };
   }
 
+  const hasEntry = "grep -q '^ *START *= *6000' /etc/one/oned.conf";
+
+  it("blames no entry for a timeout", async () => {
+    const { code, output } = await runPreflight(hasEntry);
+    expect(code, output).to.equal(1);
+    expect(output).to.contain("If the node is busy").and.not.to.contain("VNC_PORTS");
+  });
+
   it("names the entry with which oned always exits", async () => {
-    const { code, output } = await runPreflight("grep -q '^ *START *= *6000' /etc/one/oned.conf");
+    const { code, output } = await runPreflight(hasEntry, "Invalid port");
     expect(code, output).to.equal(1);
     expect(output).to.contain("set VNC_PORTS/START): with this entry, oned exits");
   });

@@ -44,13 +44,16 @@ function formatOtherReason(change: FrontEndChange, changes: readonly FieldChange
 function findRestartCauses(change: FrontEndChange, fields: readonly FieldChange[]): string[] {
   const names = listChangedInputs(change).filter((name) => getPodRestart(name) !== "no");
   const values = new Map(names.map((name) => [name, listInputValues(change, name)]));
+  // Two inputs may get the same value. Its copy then belongs to the input that always restarts the pods.
+  const owners = names.filter((name) => getPodRestart(name) === "yes");
+  const isOwnCopy = (field: FieldChange, name: string): boolean =>
+    isCopyOf(field, values.get(name)) &&
+    (owners.includes(name) || !owners.some((owner) => isCopyOf(field, values.get(owner))));
   const isVisible = (name: string): boolean =>
-    fields.some((field) => isNamedAfter(field, name) || isCopyOf(field, values.get(name)));
+    fields.some((field) => isNamedAfter(field, name) || isOwnCopy(field, name));
   // A field that is no copy of an input, such as a digest, may derive from any of them.
   const hasDerived = fields.some((field) => !isCopyOf(field, [...values.values()].flat()));
-  const likely = names.filter(
-    (name) => isVisible(name) || (hasDerived && getPodRestart(name) === "yes"),
-  );
+  const likely = names.filter((name) => isVisible(name) || (hasDerived && owners.includes(name)));
   // The inputs of an interrupted update may have reached the pods already.
   const certain = likely.filter((name) => isVisible(name) || !change.open?.includes(name));
   return [certain, likely].find((causes) => causes.length > 0) ?? names;

@@ -131,8 +131,8 @@ function describeResize(change: FrontEndChange, pvc: PlanStep): PlanItems {
     }
     // Report an expansion only if the size grows. The sizes may be invalid, or equal but in different units.
     if (!(from < to)) return undefined;
-    const summary = `PVC ${name} is expanded from ${before} to ${after}`;
-    const details = ["its StorageClass must allow volume expansion"];
+    const summary = `PVC ${name} requests ${after} instead of ${before}`;
+    const details = ["it grows only if its StorageClass allows that"];
     // The default size of the backup volume follows `storage`.
     const group = getInputGroup(pvc);
     const groups = group === "backup" ? (["backup", "storage"] as const) : [group];

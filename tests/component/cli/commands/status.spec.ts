@@ -66,6 +66,13 @@ describe("the `status` command", () => {
     expect(text).to.match(/^Drift +Role one-first-endpoint: rules: .*\n$/m);
   });
 
+  it("reports no drift for finished Jobs that the cluster has removed", async () => {
+    deploy();
+    const others = cluster.objects.filter(({ kind }) => kind !== "Job");
+    expect(cluster.objects.splice(0, Infinity, ...others).length).to.be.above(others.length);
+    expect((await runCli()).text).to.match(/^Drift +none/m);
+  });
+
   it("prints the health before it runs the program, if the front-end is where it was last time", async () => {
     deploy();
     const runBroken = async () =>

@@ -39,6 +39,7 @@ describe("Real clients of LDAP users", function () {
   const remains = new Cleanup();
   const env = { ...process.env };
   let frontEnd: TestFrontEnd;
+  let ca: string;
 
   before(async function () {
     await requireRealHosts(this);
@@ -54,10 +55,8 @@ describe("Real clients of LDAP users", function () {
       login: { ldap: [{ hosts: [host], port, base, caCertificate: readFileSync(caFile, "utf8") }] },
     });
     remains.add(() => frontEnd.remove());
-    const ca = directory.write("one.crt", (await frontEnd.ca.issue(["localhost"]))["ca.crt"]);
+    ca = directory.write("one.crt", (await frontEnd.ca.issue(["localhost"]))["ca.crt"]);
     Object.assign(env, {
-      SSL_CERT_FILE: ca,
-      REQUESTS_CA_BUNDLE: ca,
       ANSIBLE_HOME: directory.path,
       ANSIBLE_PIPELINING: "true",
       ANSIBLE_PYTHON_INTERPRETER: "python-with-pyone",
@@ -78,7 +77,9 @@ describe("Real clients of LDAP users", function () {
     );
 
   async function runClient(command: string, args: string[], variables = {}): Promise<string[]> {
-    const options = { env: { ...env, ...variables }, seconds: 400 };
+    // Each client gets only the variable that the manual names for it.
+    const trust = { [command === "goca-client" ? "SSL_CERT_FILE" : "REQUESTS_CA_BUNDLE"]: ca };
+    const options = { env: { ...env, ...trust, ...variables }, seconds: 400 };
     return (await runForOutput(command, args, options)).trim().split("\n");
   }
 
