@@ -11,6 +11,14 @@ import { UserCloud } from "../hosts/userCloud";
 import { create, read, run, runAs, small, terminate, waitFor, waitForImages } from "./commands";
 
 const canary = "/var/tmp/canary";
+/** The usual hardening guides exclude ECDSA, and FIPS mode excludes Ed25519. */
+const hardened = "PubkeyAcceptedAlgorithms ssh-ed25519*,rsa-sha2-*";
+const fips = "PubkeyAcceptedAlgorithms ecdsa-sha2-*,rsa-sha2-*";
+
+async function configureSshd(server: KvmHost, algorithms: string): Promise<void> {
+  await server.runAsRoot(`sed -i '/^PubkeyAccepted/d; /^MaxAuthTries/d' /etc/ssh/sshd_config
+    printf '%s\\n' '${algorithms}' 'MaxAuthTries 3' >>/etc/ssh/sshd_config; kill -HUP 1; sleep 1`);
+}
 
 // The tests share one deployment and run in order. The first host misbehaves in some of them.
 describe("Two real hosts with local storage", function () {
@@ -59,15 +67,20 @@ END
     await requireRealHosts(this);
     cloud = await UserCloud.create(remains, "one");
     [first, second] = [cloud.server, await cloud.addSecondHost(remains)];
-    for (const { host } of [first, second]) {
-      host.write(".ssh/config", "StrictHostKeyChecking accept-new\n");
+    for (const server of [first, second]) {
+      server.host.write(".ssh/config", `StrictHostKeyChecking accept-new\n${hardened}\n`);
+      await configureSshd(server, hardened);
     }
-    await cloud.up({
+    await configureSshd(second, "PubkeyAcceptedAlgorithms rsa-sha2-512");
+    const output = await cloud.up({
       services: { ...lowCpuServices, ...coreServices, sshd: {} },
       tproxy: { enabled: false },
       backup: { schedule: "0 0 1 1 *" },
       vmBackup: { schedule: "0 0 1 1 *", trial: { enabled: false } },
     });
+    expect(output).to.contain(`VMs can't migrate to them. Affected: ${second.host.name}.`);
+    await configureSshd(second, hardened);
+    expect(await cloud.up()).not.to.contain("can't migrate");
     await cloud.guests.prepare(first);
     await run(`echo canary >${canary}; oneuser create anna PASSWORD
       oneacl create '@1 IMAGE+NET/* USE' && oneacl create '@1 VM/@1 ADMIN'`);
@@ -93,6 +106,16 @@ END
     await succeed(`resume ${vm}`);
     await succeed(`stop ${vm}`, /^STOPPED/);
     await succeed(`resume ${vm}`);
+  });
+
+  it("start and migrate a VM with the algorithms of FIPS mode too", async () => {
+    for (const server of [first, second]) {
+      server.host.write(".ssh/config", `StrictHostKeyChecking accept-new\n${fips}\n`);
+      await configureSshd(server, fips);
+    }
+    const id = await start("DISK=[IMAGE_ID=0,DEV_PREFIX=vd]");
+    await succeed(`migrate --live ${id} ${await readId(second)}`, /RUNNING/, id);
+    await terminate("anna", id);
   });
 
   it("save a disk as an image, and write a persistent image with a snapshot back", async () => {
