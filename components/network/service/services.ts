@@ -109,8 +109,9 @@ export function createServices(scope: Scope, settings: NetworkSettings): k8s.cor
   }
   if (isLoadBalancer) {
     pulumi.output(expose.annotations).apply((resolved) => {
-      for (const warning of listAnnotationWarnings(resolved, settings.tls !== undefined))
+      for (const warning of listAnnotationWarnings(resolved, settings.tls !== undefined)) {
         void pulumi.log.warn(warning);
+      }
     });
   }
   return services;

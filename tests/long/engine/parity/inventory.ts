@@ -57,14 +57,16 @@ export async function createInventory(cloud: Cloud, origin: string): Promise<voi
   const call = callAs.bind(undefined, administrator, cloud.access);
   const share = (kind: string, id: string) =>
     call(`${kind}.chmod`, Number(id), 1, 1, 0, 1, 0, 0, 0, 0, 0);
-  for (const template of networkTemplates)
+  for (const template of networkTemplates) {
     await share("vn", await call("vn.allocate", template, -1));
+  }
   for (const [name, attributes, datastore] of imageTemplates) {
     const template = `NAME=${name} PATH="${origin}/${name}" ${attributes}`;
     const image = await call("image.allocate", template, datastore, true);
     await new Trial(cloud, administrator).observeImage(Number(image), name);
     await share("image", image);
   }
-  for (const template of vmTemplates)
+  for (const template of vmTemplates) {
     await share("template", await call("template.allocate", template));
+  }
 }

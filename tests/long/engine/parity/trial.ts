@@ -102,7 +102,10 @@ export class Trial {
     const state = await this.waitFor(vm, wanted);
     const document = await this.call("vm.info", vm);
     const error = /<ERROR>(.*?)<\/ERROR>/s.exec(document)?.[1];
-    if (wanted === "ANY") return this.record(`${step}: state`, state);
+    if (wanted === "ANY") {
+      this.record(`${step}: state`, state);
+      return;
+    }
     if (state !== wanted || error) throw new Error(`${step}: VM ${vm} is ${state}. ${error}`);
     this.recordXml(step, /<TEMPLATE>.*<\/TEMPLATE>/s.exec(document)?.[0] ?? "");
     if (state !== "RUNNING") return;
