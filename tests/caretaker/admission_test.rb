@@ -100,7 +100,8 @@ class AdmissionTest < Minitest::Test
   end
 
   def test_accepts_the_random_mac_of_a_shared_address_but_not_that_of_another_lease
-    @cloud.show('vn', 0).at_xpath('AR_POOL/AR/LEASES').inner_html = '<LEASE><VM>7</VM><IP>10.0.0.9</IP></LEASE><LEASE><VM>8</VM><MAC>02:00:00:00:00:05</MAC></LEASE>'
+    leases = @cloud.show('vn', 0).at_xpath('AR_POOL/AR/LEASES')
+    leases.inner_html = '<LEASE><VM>7</VM><IP>10.0.0.9</IP></LEASE><LEASE><VM>8</VM><MAC>02:00:00:00:00:05</MAC></LEASE>'
 
     %i[NIC NIC_ALIAS].each do |kind|
       assert_nil find_refused({ kind => { **NIC, IP: '10.0.0.9', MAC: '02:00:12:34:56:78' } })

@@ -22,7 +22,7 @@ class KeyTest < Minitest::Test
     system('ruby', '--disable=gems', "#{ENV.fetch('LIBRARY')}/runtime/key.rb", Key::HOME, exception: true)
   end
 
-  def resign = capture_io { Resigning.new(@cloud).run }.first
+  def resign = capture_io { Identity::Resigning.new(@cloud).run }.first
   def read_password = @cloud.show('datastore', 100).at_xpath('TEMPLATE/RESTIC_PASSWORD').text
 
   def add_vm(id, signature = APPROVAL, **fields)

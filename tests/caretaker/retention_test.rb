@@ -57,10 +57,10 @@ class RetentionTest < Minitest::Test
 
   def test_trusts_the_setting_of_an_earlier_release_once
     configure(KEEP_LAST: 3)
-    Resigning.new(@cloud).run
+    Identity::Resigning.new(@cloud).run
     configure(KEEP_LAST: 1)
     File.write("#{Key::HOME}/.ssh/id_rsa", 'rotated')
-    capture_io { Resigning.new(@cloud).run }
+    capture_io { Identity::Resigning.new(@cloud).run }
 
     assert_equal 3, finish(KEEP_LAST: 1)
   end

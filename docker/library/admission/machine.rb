@@ -69,12 +69,9 @@ module Admission
     # @param path [String] of an attribute, such as "RAW/DATA"
     # @return [Array<Nokogiri::XML::Element>] the VM templates that the VM's owner may use, and in which only administrators can set it
     def list_templates(path)
-      templates = @cache[:templates] ||= @cloud.everybodys('template').select { |template| administrators?(template) }
-      # A locked template keeps its permissions.
-      templates.each { |template| template.xpath('LOCK').remove }
       config = @cache[:config] ||= @cloud.document('system.config')
       acl = @cache[:acl] ||= Acl.new(@cloud, Integer(config.at_xpath('FEDERATION/ZONE_ID').text))
-      usable = acl.select_allowed(templates, %w[UID GID].map { |name| Integer(read(name)) })
+      usable = acl.select_allowed(@cache[:templates] ||= read_templates, %w[UID GID].map { |name| Integer(read(name)) })
       config.xpath('VM_RESTRICTED_ATTR').map(&:text).include?(path) ? usable : usable.reject { |template| acl.delegated?(template) }
     end
 
@@ -120,7 +117,7 @@ module Admission
     # @param source [String]
     # @raise [Unassigned]
     def report_unassigned(device, source)
-      raise Unassigned, "Detach the #{device.name}, or ask an administrator to run `check`. The VM is refused, because that device isn't recorded in its #{source}."
+      raise Unassigned, "Detach the #{device.name}, or ask an administrator to run `check`. The VM is refused, because that device's #{source} doesn't list it."
     end
 
     # Stores the approvals that the checks have found.
@@ -131,6 +128,9 @@ module Admission
 
     private
 
+    # A locked template keeps its permissions.
+    def read_templates = @cloud.everybodys('template').select { |template| administrators?(template) }.each { |template| template.xpath('LOCK').remove }
+
     def check_nics
       nics = @element.xpath('TEMPLATE/NIC | TEMPLATE/NIC_ALIAS | TEMPLATE/PCI').map { |nic| Nic.new(self, nic) }
       nics.flat_map(&:list_inherited_options).each { |option| approvals.add(option) }
@@ -139,7 +139,7 @@ module Admission
 
     def require_approval(attributes)
       refuse(attributes.reject { |attribute| approvals.approve?(attribute) }, 'Remove %s or ask an administrator',
-             "needs the same value in a VM template that you may use, and in which only administrators can set it")
+             'needs the same value in a VM template that you may use, and in which only administrators can set it')
     end
 
     # oned copies KERNEL_DS and INITRD_DS into the VM's directory.

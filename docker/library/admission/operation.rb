@@ -26,7 +26,7 @@ module Admission
       @root.xpath('HOST[string()] | MIGR_HOST[string()]').each { |host| @machine.check_host(host.text) }
       check_input if @name == :EXEC
       Backups.new(@machine).check if @name == :BACKUP
-      check_context if @root.at_xpath('TM_COMMAND')&.text&.start_with?('CONTEXT')
+      check_context if @root.at_xpath('TM_COMMAND[starts-with(., "CONTEXT")]')
       return remove_invalid unless CHECKED.include?(@name)
 
       @machine.check

@@ -90,7 +90,7 @@ module Confinement
   module Reply
     # It comes first, because oned shortens a VM's error. The failure of an update must begin with an ID.
     HINT = 'A login was refused. Run `check` to test the hosts. If they pass, a driver hops between hosts, which needs `forwardSshKey`.'.freeze
-    MIGRATION_HINT = "A login was refused. Let the destination's sshd accept certificates of the type of oneadmin's key.".freeze
+    HINTS = { 'MIGRATE' => "Let the destination's sshd accept certificates of the type of oneadmin's key. It has refused the login." }.freeze
 
     def send_message(name = '-', result = 'FAILURE', id = '-', info = '-')
       # oned stores text in CDATA sections without escaping it.
@@ -98,8 +98,7 @@ module Confinement
       if (action = Driver.action)
         id = action.id if name == 'LOG' && id.to_s != '-1'
         action.login_refused ||= text.include?('Permission denied (publickey')
-        hint = name.to_s == 'MIGRATE' ? MIGRATION_HINT : HINT
-        text = "#{hint} #{text}" if result == 'FAILURE' && !name.to_s.start_with?('UPDATE') && action.login_refused && !Grant.forwarding?
+        text = "#{HINTS.fetch(name.to_s, HINT)} #{text}" if result == 'FAILURE' && !name.to_s.start_with?('UPDATE') && action.login_refused && !Grant.forwarding?
       end
       super(name, result, id, text)
     end

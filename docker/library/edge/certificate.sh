@@ -42,8 +42,9 @@ call_haproxy() {
 
 # read_renewal_window FILE: sets valid_from, and renew_at to the start of the last third of the validity
 read_renewal_window() {
-  local valid_until
-  { read -r valid_from && read -r valid_until; } < <(openssl x509 -in "$1" -noout -startdate -enddate | cut -d = -f 2 | date -f - +%s)
+  local times valid_until
+  times=$(openssl x509 -in "$1" -noout -startdate -enddate | cut -d = -f 2 | date -f - +%s) || return
+  { read -r valid_from && read -r valid_until; } <<<"$times"
   renew_at=$((valid_until - (valid_until - valid_from) / 3))
 }
 

@@ -2,7 +2,7 @@
 require 'openssl'
 
 # Renews the generated certificate. The copy has the same key, names and validity period, and each replica makes its own.
-module Renewal
+module Edge
   # Allows for clients whose clock is behind.
   SKEW_SECONDS = 3600
 
@@ -22,4 +22,4 @@ end
 certificate, ca = ARGV.first(2).map { |file| OpenSSL::X509::Certificate.new(File.read(file)) }
 # The kubelet updates the two Secrets separately.
 abort "#{ARGV[1]} hasn't issued #{ARGV[0]}" unless certificate.verify(ca.public_key)
-print Renewal.renew(certificate, OpenSSL::PKey.read(File.read(ARGV[2]))).to_pem
+print Edge.renew(certificate, OpenSSL::PKey.read(File.read(ARGV[2]))).to_pem

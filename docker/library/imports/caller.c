@@ -28,12 +28,14 @@ void remember_caller(const char *text, size_t length)
 
 static void publish_caller(const char *message, size_t length)
 {
-    char start[32], path[64];
+    char start[32];
     unsigned request;
     int error = errno;
 
     snprintf(start, sizeof start, "%.*s", (int)length, message);
     if (sscanf(start, "STAT %u", &request) == 1) {
+        char path[64];
+
         snprintf(path, sizeof path, "/run/one/size-request-%u", request);
         unlink(path);
         if (symlink(caller, path) != 0)

@@ -53,9 +53,8 @@ module Imports
       is_administrator = administrator?(user)
       # `stat` returns only a size.
       authorize(action) unless action == :stat || is_administrator
-      Confinement::Driver.action.environment = { Destination::VARIABLE => (Destination::EVERYWHERE if is_administrator || administrators_market?),
-                                                 Header::KEEP_ARCHIVES => ('yes' if keeps_archives?) }.compact
-      url? && UNSAFE_IN_URL.match?(@path.b) ? encode_url : @message
+      Confinement::Driver.action.environment = build_environment(is_administrator)
+      encode_url
     end
 
     private
@@ -88,7 +87,14 @@ module Imports
       reference ? raise(Refusal, "The copy is refused, because the raw image begins with a disk image that refers to #{Header.describe(reference)}.") : @message
     end
 
+    def build_environment(is_administrator)
+      { Destination::VARIABLE => (Destination::EVERYWHERE if is_administrator || administrators_market?),
+        Header::KEEP_ARCHIVES => ('yes' if keeps_archives?) }.compact
+    end
+
     def encode_url
+      return @message unless url? && UNSAFE_IN_URL.match?(@path.b)
+
       element = @root.elements['IMAGE/PATH']
       element.children.each(&:remove)
       element.add_text(@path.b.gsub(UNSAFE_IN_URL) { |byte| format('%%%02X', byte.ord) })
