@@ -98,7 +98,7 @@ module Confinement
       if (action = Driver.action)
         id = action.id if name == 'LOG' && id.to_s != '-1'
         action.login_refused ||= text.include?('Permission denied (publickey')
-        text = "#{HINTS.fetch(name.to_s, HINT)} #{text}" if result == 'FAILURE' && !name.to_s.start_with?('UPDATE') && action.login_refused && !Grant.forwarding?
+        text = "#{HINTS.fetch(name.to_s, HINT)} #{text}" if result == 'FAILURE' && !name.start_with?('UPDATE') && action.login_refused && !Grant.forwarding?
       end
       super(name, result, id, text)
     end
