@@ -34,7 +34,7 @@ operations/troubleshooting.md:
   A host is in error state, 2: *reads
   The data volume is full: *cluster
 configuration/tls.md:
-  Use a self-signed certificate: *cluster
+  Trust the CA in API clients: *cluster
   Use or renew your own certificate: *cluster
   Use or renew your own certificate, 2: *cluster
 configuration/node-failures.md:

@@ -16,7 +16,7 @@ class FailoverTest < Minitest::Test
   end
 
   def backed_up = VmBackup::Backups.of(@site.cloud).newest.keys.sort
-  def write_notice(site = SecondSite::NO_ID) = SiteRestore::Marker.encode("notice #{site}", 'time' => 1).values.first
+  def write_notice(site = SecondSite::NO_ID) = SiteRestore::Marker.encode("notice #{site}", { 'time' => 1 }, Key.oned).values.first
 
   def test_stops_backs_up_and_locks_every_vm_and_records_which_were_running
     add_mixed_vms

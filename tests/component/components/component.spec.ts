@@ -90,7 +90,7 @@ describe("OpenNebula component", () => {
     const { errors, resources } = await deploy(args, { preview: true });
     expect(errors).to.deep.equal([]);
     const objects = resources.filter(({ type }) => type.startsWith("kubernetes:"));
-    expect(objects).to.have.length(38);
+    expect(objects).to.have.length(39);
   });
 
   it("coexists with a second instance in the same stack", async () => {

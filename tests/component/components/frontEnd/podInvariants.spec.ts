@@ -49,7 +49,7 @@ const scripts = readdirSync(image, { recursive: true, encoding: "utf8" })
 // No script reads these two variables. They only trigger a new Job when their value changes.
 const namesInScripts = new Set(["OPENNEBULA_ROLLOUT", "OPENNEBULA_SETTINGS_DIGEST"]);
 // The exporter gets this path in a variable.
-namesInScripts.add("/etc/opennebula/shown-certificate");
+namesInScripts.add("/etc/opennebula/served-certificate");
 for (const [name] of scripts.matchAll(/\/etc\/opennebula\/[\w-]+|OPENNEBULA_\w+/g)) {
   namesInScripts.add(name);
 }

@@ -116,6 +116,7 @@ describe("a front-end with TLS", () => {
           "containers.tls.env": {
             OPENNEBULA_TLS_PORTS:
               "12633=2633/xml-rpc 12634=2634/h2 12616=2616 12474=2474 15030=5030",
+            OPENNEBULA_CERTIFICATE: "/etc/opennebula/served-certificate/tls.crt",
           },
           // Only the proxy mounts the certificate, and it has no access to other data.
           "containers.tls.volumeMounts": [

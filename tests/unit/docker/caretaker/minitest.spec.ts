@@ -36,7 +36,7 @@ const toolsByFile: Readonly<Record<string, string>> = {
   findings: "qemu-img",
   histories: "qemu-img",
   images: "jq restic sqlite3",
-  imports: "bunzip2 bzip2 curl gem:rexml/document gem:webrick qemu-img unxz xz",
+  imports: "bunzip2 bzip2 curl gem:rexml/document gem:webrick gunzip qemu-img unxz xz",
   key: "sqlite3",
   large_packets: "ip nsenter ping unshare",
   leaving: "pkill",

@@ -27,7 +27,7 @@ describe("status: TLS certificate", () => {
     const formatAfter = (days: number): string | undefined =>
       formatCertificateExpiry(expiry, Date.now() + days * day);
     expect(formatAfter(0)).to.match(/^expires on \d{4}-\d\d-\d\d: /);
-    expect(formatAfter(3)).to.match(/^expired on .* up --refresh to renew/);
+    expect(formatAfter(3)).to.match(/^expired on .* up --refresh to replace/);
     expect(formatAfter(-13)).to.equal(undefined);
   });
 
