@@ -50,6 +50,14 @@ class PathReportTest < Minitest::Test
     assert_equal %w[kvm1 kvm2], @logins.sort
   end
 
+  def test_only_an_enrollment_finds_a_host_that_refuses_a_migrations_certificate
+    network = ->(host, kind, _) { 'refused' if host == 'kvm2' && kind == 'certificate' }
+    findings = with_network(network) { Paths::Report.new(inventory, enrolling: true) }.findings
+
+    assert_equal([['uncertified', ['kvm2']]], findings.map { |finding| [finding.cause, finding.hosts] })
+    assert_empty report(&network).findings
+  end
+
   def test_a_wrong_monitoring_address_is_one_message_for_all_hosts_and_ports
     configure(monitor: '192.0.2.50')
     findings = report { |_, kind| { 'udp' => 'lost', 'tcp' => 'unreachable', 'onegate' => 'unreachable' }[kind] }.findings

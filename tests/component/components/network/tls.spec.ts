@@ -123,6 +123,12 @@ describe("a front-end with TLS", () => {
             { name: "tmp", mountPath: "/tmp" },
             { name: "certificate", mountPath: "/etc/opennebula/tls", readOnly: true },
             { name: "run", mountPath: "/run/one", subPath: "one/public", readOnly: true },
+            {
+              name: "served-certificate",
+              mountPath: "/etc/opennebula/served-certificate",
+              readOnly: false,
+            },
+            { name: "tls-ca", mountPath: "/etc/opennebula/tls-ca", readOnly: true },
           ],
           "containers.tls.lifecycle": /await-drain/,
           [hidden]: "oned fireedge oneflow",
