@@ -9,6 +9,8 @@ interface ImportSettings {
 }
 
 export function resolveImportRanges(problems: Problems, { importRanges }: ImportSettings) {
+  // A stack file's default is the empty list.
+  if (Array.isArray(importRanges) && importRanges.length === 0) return undefined;
   return checkFields(problems, "", { importRanges }, { importRanges: cidrRange }).importRanges;
 }
 
