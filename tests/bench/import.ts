@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
 import { Pod } from "../image/support/pod";
 import { getWorkstationAddress } from "../support/hosts/testbed";
-import { previousRelease } from "../support/image/release";
+import { baseline } from "../support/image/release";
 import { buildImageOfCommit } from "../support/image/testImage";
 import { Cleanup } from "../support/mocha/cleanup";
 import { closeServer } from "../support/servers/fakeHttpServer";
@@ -36,7 +36,7 @@ async function measure(runs: number): Promise<readonly string[]> {
   try {
     const origin = await serveDisks(remains);
     const current = await boot(remains, image.reference);
-    const previous = await boot(remains, (await buildImageOfCommit()).reference);
+    const previous = await boot(remains, (await buildImageOfCommit(baseline)).reference);
     const lines: string[] = [];
     for (const size of [2048, 16]) {
       const url = `${origin}/${size}`;
@@ -44,8 +44,8 @@ async function measure(runs: number): Promise<readonly string[]> {
         current: () => current(url),
         previous: () => previous(url),
       });
-      const baseline = [`commit ${previousRelease}`, seconds.previous] as const;
-      lines.push(formatFigure("s", [`Import of ${size} MiB`, seconds.current], baseline));
+      const earlier = [`commit ${baseline}`, seconds.previous] as const;
+      lines.push(formatFigure("s", [`Import of ${size} MiB`, seconds.current], earlier));
     }
     return lines;
   } finally {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { UserCloud } from "../long/engine/hosts/userCloud";
-import { previousRelease } from "../support/image/release";
+import { baseline } from "../support/image/release";
 import { Cleanup } from "../support/mocha/cleanup";
 import { formatFigure, measureRounds } from "./figure";
 import { buildReleases, type Release } from "./release";
@@ -30,7 +30,7 @@ tenant.call("vm.action", "terminate-hard", id)
 await.call("0")`;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const [currentRelease, earlierRelease] = await buildReleases(previousRelease);
+  const [currentRelease, earlierRelease] = await buildReleases(baseline);
   const remains = new Cleanup();
   try {
     const current = await deploy(remains, "bench-current", currentRelease);
@@ -42,7 +42,7 @@ async function measure(runs: number): Promise<readonly string[]> {
       plain: () => timeStart(current, networks.plain),
       packagedPlain: () => timeStart(earlier, networks.plain),
     });
-    const release = `release ${previousRelease}`;
+    const release = `release ${baseline}`;
     const filtered = ["Start on the tutorial's network", times.filtered] as const;
     return [
       formatFigure("s", filtered, [release, times.packagedFiltered]),

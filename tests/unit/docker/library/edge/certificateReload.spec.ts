@@ -42,8 +42,8 @@ describe("TLS certificate reload", () => {
     issue tls-ca -subj /CN=ca -days 7300
     issue tls -subj /CN=one -days 730 -CA tls-ca/tls.crt -CAkey tls-ca/tls.key -addext subjectAltName=DNS:one.example.net
     start=$EPOCHSECONDS; unset EPOCHSECONDS
-    echo 'def Time.now = at(Integer(ENV["EPOCHSECONDS"]))' >clock.rb
-    move_clock() { export EPOCHSECONDS=$((start + $1 * 86400)) RUBYOPT="-r$PWD/clock.rb"; }
+    echo 'def Time.now = at(Integer(ENV["CLOCK"]))' >clock.rb
+    move_clock() { EPOCHSECONDS=$((start + $1 * 86400)); export CLOCK=$EPOCHSECONDS RUBYOPT="-r$PWD/clock.rb"; }
     verify() { openssl verify -attime "$EPOCHSECONDS" -verify_hostname one.example.net -CAfile tls-ca/tls.crt "$SERVED" &>/dev/null && echo valid || echo invalid; }
     call_haproxy() { echo Success; }`;
 
