@@ -35,7 +35,8 @@ describe("normalization of CIDR ranges", () => {
 
   it("applies to every input that is a range", () => {
     const range = "192.0.2.7/24";
-    const { access, expose } = resolveTestSettings({
+    const { access, expose, importRanges } = resolveTestSettings({
+      importRanges: [range],
       access: {
         hypervisorRanges: [range],
         clientRanges: [range],
@@ -49,9 +50,9 @@ describe("normalization of CIDR ranges", () => {
         externalIPs: ["::ffff:192.0.2.10"],
       },
     });
-    const json = JSON.stringify({ access, expose });
+    const json = JSON.stringify({ access, expose, importRanges });
     expect(json).not.to.contain(range).and.not.to.contain("ffff");
-    expect(json.match(/192\.0\.2\.0\/24/g)).to.have.length(6);
+    expect(json.match(/192\.0\.2\.0\/24/g)).to.have.length(7);
     expect(expose.externalIPs).to.deep.equal(["192.0.2.10"]);
   });
 });
