@@ -86,7 +86,9 @@ describe("Images that an ordinary user imports", function () {
     origin = `http://${await listen(createServer(serve))}`;
     const tls = createTlsServer({ cert: files["tls.crt"], key: files["tls.key"] }, serve);
     tlsOrigin = `https://${await listen(tls)}`;
-    oned = await pod.boot({ OPENNEBULA_IMPORT_RANGES: `${getWorkstationAddress()}/32` });
+    await pod.complete("prepare");
+    oned = await pod.start("oned", { OPENNEBULA_IMPORT_RANGES: `${getWorkstationAddress()}/32` });
+    await oned.waitUntilHealthy("oned");
     await run(`oneuser create alice Password-of-alice; echo alice:Password-of-alice >/tmp/alice
       for store in 'raw DRIVER=raw DS_MAD=fs' 'fixed DS_MAD=dummy'; do
         echo "NAME=$store TM_MAD=local" >/tmp/store; onedatastore create /tmp/store
