@@ -124,12 +124,14 @@ describe("Images that an ordinary user imports", function () {
         expect(await importImage(`${url}&fault=reset`), url).to.equal(`${format} ${checksum}`);
         expect(requests, "requests, with the repeated one").to.equal(total + 1);
       }
-      const files = await listFiles();
-      for (const request of [0, total - 1]) {
+      const importCut = (request: number) => {
         requests = 0;
-        const url = `${origin}/${file}?request=${request}&fault=cut`;
-        expect(await importImage(url), url).to.contain("curl: (18)");
-      }
+        return importImage(`${origin}/${file}?request=${request}&fault=cut`);
+      };
+      // The request for the size may need no more than what has arrived.
+      expect(await importCut(0)).to.match(new RegExp(`^${format} ${checksum}$|curl: \\(18\\)`));
+      const files = await listFiles();
+      expect(await importCut(total - 1), file).to.contain("curl: (18)");
       expect(await listFiles()).to.equal(files);
     }
   });
