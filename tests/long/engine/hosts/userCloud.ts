@@ -27,7 +27,7 @@ const { args, cluster } = JSON.parse(readFileSync("settings.json", "utf8"));
 // Like the output of eks.Cluster, this kubeconfig is an object.
 const kubeconfig: pulumi.Output<any> = pulumi.secret(cluster);
 const frontEnd = new OpenNebula("one", args, { providers: [new k8s.Provider("cluster", { kubeconfig })] });
-export const { enrolCommand, hypervisorStates, oneadminPassword, caCertificate } = frontEnd;
+export const { enrolCommand, hypervisorStates, oneadminPassword, caCertificate, backupPassword } = frontEnd;
 `;
 
 export const hostname = "one.example.net";

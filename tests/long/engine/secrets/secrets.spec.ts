@@ -117,6 +117,8 @@ describe("The secrets of the README's program, updated from 0.1.0", function () 
       credentials: undefined,
       vmBackup: { schedule: "0 0 1 1 *", trial: { enabled: false } },
     });
+    await cloud.server.runAsRoot((await cloud.readOutputs())["enrolCommand"] ?? "");
+    await cloud.up();
     outputs = await cloud.readOutputs();
     tenant = new Tenant(cloud, outputs["caCertificate"] ?? "");
     await cloud.guests.prepare(cloud.server);
