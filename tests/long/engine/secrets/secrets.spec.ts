@@ -11,7 +11,7 @@ import { useTools } from "../../../support/mocha/tools";
 import { closeServer } from "../../../support/servers/fakeHttpServer";
 import { eventually } from "../../../support/util/eventually";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
-import { UserCloud } from "../hosts/userCloud";
+import { hostname, UserCloud } from "../hosts/userCloud";
 import { library, read, run, waitFor, waitForImages } from "../teams/commands";
 import { findCredentials, password, Tenant } from "./tenant";
 
@@ -124,7 +124,7 @@ describe("The secrets of the README's program, updated from 0.1.0", function () 
     await cloud.guests.prepare(cloud.server);
     await run(`onegroup create team; oneuser create alice ${password} --group team; oneuser create bob Password-of-bob
       oneimage chmod 0 644; onetemplate create <<<'NAME=shared ${small} ${approved}'; onetemplate chmod 0 644
-      onedatastore create <<<'NAME=own TYPE=BACKUP_DS DS_MAD=restic TM_MAD=- RESTIC_SFTP_SERVER=localhost RESTIC_PASSWORD=unused RESTIC_S3_SECRET_ACCESS_KEY=${bucketKey}'`);
+      onedatastore create <<<'NAME=own TYPE=BACKUP_DS DS_MAD=restic TM_MAD=- RESTIC_SFTP_SERVER=${hostname} RESTIC_PASSWORD=unused RESTIC_S3_SECRET_ACCESS_KEY=${bucketKey}'`);
     await tenant.call("template.instantiate", 0, "first", false, "", false);
     await waitFor(0, /RUNNING/);
     await run("onetemplate delete 0");

@@ -13,6 +13,8 @@ export const password = "Password-of-alice";
 
 /** The IDs of the first objects of each kind, and the filters "own" and "all". */
 const ids = [-2, -1, 0, 1, 2, 3, 100, 101];
+/** A route is slow, so it gets only the tenant's first VM, the tenant, and the backup datastore. */
+const routeIds = [0, 2, 100];
 const readingMethod =
   /^one\.\w+\.(info\w*|monitoring|accounting|showback|config|version|raftstatus|sqlquery)$/;
 /** These would call a server on the internet, or end the session. */
@@ -89,7 +91,7 @@ export class Tenant {
       (route) => route.startsWith("get ") && !skippedRoute.test(route),
     );
     const paths = routes.flatMap((route) =>
-      ids.map((id) =>
+      routeIds.map((id) =>
         route
           .slice(4)
           .replace(":type", "vnc")
