@@ -114,10 +114,13 @@ export class Tenant {
       readingMethod.test(name),
     )) {
       // After the result and the session. An object's `info` also takes "decrypt", which its signature may omit.
-      const types = [...(await describe("methodSignature", method)).slice(2), "boolean"];
+      const types = (await describe("methodSignature", method)).slice(2);
+      if (!method.includes("pool.")) types.push("boolean");
       for (const id of ids) {
         const values = types.map(
-          (type, index) => ({ int: index === 0 ? id : -1, boolean: true })[type] ?? String(id),
+          (type, index) =>
+            ({ int: index === 0 ? id : -1, boolean: true })[type] ??
+            (index === 0 ? String(id) : ""),
         );
         const all = [`alice:${password}`, ...values];
         const answer = await callOned(this.cloud.address, method, all, 30, this.ca).catch(
