@@ -45,7 +45,9 @@ module Admission
 
     # @param object [Nokogiri::XML::Element] the VM, or an object of any other kind
     # @return [Boolean] true if its owner is an administrator
-    def administrators?(object = @element) = (@cache[:administrators] ||= Administrators.new(@cloud)).include?(object.at_xpath('UID')&.text)
+    def administrators?(object = @element)
+      (@cache[:administrators] ||= Administrators.new { @cloud.show('group', 0) }).include?(object.at_xpath('UID')&.text)
+    end
 
     # @return [Boolean] true until its disks have been created
     def new? = read('HISTORY_RECORDS/HISTORY/SEQ').to_i.zero? && read('HISTORY_RECORDS/HISTORY/RSTIME').to_i.zero?

@@ -1,5 +1,5 @@
 require_relative '../runtime/administrators'
-require_relative '../runtime/cloud'
+require_relative '../runtime/oned'
 require_relative 'disk'
 require_relative 'nic'
 
@@ -14,7 +14,8 @@ module Admission
     # @return [Hash] the template, without the attributes that the caller may not set
     def self.strip(template, user)
       oned = Oned.new(port: 2633, timeout: 60)
-      is_administrator = Administrators.new(Cloud.new(oned)).include?(oned.as(user).document('one.user.info', -1).at_xpath('/USER/ID').text)
+      administrators = Administrators.new { oned.document('one.group.info', 0).root }
+      is_administrator = administrators.include?(oned.as(user).document('one.user.info', -1).at_xpath('/USER/ID').text)
       paths = is_administrator ? [] : INHERITED + oned.document('one.system.config').xpath('/*/VM_RESTRICTED_ATTR').map(&:text)
       paths.map { |path| path.upcase.split('/') }.each_with_object(template) do |(name, field), result|
         next result.delete(name) if field.nil? && result[name].is_a?(String)

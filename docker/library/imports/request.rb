@@ -1,6 +1,6 @@
 require 'rexml/document'
 require_relative '../runtime/administrators'
-require_relative '../runtime/cloud'
+require_relative '../runtime/oned'
 require_relative 'destination'
 require_relative 'refusal'
 require_relative 'stored_disk'
@@ -64,7 +64,7 @@ module Imports
     def url? = @path.match?(%r{\Ahttps?://})
     def oned = Oned.new(port: 2633, timeout: 60)
     def owner = oned.as(read('IMAGE/UNAME'))
-    def administrator?(user) = !user.empty? && (@administrators ||= Administrators.new(Cloud.new(oned))).include?(user)
+    def administrator?(user) = !user.empty? && (@administrators ||= Administrators.new { oned.document('one.group.info', 0).root }).include?(user)
     def administrators_market? = administrator?(read('MARKETPLACE/UID'))
 
     # oned copies an attribute of the user's into this message without escaping it, so the datastore's settings must be its own.
