@@ -183,7 +183,7 @@ export async function expectOwnBackupsOnly(): Promise<void> {
       `UPDATE vm_pool SET body = REPLACE(body, ${from}, ${to}) WHERE oid = 0;\n`,
     );
   await replace(unlisted, listed);
-  expect(await backUpAsOwner()).to.contain(`lists image ${canary}`);
+  expect(await backUpAsOwner()).to.contain("correct the VM's backup list.");
   expect(await read(`oneimage show ${canary}`, "STATE")).to.equal("1");
   await replace(listed, unlisted);
   await runAs("bob", `oneimage delete ${canary}`);

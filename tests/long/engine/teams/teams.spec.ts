@@ -234,7 +234,7 @@ describe("Two teams on a real host", function () {
     await runAs("anna", `onevm poweroff --hard ${vm}`);
     await waitFor(vm, /^POWEROFF/);
     await runAs("anna", `onevm disk-attach ${vm}`, "DISK=[IMAGE_ID=0,CEPH_CONF=/canary]");
-    expect(await waitFor(vm, /^POWEROFF/)).to.contain("its DISK/CEPH_CONF");
+    expect(await waitFor(vm, /^POWEROFF/)).to.contain("without DISK/CEPH_CONF.");
     expect(await read(`onevm show ${vm}`, "TEMPLATE/DISK[2]")).to.equal("");
     await terminate("anna", vm);
 
