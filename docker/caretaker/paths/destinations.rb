@@ -6,6 +6,8 @@ module Paths
   module Destinations
     # ssh allows 256 principals in a certificate.
     BATCH = 200
+    # The front-end otherwise logs in only with its own key.
+    SSH_SETTINGS = %w[IdentitiesOnly=no IdentityFile=none ForwardAgent=no].freeze
 
     # Changes the outcome for each host that refuses the certificate.
     # @param results [Array<Result>] of a survey
@@ -22,7 +24,7 @@ module Paths
 
     def self.log_in(result, grant)
       Confinement::Grant.prepare_destination(result.host)
-      login = Command.ssh(result.host, 'true', tries: 1, settings: ["IdentityAgent=#{grant.socket}", 'IdentityFile=none', 'ForwardAgent=no'])
+      login = Command.ssh(result.host, 'true', tries: 1, settings: ["IdentityAgent=#{grant.socket}", *SSH_SETTINGS])
       result.outcome = 'uncertified' if login.refused?
     rescue Problem
       result.outcome = 'uncertified'
