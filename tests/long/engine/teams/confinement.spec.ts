@@ -83,7 +83,7 @@ END
     expect(await cloud.up()).not.to.contain("can't migrate");
     await cloud.guests.prepare(first);
     await run(`echo canary >${canary}; oneuser create anna PASSWORD
-      oneacl create '@1 IMAGE+NET/* USE' && oneacl create '@1 VM/@1 ADMIN'`);
+      oneacl create '@1 IMAGE/* USE' && oneacl create '@1 VM/@1 ADMIN'`);
     for (const { host } of [first, second]) {
       watchAgents(host, [cloud.address, first.host.name, second.host.name]);
     }
