@@ -1,9 +1,7 @@
 // The users, networks, images and templates that both clouds begin with.
-import { join } from "node:path";
 import { callAs } from "../../../image/support/xmlRpc";
 import { runForOutput } from "../../../support/util/runCommand";
 import type { TempDir } from "../../../support/util/tempDir";
-import type { KvmHost } from "../../cluster/faults/kvmHost";
 import { administrator, type Cloud, member, Trial } from "./trial";
 
 export const password = "Password-of-parity";
@@ -31,21 +29,21 @@ const imageTemplates = [
 /** The second administrator owns these, and has given them to the team. */
 export const templates = { linux: 0, windows: 1, router: 2 } as const;
 const vmTemplates = [
-  `NAME=linux CPU=0.01 MEMORY=64 DISK=[IMAGE_ID=0] OS=[ARCH=x86_64] LOGO="images/logos/linux.png" HYPERVISOR=kvm
+  `NAME=linux CPU=0.01 MEMORY=64 DISK=[IMAGE_ID=${images.qcow2}] OS=[ARCH=x86_64] LOGO="images/logos/linux.png" HYPERVISOR=kvm
   GRAPHICS=[TYPE=VNC,LISTEN=0.0.0.0] NIC_DEFAULT=[MODEL=virtio] USER_INPUTS=[MOTTO="O|text|Your motto| |none"]
   CONTEXT=[NETWORK=YES,SSH_PUBLIC_KEY="$USER[SSH_PUBLIC_KEY]",MOTTO="$MOTTO",SET_HOSTNAME="$NAME"]`,
-  `NAME=windows CPU=0.01 MEMORY=64 VCPU=2 DISK=[IMAGE_ID=0,DEV_PREFIX=sd,CACHE=none,DISCARD=unmap] DISK=[IMAGE_ID=2] OS=[MACHINE=q35,SD_DISK_BUS=sata]
+  `NAME=windows CPU=0.01 MEMORY=64 VCPU=2 DISK=[IMAGE_ID=${images.qcow2},DEV_PREFIX=sd,CACHE=none,DISCARD=unmap] DISK=[IMAGE_ID=${images.cdrom}] OS=[MACHINE=q35,SD_DISK_BUS=sata]
   FEATURES=[ACPI=yes,APIC=yes,LOCALTIME=yes,GUEST_AGENT=yes] INPUT=[TYPE=tablet,BUS=usb] VIDEO=[TYPE=virtio,RESOLUTION=1280x720]
   RAW=[TYPE=kvm,VALIDATE=yes,DATA="<description>Windows</description><pm><suspend-to-disk enabled='no'/></pm>"]`,
-  "NAME=router CPU=0.01 MEMORY=64 VROUTER=YES DISK=[IMAGE_ID=0] CONTEXT=[NETWORK=YES]",
+  `NAME=router CPU=0.01 MEMORY=64 VROUTER=YES DISK=[IMAGE_ID=${images.qcow2}] CONTEXT=[NETWORK=YES]`,
 ];
 
-/** Writes the files that both clouds import. */
-export async function writeSources({ host }: KvmHost, directory: TempDir): Promise<void> {
+/** Writes the files that both clouds import. The guest only halts, so that its disk stays as it is. */
+export async function writeSources(directory: TempDir): Promise<void> {
   directory.write("script", "#!/bin/sh\necho started\n");
-  const script = `cd ${directory.path}; cp ${join(host.root, "usr/share/guest")} raw; truncate -s 2M raw; cp raw cdrom
+  const script = `cd ${directory.path}; { printf '\\xf4\\xeb\\xfd%507s\\x55\\xaa' && seq 200000; } >raw; truncate -s 2M raw; cp raw cdrom
     for format in qcow2 vmdk; do qemu-img convert -O $format raw $format; done
-    xz -k qcow2; gzip -k raw; bzip2 -k qcow2; qemu-img create -q -f qcow2 -u -b canary -F raw overlay 1M`;
+    xz -k qcow2; gzip -k qcow2; bzip2 -k qcow2; qemu-img create -q -f qcow2 -u -b canary -F raw overlay 1M`;
   await runForOutput("bash", ["-ec", script]);
 }
 

@@ -44,8 +44,9 @@ describe("Ordinary work, compared with OpenNebula as packaged", function () {
 
   function serve(directory: TempDir): void {
     const server = createServer(({ url = "" }, response) => {
+      const content = readFileSync(directory.resolve(basename(url)));
       if (url.startsWith("/moved/")) response.writeHead(302, { location: url.slice(6) }).end();
-      else response.end(readFileSync(directory.resolve(basename(url))));
+      else response.writeHead(200, { "content-length": content.length }).end(content);
     }).listen(port, getWorkstationAddress());
     remains.add(() => Promise.resolve(server).then(closeServer));
   }
@@ -86,7 +87,7 @@ describe("Ordinary work, compared with OpenNebula as packaged", function () {
     await requireRealHosts(this);
     const cloud = await UserCloud.create(remains, "one");
     const directory = new TempDir(createTempDir());
-    await writeSources(cloud.server, directory);
+    await writeSources(directory);
     serve(directory);
     const source = await SourceServer.boot(remains, [`${directory.path}:/srv/files:ro`]);
     await source.runAsRoot(`systemd-run python3 -m http.server --directory /srv/files ${port}`);

@@ -1,4 +1,5 @@
 // Does one piece of work on one cloud, and records what its user can observe.
+import { setTimeout as sleep } from "node:timers/promises";
 import { parseXml, XmlElement } from "@rgrove/parse-xml";
 import { callAs, type OnedAccess, type RpcValue } from "../../../image/support/xmlRpc";
 import { eventually } from "../../../support/util/eventually";
@@ -17,7 +18,10 @@ export interface Cloud {
 
 export const [member, administrator] = ["member", "deputy"];
 
+const schedulingWindowMs = 15_000;
+
 const idleStates: Readonly<Record<string, string>> = {
+  "1/0": "PENDING",
   "2/0": "HOLD",
   "3/3": "RUNNING",
   "3/36": "FAILURE",
@@ -29,12 +33,13 @@ const idleStates: Readonly<Record<string, string>> = {
   "9/0": "UNDEPLOYED",
 };
 
-/** These differ between any two runs. */
+/** These differ between any two runs, or are encrypted with the cloud's own key. */
 const volatilePath =
-  /\/(uuid|UUID|one:deployment_time|DATE|TIME|DONE|source@path|console@tty|seclabel.*)$|^domain@id$/;
+  /\/(uuid|UUID|one:deployment_time|one:stime|DATE|PASSWORD|TIME|DONE|source@path|console@tty|seclabel.*)$|^domain@id$/;
 const volatileText = /\b[\da-f]{32}\b|qemu\/(channel\/target\/)?domain-\d+|qemu\/run\/swtpm\/\d+/g;
 
 const hashDisk = `hash_disk() {
+  set -- "$(realpath "$1")"
   qemu-img convert -U -O raw "$1" /tmp/parity.raw && echo "$(qemu-img info -U "$1" | grep -m 1 '^file format') $(sha256sum </tmp/parity.raw)"
 }`;
 
@@ -119,6 +124,14 @@ export class Trial {
     }
   }
 
+  /** Records whether the scheduler places a VM within the packaged scheduling window. */
+  async observePlacement(vm: number): Promise<void> {
+    this.machines.add(vm);
+    await sleep(schedulingWindowMs);
+    const isPending = (await this.readState(vm)) === "PENDING";
+    this.record("placement", isPending ? "PENDING" : await this.waitFor(vm, "RUNNING"));
+  }
+
   /** Waits until an image is stored, and records its content. */
   async observeImage(image: number, step: string): Promise<void> {
     let state = "";
@@ -137,6 +150,17 @@ export class Trial {
     this.results.set(name, value.replaceAll(volatileText, "*"));
   }
 
+  /** Returns the state in which a VM has ended: the wanted one, or a failure. */
+  async waitFor(vm: number, wanted: string): Promise<string> {
+    let state = "";
+    const ends = wanted === "ANY" ? ["RUNNING", "FAILURE"] : [wanted];
+    const hasEnded = async () =>
+      ends.includes((state = await this.readState(vm))) ||
+      (state === "FAILURE" && wanted !== "DONE");
+    await eventually(`VM ${vm} is ${wanted}`, hasEnded, 180, 300);
+    return state;
+  }
+
   /** Terminates the VMs that this trial has observed. */
   async finish(): Promise<void> {
     for (const vm of this.machines) {
@@ -153,16 +177,6 @@ export class Trial {
     const states = /<STATE>(\d+)<\/STATE><LCM_STATE>(\d+)</.exec(await this.call("vm.info", vm));
     const numbers = states?.slice(1).join("/") ?? "";
     return idleStates[numbers] ?? numbers;
-  }
-
-  private async waitFor(vm: number, wanted: string): Promise<string> {
-    let state = "";
-    const ends = wanted === "ANY" ? ["RUNNING", "FAILURE"] : [wanted];
-    const hasEnded = async () =>
-      ends.includes((state = await this.readState(vm))) ||
-      (state === "FAILURE" && wanted !== "DONE");
-    await eventually(`VM ${vm} is ${wanted}`, hasEnded, 180, 300);
-    return state;
   }
 
   private recordXml(step: string, text: string): void {

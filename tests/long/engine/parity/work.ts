@@ -50,7 +50,7 @@ export const work: Readonly<Record<string, Work>> = {
   "CPU, memory and boot options":
     start(`${disk} ${nic(networks.ethernet, "MODEL=e1000")} VCPU=2 VCPU_MAX=4
     MEMORY_MAX=128 MEMORY_RESIZE_MODE=BALLOONING HOT_RESIZE=[CPU_HOT_ADD_ENABLED=YES,MEMORY_HOT_ADD_ENABLED=YES]
-    OS=[BOOT="disk0,nic0",MACHINE=pc] FEATURES=[PAE=yes,IOTHREADS=2,VIRTIO_SCSI_QUEUES=auto] CPU_MODEL=[MODEL=qemu64]`),
+    OS=[BOOT="disk0,nic0",MACHINE=pc] FEATURES=[PAE=yes,IOTHREADS=2,VIRTIO_SCSI_QUEUES=auto] CPU_MODEL=[MODEL=kvm64]`),
 
   "tuned and volatile disks":
     start(`DISK=[IMAGE_ID=${images.qcow2},SIZE=8,CACHE=writeback,IO=threads,SERIAL="Disk 1"]
@@ -66,7 +66,7 @@ export const work: Readonly<Record<string, Work>> = {
 
   "context files and scripts":
     start(`${disk} ${nic(networks.dual)} CONTEXT=[NETWORK=YES,FILES_DS="$FILE[IMAGE_ID=${images.script}]",
-    INIT_SCRIPTS=script,START_SCRIPT="echo 'it works' >/tmp/a; test $(id -u) = 0 && echo \\"root\\"",PASSWORD="a'b&c",TARGET=hdb]`),
+    INIT_SCRIPTS=script,START_SCRIPT="echo 'it works' >/tmp/a; id -u | grep -x 0 && echo \\"root\\"",PASSWORD="a'b&c",TARGET=hdb]`),
 
   "aliases and IPv6": async (trial) => {
     const vm =
@@ -106,11 +106,16 @@ export const work: Readonly<Record<string, Work>> = {
     const role = `${disk} VMGROUP=[VMGROUP_ID=${group},ROLE=web]`;
     await schedule(
       trial,
-      `${role} SCHED_REQUIREMENTS="NAME='kvm1'" SCHED_RANK="-RUNNING_VMS"`,
+      `${role} SCHED_REQUIREMENTS="NAME=\\"kvm1\\"" SCHED_RANK="-RUNNING_VMS"`,
       "first",
     );
     const automatic = `NIC=[NETWORK_MODE=auto,SCHED_REQUIREMENTS="NAME = \\"dual\\""]`;
     await schedule(trial, `${role} ${automatic} SCHED_DS_REQUIREMENTS="ID=0"`, "second");
+  },
+
+  "a requirement with single quotes": async (trial) => {
+    const template = `CPU=0.01 MEMORY=64 ${disk} SCHED_REQUIREMENTS="NAME='kvm1'"`;
+    await trial.observePlacement(await trial.create("vm", template, false));
   },
 
   "a persistent disk with a snapshot": async (trial) => {
@@ -134,7 +139,7 @@ export const work: Readonly<Record<string, Work>> = {
       `DISK=[IMAGE_ID=${images.cdrom}] ${disk} OS=[BOOT="disk0,disk1",MACHINE=pc]`,
     );
     await trial.change(vm, "attach", `DISK=[IMAGE_ID=${images.raw},DEV_PREFIX=sd]`);
-    await trial.change(vm, "attachnic", nic(networks.filtered, "MODEL=virtio"));
+    await trial.change(vm, "attachnic", nic(networks.filtered, "MODEL=e1000"));
     await trial.change(vm, "diskresize", 1, "8");
     await trial.act(vm, "poweroff-hard", "POWEROFF");
     await trial.change(vm, "detach", 2);
@@ -172,11 +177,12 @@ export const work: Readonly<Record<string, Work>> = {
     );
     await trial.act(vm, "poweroff-hard", "POWEROFF");
     const output = await trial.cloud.runClient(trial.user, `onevm save ${vm} saved`);
+    await trial.waitFor(vm, "POWEROFF");
     trial.record("onevm save", /ID: \d+/.test(output) ? "accepted" : "refused");
   },
 
   imports: async (trial, { allowed }) => {
-    for (const file of ["qcow2.xz", "qcow2.bz2", "raw.gz", "vmdk", "moved/moved/qcow2"]) {
+    for (const file of ["qcow2.xz", "qcow2.bz2", "qcow2.gz", "vmdk", "moved/moved/qcow2"]) {
       await createImage(trial, file.replaceAll("/", "-"), `PATH="${allowed}/${file}"`);
     }
     await createImage(trial, "blank", "TYPE=DATABLOCK SIZE=4 FORMAT=qcow2");
