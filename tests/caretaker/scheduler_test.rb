@@ -193,4 +193,11 @@ class SchedulerTest < Minitest::Test
     @cloud.vms.clear
     assert_empty find.call
   end
+
+  def test_a_plan_may_follow_the_characters_that_the_placer_has_skipped
+    program = "#{Dir.mktmpdir}/place"
+    plan = '<PLAN><ACTION><VM_ID>7</VM_ID><HOST_ID>1</HOST_ID><DS_ID>0</DS_ID></ACTION></PLAN>'
+    File.write(program, %(#!/bin/sh\ncat >/dev/null; printf "''\\303#{plan}"), perm: 0o700)
+    assert_equal [[7, 1, 0, {}]], Scheduler::Placer.new(program).plan('').actions.map(&:to_a)
+  end
 end

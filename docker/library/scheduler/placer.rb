@@ -22,7 +22,8 @@ module Scheduler
       result = Command.run(@program, input: [request].pack('m0'), silence: SILENCE)
       raise Problem, "#{@program} failed: #{result.reason}" unless result.success?
 
-      actions = Nokogiri::XML(result.out, &:strict).xpath('/PLAN/ACTION').map { |action| parse_action(action) }
+      # `rank` first prints each character that it skips in a VM's expressions, such as a single quote.
+      actions = Nokogiri::XML(result.out.b.sub(/\A[^<]*/n, ''), &:strict).xpath('/PLAN/ACTION').map { |action| parse_action(action) }
       # A VM's last line is the most specific.
       Plan.new(actions, result.err.scan(/^ERROR: +(\d+) +(\S.*)/).to_h.transform_keys(&:to_i))
     end
