@@ -44,15 +44,19 @@ print_sunstone_settings() {
   local file=fireedge/sunstone/sunstone-server.conf views=fireedge/sunstone/views
   [[ ! -e $PRISTINE/etc/$file ]] || print_setting "/etc/one/$file" tmpdir text "$UPLOADS"
   # Owners may back up and restore their VMs.
-  for file in "$views"/{cloud,groupadmin,user}/vm-tab.yaml; do
+  for file in "$views"/{aioperator,cloud,groupadmin,user}/vm-tab.yaml; do
     [[ -e $PRISTINE/etc/$file ]] || continue
     print_setting "/etc/one/$file" actions/backup json true
     print_setting "/etc/one/$file" actions/restore json true
     print_setting "/etc/one/$file" info-tabs/backup json '{"enabled":true,"actions":{"backup-configure":true,"backup-create":true,"backup-restore":true}}'
   done
+  # fireedge/routes.js refuses these consoles.
+  for file in "$PRISTINE/etc/$views"/*/vm-tab.yaml; do
+    ! grep -qs '^ *spice:' "$file" || print_setting "/etc/one/${file#"$PRISTINE/etc/"}" actions/spice json false
+  done
   # The packages show a VM's Logs tab only to administrators.
   grep -qs '^ *logs:' "$PRISTINE/etc/$views/admin/vm-tab.yaml" || return 0
-  for file in "$views"/{cloud,groupadmin,user}/vm-tab.yaml; do
+  for file in "$views"/{aioperator,cloud,groupadmin,user}/vm-tab.yaml; do
     [[ ! -e $PRISTINE/etc/$file ]] || print_setting "/etc/one/$file" info-tabs/logs json '{"enabled":true}'
   done
 }

@@ -14,6 +14,6 @@ add_service_template_tab() {
 
 # remove_unused_tabs DIRECTORY: must follow the user's settings, which may name these files
 remove_unused_tabs() {
-  [[ " ${OPENNEBULA_OPTIONAL_SERVICES:-} " == *' oneks '* ]] || rm -f "$1/$VIEWS"/*/oneks-tab.yaml
+  [[ " ${OPENNEBULA_OPTIONAL_SERVICES:-} " == *' oneks '* ]] || rm -f "$1/$VIEWS"/*/{oneks,onellm-*}-tab.yaml
   [[ " ${OPENNEBULA_OPTIONAL_SERVICES:-} " == *' oneform '* ]] || rm -f "$1/$VIEWS"/*/{driver,provider}-tab.yaml
 }

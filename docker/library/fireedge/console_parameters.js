@@ -21,6 +21,12 @@ const rdpSwitches =
   enable-audio-input enable-desktop-composition enable-font-smoothing enable-full-window-drag enable-menu-animations
   enable-theming enable-wallpaper`.split(/\s+/);
 
+const defaults = {
+  common: { width: 1024, height: 768, dpi: 96 },
+  ssh: { port: 22 },
+  rdp: { port: 3389, security: "rdp", "ignore-cert": true, "resize-method": "display-update" },
+};
+
 const isYes = (value) => String(value).toLowerCase() === "yes";
 
 /** Returns the address of the first NIC that enables a protocol, and that NIC. */
@@ -44,7 +50,7 @@ const builders = {
   vnc: ({ GRAPHICS }) => ({ password: GRAPHICS?.PASSWD }),
 
   ssh(template, user) {
-    const { SSH_PORT = "22", SSH_PUBLIC_KEY, USERNAME, PASSWORD } = template.CONTEXT ?? {};
+    const { SSH_PORT, SSH_PUBLIC_KEY, USERNAME, PASSWORD } = template.CONTEXT ?? {};
     const login = SSH_PUBLIC_KEY
       ? { "private-key": user.TEMPLATE?.SSH_PRIVATE_KEY, passphrase: user.TEMPLATE?.SSH_PASSPHRASE }
       : { username: USERNAME, password: PASSWORD };
@@ -52,21 +58,21 @@ const builders = {
   },
 
   rdp(template) {
-    const { RDP_PORT = "3389", RDP_SECURITY = "rdp", USERNAME, PASSWORD } = template.CONTEXT ?? {};
+    const { RDP_PORT, RDP_SECURITY, USERNAME, PASSWORD } = template.CONTEXT ?? {};
     const { hostname, nic } = findNic(template, "RDP");
-    const switches = rdpSwitches.filter((name) =>
-      isYes(nic[`RDP_${name.toUpperCase().replaceAll("-", "_")}`]),
-    );
+    const switches = rdpSwitches.map((name) => {
+      const value = nic[`RDP_${name.toUpperCase().replaceAll("-", "_")}`];
+      return [name, value && String(isYes(value))];
+    });
     return {
       hostname,
       port: RDP_PORT,
       username: USERNAME,
       password: PASSWORD,
       security: RDP_SECURITY,
-      "ignore-cert": "true",
       "server-layout": nic.RDP_SERVER_LAYOUT,
-      "resize-method": nic.RDP_RESIZE_METHOD ?? "display-update",
-      ...Object.fromEntries(switches.map((name) => [name, "true"])),
+      "resize-method": nic.RDP_RESIZE_METHOD,
+      ...Object.fromEntries(switches),
     };
   },
 };
@@ -81,18 +87,32 @@ function buildParameters(type, vm, user) {
 
 /** Returns the display settings that a browser asks for, where they are valid. */
 function pickDisplayParameters(query) {
-  const pick = (name, pattern, fallback) => [
+  const pick = (name, pattern) => [
     name,
-    pattern.test(query.get(name) ?? "") ? query.get(name) : fallback,
+    pattern.test(query.get(name) ?? "") ? query.get(name) : undefined,
   ];
   return Object.fromEntries([
-    pick("width", /^[1-9]\d{0,3}$/, "1024"),
-    pick("height", /^[1-9]\d{0,3}$/, "768"),
-    pick("dpi", /^[1-9]\d{0,2}$/, "96"),
+    pick("width", /^[1-9]\d{0,3}$/),
+    pick("height", /^[1-9]\d{0,3}$/),
+    pick("dpi", /^[1-9]\d{0,2}$/),
     pick("font-size", /^[1-9]\d?$/),
     pick("font-name", /^[\w -]{1,64}$/),
     pick("color-scheme", /^[\w :;/-]{1,1024}$/),
   ]);
 }
 
-module.exports = { buildParameters, pickDisplayParameters };
+/** Adds the browser's display settings, and the administrator's defaults and rules in `policy`. */
+function completeParameters(type, parameters, query, policy) {
+  const pickType = (section) => [section?.common, section?.[type]];
+  const layers = [
+    ...pickType(defaults),
+    ...pickType(policy),
+    parameters,
+    pickDisplayParameters(query),
+    ...pickType(policy?.enforced),
+  ];
+  const entries = layers.flatMap((layer) => Object.entries(layer ?? {}));
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+}
+
+module.exports = { buildParameters, completeParameters };

@@ -2,16 +2,18 @@
 
 // Connects a browser's WebSocket to guacd, in place of the connection handling of the package opennebula-guacamole.
 const { once } = require("node:events");
+const { readFile } = require("node:fs/promises");
 const { connect, createServer } = require("node:net");
 const { createInterface } = require("node:readline");
 const { setTimeout: sleep } = require("node:timers/promises");
 const { UserLimit, askBroker, readFromBroker } = require("./commands");
-const { pickDisplayParameters } = require("./console_parameters");
+const { completeParameters } = require("./console_parameters");
 const { checkAccess, redeemConsoleToken } = require("./console_token");
 const { isLoginCurrent, loadLogins } = require("./logins");
-const { patchModule } = require("./modules");
+const { load, patchModule } = require("./modules");
 const { Refusal } = require("./oned");
 
+const settingsFile = "/etc/one/fireedge-server.conf";
 const loopback = "127.0.0.1";
 const consoles = new UserLimit(16, "open consoles");
 const maxMessageBytes = 1024 * 1024;
@@ -127,12 +129,14 @@ async function serveConsole(socket, signal) {
   const { user, parameters } = await checkSession(claims);
   signal.throwIfAborted();
   await consoles.run(userId, async () => {
+    const { guacamole } = load("yaml").parse(await readFile(settingsFile, "utf8"));
+    const settings = completeParameters(type, parameters, query, guacamole);
     if (type === "vnc") {
-      parameters.password ||= await readFromBroker("password", vmId);
-      Object.assign(parameters, await openTunnel(vmId, signal));
+      settings.password ||= await readFromBroker("password", vmId);
+      Object.assign(settings, await openTunnel(vmId, signal));
     }
     await Promise.race([
-      relay(socket, type, { ...pickDisplayParameters(query), ...parameters }, signal),
+      relay(socket, type, settings, signal),
       watchAccess(claims, user.PASSWORD, signal),
     ]);
   });
@@ -167,7 +171,9 @@ function replaceConsoleServer() {
     (Server) =>
       class extends Server {
         constructor(webSocketOptions, ...rest) {
-          super({ ...webSocketOptions, maxPayload: maxMessageBytes }, ...rest);
+          // FireEdge's own check knows only its own tokens.
+          const options = { ...webSocketOptions, maxPayload: maxMessageBytes, verifyClient: null };
+          super(options, ...rest);
         }
 
         newConnection(socket) {

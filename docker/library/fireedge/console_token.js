@@ -62,7 +62,7 @@ function isBrowserOf({ userId, needsCookie }, headers) {
 
 /** Asks oned whether a token's user still has access, and returns that user and guacd's settings. */
 async function checkAccess({ userId, name, vmId, zone, type }) {
-  const { user, parameters } = await readConnection(impersonate(name), zone, vmId, type);
+  const { user, parameters } = await readConnection(await impersonate(name), zone, vmId, type);
   // oned lets serveradmin act as a disabled user, and another user may have taken the name.
   if (Number(user.ID) !== userId || user.ENABLED !== "1") {
     throw new Refusal(403, `User ${userId} is deleted or disabled.`);

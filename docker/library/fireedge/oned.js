@@ -1,8 +1,9 @@
 "use strict";
 
 // Calls to oned on behalf of a user.
-const { createCipheriv, createHash } = require("node:crypto");
+const childProcess = require("node:child_process");
 const { readFileSync } = require("node:fs");
+const { promisify } = require("node:util");
 const { load, patchModule } = require("./modules");
 const { callers } = require("./session");
 
@@ -10,6 +11,11 @@ const ownZone = process.env.OWN_ZONE ?? "0";
 // The image build selects a free port.
 const localEndpoint = process.env.FIREEDGE_XMLRPC ?? "http://127.0.0.1:2633/RPC2";
 const serverTimeoutMs = 15_000;
+const serverLoginFile = `${process.env.HOME}/.one/sunstone_auth`;
+const cipherClass = "/usr/lib/one/ruby/opennebula/server_cipher_auth.rb";
+const execFile = promisify(childProcess.execFile);
+
+let impersonations = {};
 
 // Sunstone's forms need some of oned's configuration, and FireEdge passes on only those keys.
 const serverAdminMethods = ["one.system.config"];
@@ -47,19 +53,31 @@ function actAsCaller() {
 
 /** Returns serveradmin's login as NAME:PASSWORD. Each zone of a federation has its own account. */
 function readServerLogin() {
-  return readFileSync(`${process.env.HOME}/.one/sunstone_auth`, "utf8").trim();
+  return readFileSync(serverLoginFile, "utf8").trim();
 }
 
-/** Returns a caller that acts as the user with this name, by default for a minute. */
-function impersonate(name, expiry = Math.floor(Date.now() / 1000) + 60) {
-  const [server, password] = readServerLogin().split(/:(.*)/, 2);
-  const key = createHash("sha256").update(password).digest("hex").slice(0, 32);
-  const cipher = createCipheriv("aes-256-cbc", key, key.slice(0, 16));
-  const user = `${server}:${name}`;
-  return {
-    user,
-    token: Buffer.concat([cipher.update(`${user}:${expiry}`), cipher.final()]).toString("base64"),
-  };
+/** Resolves to a caller that acts as the user with this name. OpenNebula's own class makes the token, whose cipher depends on the release. */
+function impersonate(name) {
+  // oned starts a process to verify each new token, so a token changes only once an hour.
+  const expiry = (Math.floor(Date.now() / 3_600_000) + 2) * 3600;
+  const key = `${expiry} ${readServerLogin()}`;
+  if (impersonations.key !== key) impersonations = { key, byName: new Map() };
+  const { byName } = impersonations;
+  if (!byName.has(name)) {
+    const created = createCaller(name, expiry);
+    byName.set(name, created);
+    created.catch(() => byName.delete(name));
+  }
+  return byName.get(name);
+}
+
+async function createCaller(name, expiry) {
+  const script =
+    "print OpenNebula::ServerCipherAuth.new_client.login_token(Integer(ARGV[0]), ARGV[1])";
+  const args = ["-r", cipherClass, "-e", script, String(expiry), name];
+  const env = { ...process.env, ONE_CIPHER_AUTH: serverLoginFile };
+  const [user, token] = (await execFile("ruby", args, { env })).stdout.split(/:([^:]*)$/, 2);
+  return { user, token };
 }
 
 /** Returns the ID of the zone that a request's query selects. */
@@ -108,10 +126,8 @@ async function readObject(caller, zone, kind, id) {
 }
 
 /** Calls a method of a zone as serveradmin, even during a user's request. */
-function callZoneAsServer(zone, method, ...values) {
-  // oned starts a process to verify each new token, so the token changes only once an hour.
-  const expiry = (Math.floor(Date.now() / 3_600_000) + 2) * 3600;
-  const server = impersonate(readServerLogin().split(":")[0], expiry);
+async function callZoneAsServer(zone, method, ...values) {
+  const server = await impersonate(readServerLogin().split(":")[0]);
   const signal = AbortSignal.timeout(serverTimeoutMs);
   return callers.run(server, () => callOned(server, zone, method, values, signal));
 }

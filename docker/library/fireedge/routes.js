@@ -18,7 +18,13 @@ function refuseFiles() {
   throw new Refusal(501, "This front-end doesn't store users' files. Upload an image instead.");
 }
 
+/** FireEdge would connect straight to the host, where a console listens only on the loopback. */
+function refuseSpice() {
+  throw new Refusal(501, "This front-end has no SPICE console. Set the VM's graphics to VNC.");
+}
+
 const replacements = {
+  "post /vm/:id/spice": refuseSpice,
   "post /auth/logout": logOut,
   "post /vm/save/:id": saveAsTemplate,
   "get /vm/:id/logs": readVmLog,

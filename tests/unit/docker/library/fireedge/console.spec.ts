@@ -68,10 +68,6 @@ describe("guacd's parameters", () => {
     expect(build("rdp", { NIC })).to.deep.equal([
       {
         hostname: "192.0.2.1",
-        port: "3389",
-        security: "rdp",
-        "ignore-cert": "true",
-        "resize-method": "display-update",
         "enable-theming": "true",
       },
     ]);
@@ -104,7 +100,16 @@ describe("guacd's parameters", () => {
   it("take only display settings from the browser", () => {
     const query = "width=800&height=1;a&hostname=localhost&recording-path=/tmp";
     expect(
-      evaluate("console_parameters.js", "", ["pickDisplayParameters", { query }]),
-    ).to.deep.equal([{ width: "800", height: "768", dpi: "96" }]);
+      evaluate("console_parameters.js", "", ["completeParameters", "ssh", {}, { query }]),
+    ).to.deep.equal([{ width: "800", height: 768, dpi: 96, port: 22 }]);
+  });
+
+  it("follow the administrator's defaults, and put the administrator's rules last", () => {
+    const enforced = { common: { width: 640 }, rdp: { security: "nla" } };
+    const policy = { common: { dpi: 120 }, rdp: { port: 1, "disable-audio": true }, enforced };
+    const own = { port: "2", security: "any" };
+    const call = ["completeParameters", "rdp", own, { query: "width=800" }, policy] as const;
+    const expected = { dpi: 120, "disable-audio": true, port: "2", security: "nla", width: 640 };
+    expect(evaluate("console_parameters.js", "", call)[0]).to.include(expected);
   });
 });
