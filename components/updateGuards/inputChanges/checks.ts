@@ -21,7 +21,7 @@ import {
   listRemovableClaims,
   type RemovalInputs,
 } from "./storage";
-import { checkVersionChange } from "./version";
+import { checkHostPackages, checkVersionChange } from "./version";
 
 /** Each check throws to reject an update, or returns a warning. */
 const checks: readonly ((inputs: HookInputs) => unknown)[] = [
@@ -32,6 +32,7 @@ const checks: readonly ((inputs: HookInputs) => unknown)[] = [
   checkBackupPassword,
   checkRestoreRemoval,
   checkVersionChange,
+  checkHostPackages,
   checkDatabaseDowngrade,
   checkDatabaseChange,
   checkDatastoresRemoval,

@@ -1,4 +1,4 @@
-import { compareVersions, GuardError, isOutput } from "../../util";
+import { compareVersions, getArray, getString, GuardError, isAtLeast, isOutput } from "../../util";
 import { formatViolation, type HookInputs } from "../../validation";
 import {
   describeDatabaseInput,
@@ -7,7 +7,7 @@ import {
   isNewRestore,
   sqlite,
 } from "./comparison";
-import { getInput } from "./inputPath";
+import { getInput, hasInput } from "./inputPath";
 
 /** Rejects an OpenNebula version that can't use the existing database: a downgrade, or a skipped major version. */
 export function checkVersionChange({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
@@ -28,6 +28,22 @@ export function checkVersionChange({ oldInputs, newInputs, oldOutputs }: HookInp
     const violation = `skips major version ${next}, but OpenNebula upgrades a database only one major version at a time. Upgrade from "${from}" to the latest ${next}.x first.`;
     throw new GuardError("MajorVersionSkipped", formatViolation("version", to, violation));
   }
+}
+
+/** Returns a warning that names the hosts whose package can't run the new version's drivers. */
+export function checkHostPackages({ oldInputs, newInputs }: HookInputs): string | undefined {
+  const [from, to] = [oldInputs, newInputs].map((inputs) => getInput(inputs, "version"));
+  if (typeof from !== "string" || typeof to !== "string") return undefined;
+  // 7.5 is the prerelease series of 7.6, whose drivers need the hosts' package.
+  if (isAtLeast(from, "7.5") || !isAtLeast(to, "7.5")) return undefined;
+  const hosts = getArray(getInput(newInputs, "hypervisors"));
+  const names = hosts.flatMap((host) => getString(host, "name") ?? []).join(", ");
+  const remedy = "run the output `prepareCommand` as root on";
+  const plan =
+    names !== "" && hasInput(newInputs, "enrolment.login")
+      ? `This update upgrades ${names} right after the front-end. Then ${remedy} any other host`
+      : `After this update, ${remedy} ${names === "" ? "each host" : `${names} and any other host`}`;
+  return `version: with ${to}, every action fails on a host until it has that version's package. VMs keep running. ${plan}.`;
 }
 
 // A version such as "7.4" tracks its latest patch release, so patch levels are compared only between exact versions.

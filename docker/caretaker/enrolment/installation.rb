@@ -54,6 +54,15 @@ module Enrolment
       {}
     end
 
+    # Returns the reasons, by name, of hosts that didn't get the front-end's version.
+    def install(names)
+      failed = run(names).reject { |_, answer| answer.success? }
+      @presence.try(names - failed.keys)
+      still = (names - failed.keys).select { |name| outdated?(name) }
+      failed.transform_values { |answer| "OpenNebula #{FRONT_END} can't be installed: #{answer.reason}" }
+            .merge(still.to_h { |name| [name, "its package repositories don't provide OpenNebula #{FRONT_END}"] })
+    end
+
     private
 
     # The answers, by name.
@@ -82,14 +91,6 @@ module Enrolment
       waiting = @presence.waiting
       waiting[name] = "#{@administrator.user} can't log in with the key of enrolment.login: #{answer.reason}" if waiting.key?(name)
       nil
-    end
-
-    def install(names)
-      failed = run(names).reject { |_, answer| answer.success? }
-      @presence.try(names - failed.keys)
-      still = (names - failed.keys).select { |name| outdated?(name) }
-      failed.transform_values { |answer| "OpenNebula #{FRONT_END} can't be installed: #{answer.reason}" }
-            .merge(still.to_h { |name| [name, "its package repositories don't provide OpenNebula #{FRONT_END}"] })
     end
   end
 end

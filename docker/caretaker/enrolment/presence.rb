@@ -16,6 +16,7 @@ module Enrolment
     # Ends well wherever oneadmin can log in.
     VERSION = "dpkg-query -W -f '${Version}' opennebula-node-kvm 2>/dev/null || rpm -q --qf '%{VERSION}' opennebula-node-kvm 2>/dev/null || true".freeze
     LEASE = 'ls /etc/sanlock/opennebula-kubernetes 2>/dev/null || true'.freeze
+    DRIVERS_NEED_PACKAGE = Gem::Version.new('7.5')
 
     # By name: advice for a new host that doesn't know the front-end's key, and the reason why a host that has worked
     # before gets its changes later.
@@ -99,6 +100,13 @@ module Enrolment
       answer = @answers[name]
       text = answer&.success? ? answer.out[/\A\d+(\.\d+)+/] : nil
       text && Gem::Version.new(text)
+    end
+
+    # Returns the hosts whose package can't run the drivers of this version. From 7.6, it has their directory and their privileged scripts.
+    def list_incompatible(front_end)
+      return [] if front_end < DRIVERS_NEED_PACKAGE
+
+      @answers.keys.select { |name| version(name)&.<(DRIVERS_NEED_PACKAGE) }
     end
 
     def package_login_revision(name)

@@ -59,6 +59,7 @@ module Enrolment
       @presence.look(hosts.to_a - leaving) { |host| has_worked?(host) }
       Readmission.new(@presence, @trust).run
       @failures.merge!(@installation.prepare) if @installation && @plan.manage?
+      upgrade_incompatible
       @preflight.start(leaving.map(&:name))
       # The front-end already has the new addresses, so a broken path of one host must not keep them from the others.
       return synchronize if @preflight.failed?
@@ -90,6 +91,17 @@ module Enrolment
       synchronize_late_hosts
       update if @installation && !@preflight.failed?
       update_package_logins if @installation
+    end
+
+    # These hosts can't even store the drivers, so they don't wait for the others' success.
+    def upgrade_incompatible
+      names = @presence.list_incompatible(Installation::FRONT_END)
+      upgradable = @installation && @plan.manage? ? names.select { |name| declared?(name) } : []
+      @failures.merge!(@installation.install(upgradable)) if upgradable.any?
+      (names - upgradable).each do |name|
+        reason = "needs opennebula-node-kvm #{Installation::FRONT_END}, without which no action works there. Install it, or set `enrolment.login`"
+        declared?(name) ? @failures[name] = reason : Report.warn(name, reason)
+      end
     end
 
     # No wait can save an update that has already failed, and a host that has failed would only use up the timeout.
@@ -284,7 +296,7 @@ module Enrolment
       if host.failed? || !@presence.ours?(host.name)
         Report.warn(host.name, "#{reason}; the host is #{host.state} and doesn't have the latest changes")
       else
-        @failures[host.name] = reason
+        @failures[host.name] ||= reason
       end
     end
   end

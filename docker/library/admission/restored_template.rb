@@ -17,8 +17,10 @@ module Admission
       administrators = Administrators.new { oned.document('one.group.info', 0).root }
       is_administrator = administrators.include?(oned.as(user).document('one.user.info', -1).at_xpath('/USER/ID').text)
       paths = is_administrator ? [] : INHERITED + oned.document('one.system.config').xpath('/*/VM_RESTRICTED_ATTR').map(&:text)
+      # Earlier releases restrict a section only by its attributes.
+      has_whole_sections = Gem::Version.new(oned.call('one.system.version')) >= Gem::Version.new('7.5')
       paths.map { |path| path.upcase.split('/') }.each_with_object(template) do |(name, field), result|
-        next result.delete(name) if field.nil? && result[name].is_a?(String)
+        next result.delete(name) if field.nil? && (has_whole_sections || result[name].is_a?(String))
 
         [result[name]].flatten.grep(Hash).each { |section| section.delete(field) }
       end

@@ -1,4 +1,8 @@
-import { checkVersionChange } from "../../../../../components/updateGuards/inputChanges/version";
+import { expect } from "chai";
+import {
+  checkHostPackages,
+  checkVersionChange,
+} from "../../../../../components/updateGuards/inputChanges/version";
 import { describeGuard } from "../describeGuard";
 
 /** Parses space-separated version changes, such as "7.4.0-7.4.1". */
@@ -70,4 +74,26 @@ describeGuard("the version guard for a downgrade with other changes", checkVersi
     [{}, next({})],
     [last({}), {}],
   ],
+});
+
+describe("the warning about the hosts' packages", () => {
+  const hypervisors = [{ name: "kvm1" }, { name: "kvm2" }];
+  const warn = (from: string, newInputs: object) =>
+    checkHostPackages({ oldInputs: { version: from }, newInputs });
+
+  it("names the hosts, and who upgrades them", () => {
+    const upgrade = { version: "7.5.80", hypervisors };
+    expect(warn("7.4.0", upgrade)).to.contain("as root on kvm1, kvm2 and any other host");
+    expect(warn("7.4.0", { ...upgrade, enrolment: { login: {} } })).to.contain(
+      "upgrades kvm1, kvm2",
+    );
+    expect(warn("7.2", { version: "7.6" })).to.contain("as root on each host");
+  });
+
+  it("appears only for the upgrade that moves the drivers", () => {
+    expect([
+      warn("7.2.0", { version: "7.4.0" }),
+      warn("7.6.0", { version: "7.6.1" }),
+    ]).to.deep.equal([undefined, undefined]);
+  });
 });
