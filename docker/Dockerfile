@@ -64,8 +64,6 @@ EXPOSE 12633 12634 12616 12474 15030
 # The verification stages are discarded: they contain a database and credentials. This one checks runtime dependencies.
 FROM installed AS verify-packages
 ARG OPENNEBULA_ROLES
-# Space-separated names of patches and preloaded libraries that may have no effect on this OpenNebula release.
-ARG OPENNEBULA_WAIVED_PATCHES
 COPY verify /verify/
 RUN bash /verify/packages
 
@@ -80,11 +78,12 @@ COPY --from=libraries /failures.so /usr/local/lib/opennebula-kubernetes/mysql/
 COPY --from=libraries /mounts.so /usr/local/lib/opennebula-kubernetes/configuration/
 COPY --from=libraries /calls.so /usr/local/lib/opennebula-kubernetes/undo/
 COPY --from=libraries /election_timer.so /address_cache.so /usr/local/lib/opennebula-kubernetes/raft/
+# Space-separated names of changes, other than guards, that may have no effect on this OpenNebula release.
+ARG OPENNEBULA_WAIVED_PATCHES
 RUN chmod -R a+rX,go-w /usr/local/lib/opennebula-kubernetes /etc/ssh/ssh_config.d && \
     chmod 0755 /usr/local/bin/entrypoint /usr/local/bin/healthy /usr/local/bin/launcher && \
     for program in oned onedb onemonitord onezone; do ln -s launcher "/usr/local/bin/$program"; done && \
-    # The stage verify-startup reports the patches that don't match.
-    LIBRARY=/usr/local/lib/opennebula-kubernetes bash -c '. "$LIBRARY/configuration/patches.sh" && patch_programs' \
+    ruby /usr/local/lib/opennebula-kubernetes/changes/apply.rb /usr/share/opennebula-kubernetes/remotes /usr/share/opennebula-kubernetes/changed \
     >/usr/share/opennebula-kubernetes/mismatches && \
     # The hosts' driver directory from OpenNebula 7.6 on. A pod can't create this link in its read-only root.
     rm -rf /var/lib/one-remotes && ln -s one/remotes /var/lib/one-remotes

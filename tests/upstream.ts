@@ -1,37 +1,29 @@
 // Usage: tsx tests/upstream.ts CHECKOUT
-// Applies our driver patches to a checkout of OpenNebula's source, and compares its routes with those that the tenant tests cover.
-import { execFileSync } from "node:child_process";
+// Applies our changes to a checkout of OpenNebula's source, and compares its routes with those that the tenant tests cover.
+import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { routeTables } from "./long/cluster/tenants/routeTable";
 import { projectRoot } from "./support/projectFiles";
-import { createTempDir } from "./support/util/tempDir";
+import { createTempDir, TempDir } from "./support/util/tempDir";
 
-/** The source of each part of /var/lib/one/remotes that we patch. */
-const driverSources = {
-  im: "im_mad/remotes",
-  tm: "tm_mad",
-  vmm: "vmm_mad/remotes",
-  "vmm/kvm": "vmm_mad/remotes/lib/kvm",
-  vgpu: "vmm_mad/remotes/kvm/vgpu",
-  vnm: "vnm_mad/remotes/lib",
-  datastore: "datastore_mad/remotes",
-};
+/** These targets need a compiler, so empty files take their place. */
+const compiledFiles = ["bin/oned", "lib/one/mads/onemonitord", "lib/one/fireedge/dist/index.js"];
 
-function listFailedPatches(source: string): string[] {
-  const remotes = createTempDir();
-  for (const [name, directory] of Object.entries(driverSources)) {
-    cpSync(join(source, directory), join(remotes, name), {
-      recursive: true,
-      verbatimSymlinks: true,
-    });
+/** Returns a line for each change that no longer fits. */
+function listFailedChanges(checkout: string): string[] {
+  const root = new TempDir(createTempDir());
+  // The script fails for the compiled files, after it has copied the others.
+  spawnSync("./install.sh", { cwd: checkout, env: { ...process.env, DESTDIR: root.path } });
+  for (const file of compiledFiles) root.write(`usr/${file}`, "");
+  for (const part of ["library", "caretaker"]) {
+    cpSync(join(projectRoot, "docker", part), root.resolve("library"), { recursive: true });
   }
-  const script = '. "$LIBRARY/configuration/patches.sh" && patch_drivers "$0"';
-  const env = { ...process.env, LIBRARY: join(projectRoot, "docker/library") };
-  return execFileSync("bash", ["-c", script, remotes], { env, encoding: "utf8" })
-    .split("\n")
-    .filter(Boolean)
-    .map((line) => `the patch ${line.replace(" ", " doesn't match ")}`);
+  const args = ["library/changes/apply.rb", "var/lib/one/remotes", "changed", root.path];
+  const { stdout, stderr, error } = spawnSync("ruby", args, { cwd: root.path, encoding: "utf8" });
+  if (error) throw error;
+  const tolerated = stdout.replaceAll(/^(\S+) /gm, "the change $1 doesn't match ");
+  return (stderr + tolerated).split("\n").filter(Boolean);
 }
 
 function listSinatraRoutes(file: string): string[] {
@@ -76,7 +68,7 @@ function listChangedRoutes(source: string): string[] {
   });
 }
 
-const source = join(process.argv[2] ?? ".", "src");
-const changes = [...listFailedPatches(source), ...listChangedRoutes(source)];
+const checkout = process.argv[2] ?? ".";
+const changes = [...listFailedChanges(checkout), ...listChangedRoutes(join(checkout, "src"))];
 process.stdout.write(`${[...changes, `${changes.length} changes need a review.`].join("\n")}\n`);
 process.exitCode = changes.length === 0 ? 0 : 1;

@@ -11,7 +11,7 @@ permissions:
 
 jobs:
   opennebula:
-    name: Patches and routes of OpenNebula's development branch
+    name: Changes and routes of OpenNebula's development branch
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:

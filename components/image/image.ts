@@ -58,7 +58,8 @@ export interface ImageBuild {
   skipPush?: boolean;
   /**
    * Patches that this OpenNebula release no longer needs, by the names in the build's error. Any other patch that has
-   * no effect fails the build. Check the release's source first, because patches protect data and access. Default: none.
+   * no effect fails the build, and a guard can't be waived. Check the release's source first, because patches protect data.
+   * Default: none.
    */
   waivedPatches?: string[];
 }

@@ -143,17 +143,20 @@ export function buildProxyEntries(
   { enabled, frontEndPorts, entries }: TransparentProxySettings,
   onegateRemoteAddr: pulumi.Input<string>,
 ) {
-  const frontEndEntries = frontEndPorts.map((port): ProxiedService => ({
-    servicePort: port,
-    remoteAddr: onegateRemoteAddr,
-    remotePort: port,
+  const frontEndEntries = frontEndPorts.map((port) => ({
+    service_port: port,
+    remote_addr: onegateRemoteAddr,
+    remote_port: port,
+    // docker/caretaker/tproxy leads this entry through the host's relay.
+    ...(port === onegateServicePort && { encrypted: true }),
   }));
-  return (enabled ? [...frontEndEntries, ...entries] : []).map((entry) => ({
+  const otherEntries = entries.map((entry) => ({
     service_port: entry.servicePort,
     remote_addr: entry.remoteAddr,
     remote_port: entry.remotePort,
     ...(entry.networks && { networks: entry.networks }),
   }));
+  return enabled ? [...frontEndEntries, ...otherEntries] : [];
 }
 
 function checkServicePorts(

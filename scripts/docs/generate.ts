@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../components/util";
 import { renderAlertReference } from "./alertReference";
+import { renderChangeReference } from "./changeReference";
 import { renderCliReference } from "./cliReference";
 import { renderCompatibility } from "./compatibility";
 import { renderConfigurationReference } from "./configurationReference";
@@ -18,6 +19,7 @@ export const generatedFiles: Readonly<Record<string, () => string | Promise<stri
   "docs/reference/cli.md": renderCliReference,
   "docs/reference/alerts.md": renderAlertReference,
   "docs/reference/metrics.md": renderMetricReference,
+  "docs/reference/opennebula-changes.md": renderChangeReference,
   "docs/reference/compatibility.md": renderCompatibility,
   // After the pages above, whose titles it reads.
   "docs/README.md": renderTableOfContents,

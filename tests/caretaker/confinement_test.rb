@@ -36,6 +36,8 @@ class Restic
 end
 
 Image.load('confinement/delivery', 'confinement/driver', 'confinement/snapshots')
+OpenNebulaDriver.prepend(Confinement::Driver)
+DriverExecHelper.prepend(Confinement::Reply)
 Restic.prepend(Confinement::Snapshots)
 
 class ConfinementTest < Minitest::Test

@@ -4,7 +4,6 @@ require_relative 'support'
 module DriverExecHelper
   def self.failed?(result) = result == 'FAILURE'
 end
-OpenNebulaDriver = Class.new
 
 Image.load('confinement/driver', 'drivers/deployment')
 

@@ -2,9 +2,6 @@ require 'open3'
 require 'webrick'
 require_relative 'support'
 
-# The classes of OpenNebula that confinement/driver.rb patches.
-OpenNebulaDriver = Class.new
-DriverExecHelper = Module.new
 Image.load('confinement/driver', 'imports/download', 'imports/header', 'imports/request')
 
 # QEMU's own tool writes the disks, and says which of them need another file.
@@ -191,7 +188,7 @@ class ImportRequestTest < Minitest::Test
   def check(image)
     Thread.current[:confined_action] = Confinement::Driver::Action.new
     message = ["<DS_DRIVER_ACTION_DATA><IMAGE>#{image}</IMAGE><DATASTORE/></DS_DRIVER_ACTION_DATA>"].pack('m0')
-    Imports::Request.check(:stat, '1', message) { |reason| return reason }.unpack1('m')
+    Imports::Request.check(nil, :stat, '1', message) { |reason| return reason }.unpack1('m')
   end
 
   def test_a_url_stays_text

@@ -194,10 +194,11 @@ class MonitoringAgentTest < Minitest::Test
     remotes = Dir.mktmpdir('remotes', "#{Image::ROOT}/tmp")
     FileUtils.mkdir_p("#{remotes}/im/lib")
     LINES.each { |name, text| File.write("#{remotes}/im/lib/#{name}", text) }
-    script = '. "$LIBRARY/load" configuration/patches configuration/remotes && install_host_scripts "$1" && patch_drivers "$1"'
-    refute_match %r{im/lib}, IO.popen(['bash', '-c', script, 'bash', remotes], &:read)
+    FileUtils.cp("#{ENV.fetch('LIBRARY')}/monitoring/sender.rb", "#{remotes}/im/lib")
+    patches = Dir["#{ENV.fetch('LIBRARY')}/changes/patches/{agent-*,monitoring-seal}.sed"].flat_map { |patch| ['-f', patch] }
+    system('sed', '-Ei', *patches, *LINES.keys, chdir: "#{remotes}/im/lib", exception: true)
     # This process must load the envelope and the sender only once.
-    File.write("#{remotes}/im/lib/envelope.rb", '', mode: File::WRONLY | File::TRUNC)
+    File.write("#{remotes}/im/lib/envelope.rb", '')
     $LOADED_FEATURES << "#{remotes}/im/lib/sender.rb" if defined?(Monitoring::Sender)
     @agent = Module.new { extend self }
     LINES.each_key { |name| "#{remotes}/im/lib/#{name}".then { |file| @agent.module_eval(File.read(file), file) } }
@@ -222,14 +223,15 @@ class MonitoringAgentTest < Minitest::Test
     assert_equal 1201, tcp.accept.first.read.bytesize
   end
 
-  def test_enrollment_restarts_an_agent_whose_sender_has_changed
+  def test_any_changed_driver_reaches_the_hosts_and_only_the_agents_own_files_restart_it
     Image.load('enrolment/delivery')
-    digests = %w[earlier later].map do |sender|
-      File.stub(:read, ->(path) { path.end_with?('sender.rb') ? sender : '' }) do
-        File.stub(:readlines, []) { Control.stub(:read_status, { 'keys' => '' }) { Enrolment::Delivery.new.instance_variable_get(:@current) } }
-      end
+    digests = %w[etc/vnm/OpenNebulaNetwork.conf vnm/bridge_claims.rb im/lib/sender.rb].map do |name|
+      file = "#{Enrolment::Delivery::REMOTES}/#{name}"
+      FileUtils.mkdir_p(File.dirname(file))
+      File.write(file, 'changed')
+      File.stub(:readlines, []) { Control.stub(:read_status, { 'keys' => '' }) { Enrolment::Delivery.new.instance_variable_get(:@current) } }
     end
-    refute_equal(*digests.map { |digest| digest.fetch('monitor') })
+    assert_equal [%w[remotes], %w[monitor remotes]], (digests.each_cons(2).map { |before, after| after.keys.reject { |key| before[key] == after[key] } })
   end
 
   def test_the_probes_go_on_after_an_invalid_answer_of_a_guest_agent

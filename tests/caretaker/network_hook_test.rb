@@ -31,7 +31,7 @@ class NetworkHookTest < Minitest::Test
 
   def teardown = FileUtils.rm_f(["#{@root}/hold", *list_markers])
   def list_markers = Dir[Image.path('/run/one/pending-post.*')]
-  def patch = system('sed', '-i', '-Ef', "#{LIBRARY}/configuration/patches/network-lock.sed", "#{@root}/vnm_driver.rb", exception: true)
+  def patch = system('sed', '-i', '-Ef', "#{LIBRARY}/changes/patches/network-lock.sed", "#{@root}/vnm_driver.rb", exception: true)
   def start_domain = File.write("#{@root}/domains", "one-7\n")
   def read_log = File.readlines("#{@root}/log", chomp: true)
   def await_action = Timeout.timeout(30) { sleep 0.02 until read_log.any? }

@@ -1,6 +1,7 @@
 require_relative 'support'
 require_relative '../fixtures/paths'
-Image.load('check/network_paths', 'enrolment/connectivity', 'enrolment/plan', 'metrics/exposition', 'metrics/network_paths', 'paths/probe')
+Image.load('check/network_paths', 'enrolment/connectivity', 'enrolment/plan', 'metrics/exposition', 'metrics/network_paths', 'paths/probe',
+           'raft/certificate')
 
 # tests/cluster/externalHost.spec.ts covers SSH and monitoring, with the real servers.
 class PathProbeTest < Minitest::Test
@@ -11,7 +12,9 @@ class PathProbeTest < Minitest::Test
 
   def request_onegate(response)
     TCPServer.open('127.0.0.1', 0) do |server|
-      Thread.new { server.accept.tap { |client| client.gets("\r\n\r\n") && client.write(response) }.close }
+      pem = Raft::Certificate.sign('onegate', key = OpenSSL::PKey::EC.generate('prime256v1'))
+      gate = OpenSSL::SSL::SSLServer.new(server, OpenSSL::SSL::SSLContext.new.add_certificate(OpenSSL::X509::Certificate.new(pem), key))
+      Thread.new { gate.accept.tap { |client| client.gets("\r\n\r\n") && client.write(response) }.close }
       probe('onegate', server.addr[1])
     end
   end

@@ -12,10 +12,13 @@ class OpenNebulaDriver
   end
 
   def start_driver = nil
+  def admit(_name, _id, message) = yield(message)
+  alias confine admit
   def send_message(*) = nil
   def trigger_action(name, id, work) = @actions[name][:method].call(id, work)
 end
-Image.load('operations/driver')
+Image.load('operations/driver', 'drivers/pipeline')
+OpenNebulaDriver.prepend(Drivers::Pipeline, Operations::Driver)
 
 class ReconcilerTest < Minitest::Test
   Vm = Operations::Vm
@@ -43,9 +46,10 @@ class ReconcilerTest < Minitest::Test
   end
 
   def setup
-    FileUtils.rm_rf([*Dir[Image.path('/run/one/*')], Vm::REMOTES])
+    FileUtils.rm_rf([*Dir[Image.path('/run/one/*')], Vm::REMOTES, Vm::CHANGED_REMOTES])
+    File.write(Vm::MISMATCHES, '')
     FileUtils.mkdir_p([ACTIONS, Image.path('/run/one/raft'), Image.path('/run/one/public')])
-    FileUtils.mkdir_p([Vm::REMOTES, Vm::PACKAGED_REMOTES].product(%w[tm/local tm/ssh tm/fs_lvm_ssh vmm/kvm]).map { |path| path.join('/') })
+    FileUtils.mkdir_p([Vm::REMOTES, Vm::PACKAGED_REMOTES, Vm::CHANGED_REMOTES].product(%w[tm/local tm/ssh tm/fs_lvm_ssh vmm/kvm]).map { |path| path.join('/') })
     %w[vmm tm datastore].each { |driver| Operations::Activity.publish(driver, []) }
     @cloud = FakeCloud.new
     @views = build_views
@@ -141,6 +145,7 @@ class ReconcilerTest < Minitest::Test
   def test_runs_no_script_again_that_was_replaced_or_that_its_patch_missed
     { 'tm/local/mv' => ['PROLOG_MIGRATE'], 'tm/local/mvds' => ['EPILOG'], 'tm/local/postmigrate' => ['MIGRATE', nil, 'running'],
       'vmm/kvm/migrate' => %w[MIGRATE running], 'vmm/kvm/save' => ['SAVE_STOP'] }.each do |script, (state, *domains)|
+      script.start_with?('tm') ? File.write("#{Vm::CHANGED_REMOTES}/#{script}", 'exec /drivers/main.rb') : File.write(Vm::MISMATCHES, "waived #{script}\n")
       { 'custom' => false, 'packaged' => false, 'exec /drivers/main.rb' => true }.each do |text, acts|
         write_script(script, text)
         assert_equal acts, decide(state, build_views(*domains)).steps.any?, "#{script}: #{text}"
@@ -159,9 +164,8 @@ class ReconcilerTest < Minitest::Test
 
   def test_repeats_a_script_that_only_the_images_own_patches_have_changed
     packaged = "cache_util = 'x'\n"
-    patch = "#{ENV.fetch('LIBRARY')}/configuration/patches/host-cache.sed"
-    patched = Open3.capture2('sed', '-Ef', patch, stdin_data: packaged).first
-    refute_equal packaged, patched
+    patched = "abort\n#{packaged}"
+    File.write("#{Vm::CHANGED_REMOTES}/tm/local/clone", patched)
     [Vm::REMOTES, Vm::PACKAGED_REMOTES].each { |remotes| FileUtils.ln_sf('clone', "#{remotes}/tm/local/ln") }
     { patched => %i[repeat], packaged => %i[repeat], "#{patched}custom" => [] }.each do |text, steps|
       write_script('tm/local/clone', text, packaged: packaged)

@@ -40,6 +40,8 @@ module Image
       folder = "#{ROOT}/#{SCRIPTS}"
       install_scripts(folder) unless File.exist?(folder)
       WRITTEN.each { |place| FileUtils.mkdir_p("#{ROOT}/#{place}") }
+      FileUtils.mkdir_p("#{ROOT}/usr/lib/one/ruby")
+      FileUtils.ln_sf("#{PROJECT}/tests/standin/opennebula", "#{ROOT}/usr/lib/one/ruby/")
       %w[.one/one_key .ssh/id_rsa].each do |name|
         FileUtils.mkdir_p(File.dirname("#{ROOT}/var/lib/one/#{name}"))
         File.write("#{ROOT}/var/lib/one/#{name}", 'key')

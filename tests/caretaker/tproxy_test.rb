@@ -1,12 +1,23 @@
 require 'minitest/mock'
 require_relative 'support'
 require_relative '../fixtures/ended'
-Image.load('tproxy/sync')
+
+module VNMMAD
+  # Has the methods that tproxy/driver.rb overrides, and returns the commands with which it has run the proxy's script.
+  module TProxy
+    def self.setup_tproxy(_nic, _direction) = %w[start reload].filter_map { |command| run_tproxy(command) }
+    def self.run_tproxy(command) = command
+  end
+end
+CONF = { tproxy: [] } # rubocop:disable Style/MutableConstant
+FileUtils.cp_r("#{ENV.fetch('LIBRARY')}/tproxy", Image.path('/var/lib/one/vnm'))
+File.rename(*%w[sync.rb tproxy_sync.rb].map { |name| Image.path("/var/lib/one/vnm/#{name}") })
+require Image.path('/var/lib/one/vnm/driver')
 
 class TproxySyncTest < Minitest::Test
   # A host whose proxy behaves like OpenNebula's: a running daemon keeps the targets with which it started.
   class FakeSystem
-    attr_accessor :maps, :dns, :targets, :restarts, :vlans, :digest_script
+    attr_accessor :maps, :dns, :targets, :restarts, :vlans, :relay
 
     def initialize
       @maps = { 'br0' => { 5030 => ['192.0.2.1', 5030] } }
@@ -22,6 +33,8 @@ class TproxySyncTest < Minitest::Test
     def list_daemons = @daemons
     def list_dead_daemons = list_needed_daemons - @daemons
     def list_needed_daemons = @maps.empty? ? [] : ['one_tproxy', *@maps.keys.map { |bridge| "one_tproxy_#{bridge}" }]
+    def relay_running? = @relay
+    def start_relay = @relay = true
     def start_daemons = @daemons = list_needed_daemons
 
     def write_map(bridge, targets, vlan_id)
@@ -59,7 +72,7 @@ class TproxySyncTest < Minitest::Test
   def test_the_daemon_restarts_although_a_new_vm_has_updated_the_map
     correct([entry('192.0.2.1')])
     @host.maps['br0'] = { 5030 => ['192.0.2.2', 5030] }
-    assert_equal ['its daemon still uses a previous target or script'], sync([entry('192.0.2.2')]).list_differences
+    assert_equal ['its daemon still uses a previous target'], sync([entry('192.0.2.2')]).list_differences
     assert_empty correct([entry('192.0.2.2')])
     assert_equal ['192.0.2.2', 5030], @host.targets[5030]
   end
@@ -104,11 +117,23 @@ class TproxySyncTest < Minitest::Test
     assert_equal [{ 'br1' => { 5030 => ['192.0.2.3', 5030] } }, 100], [@host.maps, @host.vlans['br1']]
   end
 
-  def test_a_new_script_restarts_the_daemons_once
-    correct([entry('192.0.2.1')])
-    @host.digest_script = 'new'
-    2.times { assert_empty correct([entry('192.0.2.1')]) }
-    assert_equal 2, @host.restarts
+  def test_an_encrypted_entry_leads_to_the_relay_whatever_its_address
+    %w[192.0.2.1 192.0.2.2].each { |address| assert_empty correct([entry(address, encrypted: true)]) }
+    assert_equal [{ 5030 => ['127.0.0.1', 25_030] }, 1], [@host.targets, @host.restarts]
+    @host.relay = false
+    probe = sync([entry('192.0.2.2', encrypted: true)])
+    probe.stub(:sleep, 0) { assert_equal ["its relay to OneGate isn't running"], probe.list_differences }
+    probe.revive
+    assert_empty probe.list_differences
+  end
+
+  def test_a_starting_nic_gets_the_relay_and_runs_the_script_only_for_the_daemons_that_need_it
+    CONF[:tproxy] = [{ service_port: 5030, remote_addr: 'one', remote_port: 5030, encrypted: true }]
+    { [] => %w[start], %w[one_tproxy] => %w[start reload], %w[one_tproxy one_tproxy_br0] => %w[reload] }.each do |daemons, commands|
+      @host.list_daemons.replace(daemons)
+      Tproxy::System.stub(:new, @host) { assert_equal commands, VNMMAD::TProxy.setup_tproxy({ bridge: 'br0' }, :up) }
+    end
+    assert_equal [true, '127.0.0.1'], [@host.relay, CONF[:tproxy].first[:remote_addr]]
   end
 
   def test_a_correction_that_was_killed_before_the_restart_is_repeated
@@ -157,35 +182,12 @@ class TproxyDriverPatchTest < Minitest::Test
     end
   RUBY
   CONF = { tproxy: [{ service_port: 5030 }, { service_port: 8080 }] }.freeze
-  # Has the lines with which the driver calls the proxy's script, and with which the script reloads a daemon.
-  CALLS = <<~RUBY.freeze
-    Struct.new(:pid, :events) do
-      def start_nic
-        run_tproxy('start')
-        run_tproxy('reload')
-        events
-      end
-
-      def run_tproxy(command)
-        argv = command.split
-        events << :run
-        if !pid.nil? && argv[0] == 'reload'
-          events << :reload
-        end
-        events << :start if pid.nil? && argv[0] == 'start'
-      end
-    end
-  RUBY
 
   def patch(name, source)
-    self.class.class_eval(Open3.capture2('sed', '-Ef', "#{ENV.fetch('LIBRARY')}/configuration/patches/#{name}.sed", stdin_data: source).first)
+    self.class.class_eval(Open3.capture2('sed', '-Ef', "#{ENV.fetch('LIBRARY')}/changes/patches/#{name}.sed", stdin_data: source).first)
   end
 
   def select(map) = patch('tproxy-keep-entries', DRIVER).new(map).select({ bridge: 'br0' }, [{ service_port: 5030, remote_addr: 'new' }])
-
-  def test_one_run_of_the_script_starts_a_missing_daemon_or_reloads_a_running_one
-    assert_equal([%i[run start], %i[run reload]], [nil, 7].map { |pid| patch('tproxy-reload-wait', CALLS).new(pid, []).start_nic })
-  end
 
   def test_a_starting_nic_keeps_the_configured_ports_of_its_neighbors
     assert_equal({ 5030 => 'new', 8080 => 'old' }, select([5030, 8080, 9090].map { |port| [port, { concat: ['old', 80] }] }))

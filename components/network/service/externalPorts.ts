@@ -14,7 +14,8 @@ export interface ExternalPort extends Port {
 
 /**
  * Lists the ports of the external Service. With TLS, each port keeps its number and targets the TLS proxy. With the
- * transparent proxy, OneGate's port stays plain HTTP for the VMs, and TLS gets an additional port.
+ * transparent proxy, OneGate's port leads straight to its gate, whose own key the hosts know, and the TLS proxy gets an
+ * additional port.
  */
 export function listExternalPorts(settings: NetworkSettings): ExternalPort[] {
   const listening = getListeningPorts(settings);

@@ -1,4 +1,5 @@
 require 'digest'
+require 'openssl'
 require 'resolv'
 require_relative '../monitoring/control'
 require_relative '../paths/report'
@@ -10,17 +11,16 @@ module Enrolment
   # Synchronizes hosts: the drivers' files, with the settings of the transparent proxy, and the address and key for
   # monitoring.
   class Delivery
-    NETWORK = '/var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf'.freeze
+    REMOTES = '/var/lib/one/remotes'.freeze
+    NETWORK = "#{REMOTES}/etc/vnm/OpenNebulaNetwork.conf".freeze
     MONITOR = '/etc/one/monitord.conf'.freeze
     # The role prepare writes it.
     SCRIPTS_REMOTE_DIR_FILE = '/run/one/scripts-remote-dir'.freeze
     PUBLIC_KEY = '/etc/one/monitor/public.pem'.freeze
-    # The files that this image adds to the drivers.
-    PROBES = %w[patches-probe ../tproxy/probe ../tproxy/sync.rb].map { |file| File.join(__dir__, file) }.freeze
+    # Hosts get all of these. OpenNebula itself updates them only when its version changes.
+    DRIVERS = '**/*'.freeze
     # Those that the agent loads only when it starts.
-    AGENT = %w[envelope.rb sender.rb].map { |file| File.join(__dir__, '../monitoring', file) }.freeze
-    # The digest of the driver patches and the user's own files.
-    OWN_FILES = '/run/one/remotes-digest'.freeze
+    AGENT = '{VERSION,im/run_monitord_client,im/lib/*.rb}'.freeze
 
     # Reason why the drivers can't be copied to a host; nil if they can. OpenNebula's own tries hide the reason, so this makes one more.
     def self.obstacle(host)
@@ -28,16 +28,14 @@ module Enrolment
       made = Command.ssh(host, 'mkdir', '-p', target)
       return made.reason unless made.success?
 
-      copied = Command.run('rsync', '-LRaz', '--delete', '/var/lib/one/remotes/./', "#{host}:#{target}", silence: Command::SILENCE)
+      copied = Command.run('rsync', '-LRaz', '--delete', "#{REMOTES}/./", "#{host}:#{target}", silence: Command::SILENCE)
       copied.success? ? nil : copied.reason
     end
 
     # An agent resolves `monitorAddress` only once, so it restarts when the address of the Service behind that name changes.
     def initialize(service_address = nil)
-      agent = AGENT.map { |file| File.read(file) }.join
-      @current = { 'network' => digest(File.read(NETWORK)), 'monitor' => digest("#{monitor_settings}#{service_address}#{agent}") }
-      @current['probe'] = digest(PROBES.map { |file| File.read(file) }.join)
-      @current['remotes'] = digest(File.read(OWN_FILES)) if File.exist?(OWN_FILES)
+      @current = { 'network' => digest(File.read(NETWORK)), 'monitor' => digest("#{monitor_settings}#{service_address}#{digest_files(AGENT)}"),
+                   'remotes' => digest_files(DRIVERS) }
       @kept = DeliveryRecord.new
     end
 
@@ -107,6 +105,12 @@ module Enrolment
     def monitor_settings
       settings = File.readlines(MONITOR).map(&:strip).reject { |line| line.empty? || line.start_with?('#') }
       settings.join("\n") + (File.exist?(PUBLIC_KEY) ? File.read(PUBLIC_KEY) : '') + ::Monitoring::Control.read_status.fetch('keys')
+    end
+
+    # NETWORK changes while the pod runs, and has its own digest. OneDRS leaves Python's caches.
+    def digest_files(pattern)
+      files = Dir.glob("#{REMOTES}/#{pattern}").select { |file| File.file?(file) && !file.start_with?(NETWORK) && !file.end_with?('.pyc') }
+      digest(files.map { |file| "#{file} #{File.executable?(file)} #{OpenSSL::Digest.new('SHA256').file(file)}" }.join("\n"))
     end
 
     def digest(text)

@@ -1,5 +1,6 @@
 require 'json'
 require 'open3'
+require 'openssl'
 require 'socket'
 require 'tmpdir'
 
@@ -94,16 +95,26 @@ module Paths
       inner = Dir.glob('/run/netns/one_tproxy_*').map { |file| File.basename(file) }
       return false if inner.empty? || @is_enrolling
 
-      (['one_tproxy', *inner] - Open3.capture2('ps', '--no-headers', '-wwo', 'cmd', '-C', 'ruby').first.b.lines.map(&:strip)).any?
+      (['one_tproxy', *inner] - Open3.capture2('ps', '--no-headers', '-wwo', 'cmd', '-C', 'ruby,tproxy').first.b.lines.map(&:strip)).any?
+    end
+
+    # The hosts' relay needs TLS from end to end, which an HTTP proxy on the way would break. The answer identifies the pod.
+    def connect_encrypted
+      connect(:INET) do |socket|
+        record('unreachable', 'an open port, but no TLS handshake')
+        yield OpenSSL::SSL::SSLSocket.new(socket).connect
+      rescue OpenSSL::SSL::SSLError
+        record('foreign', 'no valid TLS response')
+      end
     end
 
     def request_onegate
       return record('stopped') if proxy_stopped?
 
-      connect(:INET) do |socket|
+      connect_encrypted do |socket|
         record('unreachable', 'an open port, but no HTTP response')
         socket.write("GET /path-test HTTP/1.1\r\nHost: 169.254.16.9:5030\r\nConnection: close\r\n\r\n")
-        status = socket.gets(200) or next
+        status = socket.gets("\n", 200) or next
         record('foreign', status)
         record('ok') if socket.gets("\r\n\r\n", STREAM_BYTES).to_s.include?(@instance)
       end

@@ -6,6 +6,10 @@ require 'socket'
 # Runs on a host, as oneadmin, and makes its transparent proxy forward to the configured targets. OpenNebula's driver does that only
 # when a NIC starts, and its daemon keeps the first target of each port even then. Hosts may have Ruby 2.5.
 module Tproxy
+  # Where the proxy forwards an entry that is `encrypted`: see relay.rb.
+  RELAY_ADDRESS = '127.0.0.1'.freeze
+  RELAY_PORT = 25_030
+
   # The proxy's nftables maps and daemons on this host.
   class System
     BRIDGE = /\A[\w.-]{1,15}\z/
@@ -74,7 +78,7 @@ module Tproxy
 
     # One daemon connects to the targets, and one for each bridge accepts the VMs' connections.
     def list_daemons
-      Open3.capture2('ps', '--no-headers', '-wwo', 'cmd', '-C', 'ruby').first.lines.map(&:strip).grep(/\Aone_tproxy(_\S+)?\z/)
+      list_programs.grep(/\Aone_tproxy(_\S+)?\z/)
     end
 
     # Each bridge with a proxy has a network namespace with the name of its daemon. Unlike the maps, these are visible without sudo.
@@ -83,9 +87,17 @@ module Tproxy
       inner.empty? ? [] : ['one_tproxy', *inner] - list_daemons
     end
 
-    # A daemon keeps the script with which it started.
-    def digest_script
-      Digest::SHA256.file("#{@remotes}/vnm/tproxy").hexdigest
+    def relay_running?
+      list_programs.include?(name_relay)
+    end
+
+    # Replaces a relay that has started with another script. It must not inherit a driver's lock or its SSH session.
+    def start_relay
+      return if relay_running?
+
+      system('pkill', '-f', '^opennebula-relay ')
+      command = ['setsid', 'sh', '-c', 'ruby "$@" 2>&1 | logger -t opennebula-tproxy', 'sh', locate_relay, name_relay, RELAY_ADDRESS, RELAY_PORT.to_s]
+      Process.detach(spawn(*command, %i[in out err] => [File::NULL, 'r+'], chdir: '/', close_others: true))
     end
 
     # Leaves running daemons and their connections alone.
@@ -104,6 +116,19 @@ module Tproxy
     end
 
     private
+
+    # From OpenNebula 7.6, the daemons have the name of their script.
+    def list_programs
+      Open3.capture2('ps', '--no-headers', '-wwo', 'cmd', '-C', 'ruby,tproxy').first.b.lines.map(&:strip)
+    end
+
+    def locate_relay
+      "#{@remotes}/vnm/onegate_relay.rb"
+    end
+
+    def name_relay
+      "opennebula-relay #{Digest::SHA256.file(locate_relay).update(@remotes).hexdigest[0, 16]}"
+    end
 
     def remove_proxy(bridge)
       driver.disable_tproxy({ bridge: bridge }, [])
@@ -127,7 +152,7 @@ module Tproxy
 
   # Compares the proxy with the `:tproxy` entries, and corrects it.
   class Sync
-    # The targets and the script with which the daemons were last started, which nothing else shows. A reboot removes both.
+    # The targets with which the daemons were last started, which nothing else shows. A reboot removes them.
     RECORD = '/run/one/tproxy-targets.json'.freeze
     # The NICs by bridge, while a name doesn't resolve. The maps lack its port, and the probe that restores it knows no NICs.
     PENDING = '/run/one/tproxy-pending.json'.freeze
@@ -137,7 +162,7 @@ module Tproxy
     # `nics` are those of the host's running VMs. Without them, bridges keep their ports, and only the targets change.
     def initialize(system, entries, nics)
       @system = system
-      @entries = entries.uniq { |entry| entry['service_port'] }
+      @entries = entries.uniq { |entry| entry['service_port'] }.map { |entry| redirect(entry) }
       @nics = nics.group_by { |nic| nic['bridge'] }.select { |bridge, _| system.bridge?(bridge) }
       @recorded = File.exist?(RECORD) ? JSON.parse(File.read(RECORD)) : nil
       @pending = File.exist?(PENDING) ? JSON.parse(File.read(PENDING)).select { |bridge, _| system.bridge?(bridge) } : {}
@@ -154,9 +179,9 @@ module Tproxy
       maps = @system.read_maps
       differences = build_maps(maps).flat_map { |bridge, targets| compare(bridge, maps.fetch(bridge, {}), targets) }
       return differences unless differences.empty?
-      return ['its daemon still uses a previous target or script'] if maps.any? && @recorded && !unchanged?
+      return ['its daemon still uses a previous target'] if maps.any? && @recorded && !unchanged?
 
-      (list_needed_daemons(maps) - @system.list_daemons).map { |name| "its daemon #{name} isn't running" }
+      list_dead_programs(maps).map { |name| "its #{name} isn't running" }
     end
 
     def correct
@@ -166,12 +191,14 @@ module Tproxy
       File.write(RECORD, '[]') if changed.any?
       changed.each { |bridge, targets| @system.write_map(bridge, targets.select { |_, target| target.first }, find_outer_vlan(bridge)) }
       @system.restart_daemons if changed.any? || (maps.any? && !unchanged?) || (list_needed_daemons(maps) - @system.list_daemons).any?
+      revive_relay
       save(PENDING, list_unresolved_nics)
       save(RECORD, @recorded = build_record)
     end
 
     # Starts the daemons that have exited, which OpenNebula does only when a NIC starts.
     def revive
+      revive_relay
       return if @system.list_dead_daemons.empty?
 
       sleep DRIVER_SECONDS
@@ -183,6 +210,28 @@ module Tproxy
     end
 
     private
+
+    def redirect(entry)
+      entry['encrypted'] ? entry.merge('remote_addr' => RELAY_ADDRESS, 'remote_port' => RELAY_PORT) : entry
+    end
+
+    def list_dead_programs(maps)
+      daemons = (list_needed_daemons(maps) - @system.list_daemons).map { |name| "daemon #{name}" }
+      maps.any? && encrypted? && !await_relay ? [*daemons, 'relay to OneGate'] : daemons
+    end
+
+    def encrypted?
+      @entries.any? { |entry| entry['encrypted'] }
+    end
+
+    def revive_relay
+      @system.start_relay if encrypted? && @system.list_daemons.any?
+    end
+
+    # A relay that has just been started takes a moment.
+    def await_relay
+      20.times.any? { @system.relay_running? || !sleep(0.1) }
+    end
 
     # Returns the NICs whose ports the next run must add, because a name has no address yet.
     def list_unresolved_nics
@@ -202,8 +251,7 @@ module Tproxy
     end
 
     def build_record
-      targets = @entries.map { |entry| [entry['service_port'], entry['remote_addr'], @addresses[entry['service_port']].first, entry['remote_port']] }
-      targets.empty? ? [] : [*targets, @system.digest_script]
+      @entries.map { |entry| [entry['service_port'], entry['remote_addr'], @addresses[entry['service_port']].first, entry['remote_port']] }
     end
 
     def build_maps(maps)

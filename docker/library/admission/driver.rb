@@ -1,15 +1,8 @@
 module Admission
   # Patches OpenNebulaDriver, so that the virtualization and transfer drivers check a VM before each action.
   module Driver
-    # A check waits this long for an oned that is starting.
-    TIMEOUT_SECONDS = 60
     # The hook driver's message after a successful change of a VM's configuration. The first parameter is the masked login.
     CONFIGURATION = %r{\A<HOOK_MESSAGE><HOOK_TYPE>API</HOOK_TYPE><CALL>one\.vm\.updateconf</CALL><CALL_INFO><RESULT>1<.*?<POSITION>2<\D*(\d+)}m
-
-    def start_driver
-      guard_actions if %w[tm vmm].include?(@driver_name)
-      super
-    end
 
     def trigger_action(name, id, *arguments)
       follow_configuration(arguments.last.to_s.unpack1('m')) if name == :EXECUTE
@@ -31,7 +24,6 @@ module Admission
 
     private
 
-    def connect = Cloud.new(Oned.new(port: Integer(@config.fetch('PORT')), timeout: TIMEOUT_SECONDS), patience: TIMEOUT_SECONDS)
     def explain(error) = error.is_a?(Refusal) ? error.message : "The VM can't be checked: #{error.message.lines.first&.strip}. Try again."
 
     # A call that doesn't name KEEP_LAST either erases it, or leaves what a backup job has written.
@@ -48,15 +40,9 @@ module Admission
       end
     end
 
-    def guard_actions
-      require_relative @driver_name == 'tm' ? 'transfer' : 'operation'
-      @actions.each do |name, action|
-        original = action[:method]
-        action[:method] = ->(id, message) { admit(name, id, message) { |checked| original.call(id, checked) } } if original.arity == 2
-      end
-    end
-
+    # A stage of drivers/pipeline.rb.
     def admit(name, id, message)
+      require_relative name == :TRANSFER ? 'transfer' : 'operation'
       request = name == :TRANSFER ? Transfer.new(connect, id.to_i, message) : Operation.new(connect, name, message)
       checked = request.check
     rescue StandardError => e
@@ -67,5 +53,3 @@ module Admission
     end
   end
 end
-
-OpenNebulaDriver.prepend(Admission::Driver)

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Writes /etc/one and the remotes directory: the packaged files, then the user's files, then the settings.
+# Writes /etc/one and the remotes directory: the packaged files, then our changed drivers, then the user's files, then the settings.
 
-load configuration/addresses configuration/onecfg configuration/settings configuration/remotes configuration/patches configuration/views \
+load configuration/addresses configuration/onecfg configuration/settings configuration/remotes configuration/views \
   federation/settings edge/capacity login/drivers simulation/drivers
 
 readonly STAGED_ROOT=$TMPDIR/copy ORIGINAL=$TMPDIR/original USER_CONFIG_FILES=/etc/opennebula/config-files
@@ -47,19 +47,14 @@ write_configuration() {
   write_monitor_keys "$STAGED_ROOT/etc/one/monitor"
   replace_contents "$STAGED_ROOT/etc/one" /etc/one
   replace_contents "$PRISTINE/remotes" /var/lib/one/remotes
+  (cd "$PRISTINE/changed" && find . -type f -exec cp --parents --preserve=mode -t /var/lib/one/remotes {} +)
   cp -a "$STAGED_ROOT/var/lib/one/remotes/etc/." /var/lib/one/remotes/etc/
   remove_unused_tabs /etc/one
   reserve_connections "$ONED_CONF"
-  limit_logins /etc/one
-  install_auth_drivers /var/lib/one/remotes "$1"
-  install_host_scripts /var/lib/one/remotes
-  patch_drivers /var/lib/one/remotes | while read -r patch file; do
-    say "warning: the patch $patch doesn't match $file of OpenNebula $(<"$PRISTINE/remotes/VERSION"). Test that driver before you rely on it."
-  done
+  expire_saml_groups "$1"
   copy_user_files remotes "$USER_REMOTES" /var/lib/one/remotes ! -path "$USER_REMOTES/etc/*"
-  patch_user_agent /var/lib/one/remotes
+  require_sealing_agent /var/lib/one/remotes
   write_server_auth
-  write_remotes_digest /var/lib/one/remotes
   ! is_simulated || simulate_storage /var/lib/one/remotes
 }
 

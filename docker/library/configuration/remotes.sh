@@ -4,27 +4,8 @@
 load storage/volume
 
 readonly USER_REMOTES=/etc/opennebula/remotes
-# Enrollment uses this digest to detect outdated drivers on hosts.
-readonly REMOTES_DIGEST=/run/one/remotes-digest
 # Enrollment reads the hosts' driver directory from this file.
 readonly SCRIPTS_REMOTE_DIR_FILE=/run/one/scripts-remote-dir
-
-# install_host_scripts DIRECTORY: adds report sealing, the checkpoint guard, the network hook, and the patch and proxy probes
-install_host_scripts() {
-  local directory
-  install -D -m 0640 -t "$1/im/lib" "$LIBRARY"/monitoring/{envelope,sender}.rb
-  install -D -m 0640 "$LIBRARY/tproxy/sync.rb" "$1/vnm/tproxy_sync.rb"
-  install -D -m 0640 -t "$1/vnm" "$LIBRARY/drivers/bridge_claims.rb"
-  install -D -m 0640 -t "$1/vmm/kvm" "$LIBRARY/drivers/checkpoint.sh"
-  for directory in "$1"/vnm/{802.1Q,bridge,fw,ovswitch,ovswitch_vxlan,vxlan}/{pre,post,clean}.d; do
-    [[ ! -d $directory ]] || install -m 0750 "$LIBRARY/operations/network-hook" "$directory/ensure-post"
-  done
-  for directory in "$1"/im/{kvm,qemu}-probes.d/host; do
-    [[ -d $directory ]] || continue
-    install -D -m 0750 "$LIBRARY/enrolment/patches-probe" "$directory/system/patches.sh"
-    install -D -m 0750 "$LIBRARY/tproxy/probe" "$directory/beacon/tproxy.sh"
-  done
-}
 
 # find_scripts_remote_dir ONED_CONF: prints the hosts' driver directory
 find_scripts_remote_dir() {
@@ -85,11 +66,12 @@ copy_user_files() {
   done <<<"$files"
 }
 
-# write_remotes_digest DIRECTORY: the digest covers the patches, and the names, modes and content of the user's files.
-# OpenNebula itself updates a host's drivers only when its version changes.
-write_remotes_digest() {
-  {
-    cat "$LIBRARY"/configuration/patches/*.sed "$LIBRARY/drivers/checkpoint.sh" "$LIBRARY/operations/network-hook"
-    [[ ! -d $USER_REMOTES ]] || (cd "$1" && list_user_files "$USER_REMOTES" | xargs -r -d '\n' tar -cf - --sort=name --mtime=@0)
-  } | sha256sum >"$REMOTES_DIGEST"
+# require_sealing_agent DIRECTORY: the front-end would drop the reports of an agent that doesn't seal them
+require_sealing_agent() {
+  local file
+  [[ ${OPENNEBULA_MONITOR_AUTHENTICATION:-} != off ]] || return 0
+  for file in im/run_monitord_client im/lib/monitord_client.rb; do
+    [[ ! -e $USER_REMOTES/$file ]] || grep -q ONE_MONITOR_KEY "$1/$file" ||
+      stop "remotes: $file doesn't authenticate monitoring data. Base it on $PRISTINE/changed/$file of this image."
+  done
 }

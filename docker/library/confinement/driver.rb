@@ -33,12 +33,6 @@ module Confinement
       action.environment = previous
     end
 
-    def start_driver
-      TransferManagerDriver.prepend(Clone) if defined?(TransferManagerDriver)
-      confine_actions if %w[tm vmm datastore].include?(@driver_name)
-      super
-    end
-
     def do_action(parameters, id, host, name, options = {})
       result, info = super
       return [result, info] unless result == 'SUCCESS' && NAMING.include?(name.to_s) && !Monitoring::Attributes.valid_deploy_id?(info.b.strip, id)
@@ -48,20 +42,14 @@ module Confinement
 
     private
 
-    def confine_actions
-      @actions.each do |name, action|
-        original = action[:method]
-        action[:method] = ->(id, message) { confine(name, id, message) { original.call(id, message) } } if original.arity == 2
-      end
-    end
-
+    # A stage of drivers/pipeline.rb.
     def confine(name, id, message)
       Thread.current[:confined_action] = Action.new(id.to_s)
-      return yield unless name == :MIGRATE
+      return yield message unless name == :MIGRATE
 
       Driver.forward_grant do |grant|
         grant.allow_migration(decode(message).elements['MIGR_HOST'].text)
-        yield
+        yield message
       end
     rescue Problem => e
       send_message(name.to_s, 'FAILURE', id, e.message)
@@ -104,7 +92,3 @@ module Confinement
     end
   end
 end
-
-OpenNebulaDriver.prepend(Confinement::Driver)
-DriverExecHelper.prepend(Confinement::Reply)
-Open3.singleton_class.prepend(Confinement::Spawn)

@@ -6,6 +6,8 @@ load edge/capacity edge/haproxy runtime/network runtime/waiting
 
 # The roles whose clients must use TLS. Written by the prepare role.
 readonly HIDDEN_ROLES=/run/one/hidden-roles
+# The key and certificate by which hosts know OneGate: see onegate/identity.rb.
+readonly ONEGATE_IDENTITY=/run/one/onegate.pem
 # Concurrency limits for requests with an unknown credential, and for those that are also too large to buffer.
 readonly UNKNOWN_REQUESTS=48 LARGE_REQUESTS=4
 # The queues of those lanes. The rest of GATE_CONNECTIONS stays free for known credentials.
@@ -131,6 +133,23 @@ RULES
 RULES
 }
 
+# print_onegate_port PORT ADDRESSES: hosts' relays use TLS, and guests that connect directly don't.
+print_onegate_port() {
+  local address
+  printf 'listen %s-port\n' "$1"
+  for address in $2; do echo "  bind $address:$1 v6only"; done
+  cat <<PORT
+  mode tcp
+  maxconn $GATE_CONNECTIONS
+  tcp-request inspect-delay 10s
+  tcp-request content reject unless { req.len gt 0 }
+  tcp-request content set-log-level silent
+  use-server tls if { req.payload(0,1) -m bin 16 }
+  server plain $TMPDIR/plain.sock send-proxy-v2
+  server tls $TMPDIR/tls.sock send-proxy-v2 weight 0
+PORT
+}
+
 # print_gate PORT PROTOCOL KNOWN_REQUESTS
 print_gate() {
   local address addresses port=$1 protocol=$2 wire=
@@ -140,7 +159,12 @@ print_gate() {
   addresses=$(list_gate_addresses "$protocol")
   printf 'frontend %s\n  maxconn %s\n' "$port" "$GATE_CONNECTIONS"
   echo "  bind $GATE_ADDRESS:$port accept-proxy $wire"
-  for address in $addresses; do echo "  bind $address:$port v6only $wire"; done
+  if [[ $ROLE == onegate ]]; then
+    echo "  bind $TMPDIR/plain.sock accept-proxy"
+    echo "  bind $TMPDIR/tls.sock accept-proxy ssl ssl-min-ver TLSv1.2 crt $ONEGATE_IDENTITY"
+  else
+    for address in $addresses; do echo "  bind $address:$port v6only $wire"; done
+  fi
   # gRPC's own services, such as reflection, keep their streams open.
   echo '  acl stream path_beg /grpc.'
   echo '  http-request wait-for-body time 10s unless stream'
@@ -190,6 +214,9 @@ print_gate() {
   print_lane "$port" "$protocol" known "$3"
   print_lane "$port" "$protocol" unknown "$UNKNOWN_REQUESTS" "$UNKNOWN_QUEUE"
   print_lane "$port" "$protocol" large "$LARGE_REQUESTS" "$LARGE_QUEUE"
+  if [[ $ROLE == onegate ]]; then
+    print_onegate_port "$port" "$addresses"
+  fi
   if [[ $addresses == *:: ]]; then
     print_loopback "$port"
   fi

@@ -6,7 +6,7 @@ require_relative 'refusal'
 require_relative 'stored_disk'
 
 module Imports
-  # A message from oned to the datastore driver. The driver's scripts put a user's attributes into shell commands, and read any source that
+  # A message from oned to the datastore or marketplace driver. The driver's scripts put a user's attributes into shell commands, and read any source that
   # the user names with oneadmin's rights.
   class Request
     ACTIONS = %i[stat cp mkfs clone export].freeze
@@ -22,19 +22,22 @@ module Imports
     # caller.c links this, followed by the ID of a request for a size, to the ID of the user who asks.
     CALLER = '/run/one/size-request-'.freeze
 
+    # @param oned [Oned]
     # @param action [Symbol]
     # @param id [String] of the image, or of a request for a size
     # @param message [String] in Base64
     # @return [String] the message for the action's script
     # @yieldparam reason [String] why the action is refused
-    def self.check(action, id, message)
-      ACTIONS.include?(action) ? new(message).check(action, id) : message
+    def self.check(oned, action, id, message)
+      ACTIONS.include?(action) ? new(oned, message).check(action, id) : message
     rescue Refusal, Problem, Oned::Silent => e
       yield e.message
     end
 
+    # @param oned [Oned]
     # @param message [String] in Base64
-    def initialize(message)
+    def initialize(oned, message)
+      @oned = oned
       @message = message
       @root = REXML::Document.new(message.unpack1('m')).root
       @path = read('IMAGE/PATH')
@@ -59,10 +62,11 @@ module Imports
 
     private
 
+    attr_reader :oned
+
     def read(path, parent = @root) = list(path, parent).first.to_s
     def list(path, parent = @root) = parent.get_elements(path).map { |element| REXML::XPath.match(element, './/text()').map(&:value).join }
     def url? = @path.match?(%r{\Ahttps?://})
-    def oned = Oned.new(port: 2633, timeout: 60)
     def owner = oned.as(read('IMAGE/UNAME'))
     def administrator?(user) = !user.empty? && (@administrators ||= Administrators.new { oned.document('one.group.info', 0).root }).include?(user)
     def administrators_market? = administrator?(read('MARKETPLACE/UID'))

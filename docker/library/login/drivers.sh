@@ -1,24 +1,11 @@
 # shellcheck shell=bash
-# Patches OpenNebula's external authentication drivers.
+# Prepares OpenNebula's external authentication drivers.
 
 load database/live runtime/waiting
 
-# install_auth_drivers REMOTES HOME
-install_auth_drivers() {
-  local driver
-  for driver in ldap saml; do
-    if [[ -e $1/auth/$driver/authenticate ]]; then
-      install -m 0750 "$LIBRARY/login/$driver.rb" "$1/auth/$driver/authenticate"
-    fi
-  done
-  # The SAML driver refreshes this group list after 5 minutes. Backdate it, or the empty file would count as fresh.
-  touch -d @0 "$2/saml_groups_1.yaml"
-}
-
-# limit_logins ETC: oned's authentication driver exports the variables of this file
-limit_logins() {
-  mkdir -p "$1/auth"
-  printf '\nRUBYOPT=-r%s\n' "$LIBRARY/login/limit.rb" >>"$1/auth/authrc"
+# expire_saml_groups HOME: the SAML driver refreshes this list after 5 minutes, and would take a new, empty file for a fresh one
+expire_saml_groups() {
+  touch -d @0 "$1/saml_groups_1.yaml"
 }
 
 # ignore_username_case: the LDAP driver lowercases user names, and SQLite, unlike MariaDB, compares case-sensitively. Waits for oned to

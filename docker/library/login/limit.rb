@@ -1,26 +1,15 @@
-# Loaded into oned's authentication driver. Each login that waits for the driver holds one of oned's connections, so their number
-# is limited here, for every port at once.
-ENV.delete('RUBYOPT')
-require 'load_opennebula_paths'
-$LOAD_PATH << '/usr/lib/one/ruby'
-require 'OpenNebulaDriver'
 require_relative '../edge/refusals'
 require_relative 'queue'
 
 module OpenNebula
-  # Limits the logins that ask another server, such as LDAP.
+  # Patches OpenNebulaDriver, and limits the logins that ask another server, such as LDAP. Each holds one of oned's connections while it
+  # waits, so they are limited here, for every port at once.
   module LoginLimit
     # Of the driver's 15 threads. The others stay free for the sessions of Sunstone, OneFlow and OneGate.
     DEFAULT_RUNNING = 8
     RESERVED_THREADS = 7
     # oned reports every refusal as a wrong password. With this file, edge/logins.lua corrects that.
     REFUSAL_FILE = '/run/one/public/login-refused'.freeze
-
-    def initialize(*)
-      super
-      @logins = LoginQueue.new([@concurrency.to_i - RESERVED_THREADS, DEFAULT_RUNNING].max)
-      @logins_lock = Mutex.new
-    end
 
     def trigger_action(action, id, *arguments)
       return super unless action == :AUTHENTICATE
@@ -37,6 +26,8 @@ module OpenNebula
     def register_action(action, method, *)
       return super unless action == :AUTHENTICATE
 
+      @logins = LoginQueue.new([@concurrency.to_i - RESERVED_THREADS, DEFAULT_RUNNING].max)
+      @logins_lock = Mutex.new
       define_singleton_method(:send_message) do |*message|
         Thread.current[:login_result] = message[1] if message.first == 'AUTHENTICATE'
         super(*message)
@@ -78,5 +69,3 @@ module OpenNebula
     end
   end
 end
-
-OpenNebulaDriver.prepend(OpenNebula::LoginLimit)

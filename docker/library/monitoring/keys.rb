@@ -7,8 +7,8 @@ module Monitoring
     # The entrypoint command prepare writes `keyRotation.monitorKeyGeneration` here.
     GENERATION = '/etc/one/monitor/generation'.freeze
 
-    def self.load
-      new(File.read(SSH_KEY).strip, File.read(GENERATION).strip)
+    def self.load(ssh_key = SSH_KEY)
+      new(File.read(ssh_key).strip, File.read(GENERATION).strip)
     end
 
     def initialize(secret, generation)
@@ -19,6 +19,11 @@ module Monitoring
     # The name is part of the key, because a restored database assigns IDs again.
     def derive(host_id, name)
       expand("host #{host_id} #{name}")
+    end
+
+    # Returns the secret of the key by which hosts know OneGate.
+    def derive_onegate
+      expand('onegate')
     end
 
     # Returns a value that changes with the keys and reveals none of them.

@@ -16,28 +16,6 @@ module Operations
     # Tells agreement/nightly of a failure, which its polls miss if the VM is recovered at once.
     TRANSFER_FAILED = '/run/one/transfer-failed'.freeze
 
-    # Takes the place of an action's method, and lists the calls that are running.
-    Action = Struct.new(:name, :original, :running) do
-      def arity
-        original.arity
-      end
-
-      def call(id, *arguments)
-        running[Thread.current] = [id.to_i, name]
-        sleep PERIOD until Lease.read_term
-        result = original.call(id, *arguments)
-        Activity.publish_guest(id.to_i) if name == :DEPLOY && arguments.first.to_s.unpack1('m').include?('<REPORT_READY>')
-        result
-      ensure
-        running.delete(Thread.current)
-      end
-    end
-
-    def initialize(directory, *)
-      @driver_name = directory.to_s[/\A\w*/]
-      super
-    end
-
     def start_driver
       buffer_input
       start_tracking if Activity::KINDS.key?(@driver_name)
@@ -70,6 +48,18 @@ module Operations
     end
 
     private
+
+    # The first stage of drivers/pipeline.rb.
+    def track(name, id, message)
+      return yield message if UNTRACKED.match?(name)
+
+      @tracked_calls[Thread.current] = [id.to_i, name]
+      sleep PERIOD until Lease.read_term
+      yield message
+      Activity.publish_guest(id.to_i) if name == :DEPLOY && message.to_s.unpack1('m').include?('<REPORT_READY>')
+    ensure
+      @tracked_calls.delete(Thread.current)
+    end
 
     # oned writes to a driver while it holds locks that its reader needs. A driver that stops reading while it answers would deadlock it.
     def buffer_input
@@ -118,7 +108,6 @@ module Operations
       ENV['OPENNEBULA_DRIVER'] = Process.pid.to_s
       @tracked_calls = {}
       @triggers = Queue.new
-      @actions.each { |name, action| action[:method] = Action.new(name, action[:method], @tracked_calls) unless UNTRACKED.match?(name) }
       FileUtils.mkdir_p([Activity::DIRECTORY, Ledger::DIRECTORY])
       Activity.publish(@driver_name, [])
       # A driver must not outlive its tracking: its operations would count as interrupted, and be repeated.
@@ -126,7 +115,7 @@ module Operations
       Thread.new { relay_failures } if %w[datastore market].include?(@driver_name)
     end
 
-    def tracked?(action) = action[:method].is_a?(Action)
+    def tracked?(action) = !UNTRACKED.match?(action[:method].name.upcase)
     def action_thread? = @threads_mutex.synchronize { @action_running.values.any? { |action| tracked?(action) } }
 
     def list_actions
@@ -170,5 +159,3 @@ module Operations
     end
   end
 end
-
-OpenNebulaDriver.prepend(Operations::Driver)

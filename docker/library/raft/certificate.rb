@@ -13,6 +13,21 @@ module Raft
       OpenSSL::Digest.hexdigest('SHA256', certificate.to_der)
     end
 
+    # @param name [String]
+    # @param key [OpenSSL::PKey::PKey]
+    # @return [String] the key and a self-signed certificate, in PEM
+    def self.sign(name, key)
+      certificate = OpenSSL::X509::Certificate.new
+      certificate.version = 2
+      certificate.serial = 1
+      certificate.subject = certificate.issuer = OpenSSL::X509::Name.new([['CN', name]])
+      certificate.not_before = Time.now
+      # RFC 5280's value for "no expiration".
+      certificate.not_after = Time.utc(9999, 12, 31, 23, 59, 59)
+      certificate.public_key = key
+      key.private_to_pem + certificate.sign(key, 'SHA256').to_pem
+    end
+
     # @return [String]
     attr_reader :fingerprint
 
@@ -20,7 +35,7 @@ module Raft
     # @param name [String] the pod's name
     # @param file [String]
     def initialize(name, file = FILE)
-      store(file, generate(name)) unless File.exist?(file)
+      store(file, Certificate.sign(name, OpenSSL::PKey::EC.generate('prime256v1'))) unless File.exist?(file)
       pem = File.read(file)
       @key = OpenSSL::PKey.read(pem)
       @certificate = OpenSSL::X509::Certificate.new(pem)
@@ -46,19 +61,6 @@ module Raft
     end
 
     private
-
-    def generate(name)
-      key = OpenSSL::PKey::EC.generate('prime256v1')
-      certificate = OpenSSL::X509::Certificate.new
-      certificate.version = 2
-      certificate.serial = 1
-      certificate.subject = certificate.issuer = OpenSSL::X509::Name.new([['CN', name]])
-      certificate.not_before = Time.now
-      # RFC 5280's value for "no expiration".
-      certificate.not_after = Time.utc(9999, 12, 31, 23, 59, 59)
-      certificate.public_key = key
-      key.private_to_pem + certificate.sign(key, 'SHA256').to_pem
-    end
 
     def store(file, pem)
       FileUtils.mkdir_p(File.dirname(file))

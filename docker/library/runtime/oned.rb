@@ -10,7 +10,7 @@ class Oned
   # The answer is a refusal.
   class Refused < Silent; end
 
-  # Seconds for which a login of another user is good.
+  # Seconds for which a login of another user is reused. It is good for up to twice as long.
   LOGIN = 300
   ESCAPED = { '&' => '&amp;', '<' => '&lt;', '>' => '&gt;' }.freeze
   # Success of the call, then text or a number.
@@ -18,6 +18,13 @@ class Oned
 
   # Duration of the last call, by method.
   attr_reader :seconds
+
+  # Returns a login of serveradmin for a user. A token may be random, and oned starts a process for each new one, so they are kept.
+  def self.impersonate(server_login, user, expiry)
+    require '/usr/lib/one/ruby/opennebula/server_cipher_auth'
+    tokens = (@tokens = (@tokens || {}).slice(expiry))[expiry] ||= {}
+    tokens[[server_login, user]] ||= OpenNebula::ServerCipherAuth.new(*server_login.split(':', 2)).login_token(expiry, user)
+  end
 
   # The URL is that of another front-end's API.
   def initialize(port: nil, url: "http://127.0.0.1:#{port}/RPC2", home: ENV.fetch('HOME'), timeout: 10, user: nil)
@@ -67,12 +74,7 @@ class Oned
   def login
     return File.read("#{@home}/.one/one_auth").chomp if @user.nil?
 
-    server, password = File.read("#{@home}/.one/sunstone_auth").chomp.split(':', 2)
-    cipher = OpenSSL::Cipher.new('aes-256-cbc').encrypt
-    cipher.key = key = OpenSSL::Digest::SHA256.hexdigest(password)[0, 32]
-    cipher.iv = key[0, 16]
-    token = cipher.update("#{server}:#{@user}:#{Time.now.to_i + LOGIN}") + cipher.final
-    "#{server}:#{@user}:#{[token].pack('m0')}"
+    Oned.impersonate(File.read("#{@home}/.one/sunstone_auth").chomp, @user, ((Time.now.to_i / LOGIN) + 2) * LOGIN)
   end
 
   def request(method, values)

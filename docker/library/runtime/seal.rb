@@ -21,16 +21,6 @@ module Seal
       cloud.update('datastore', id, outdated.transform_values { |text| close(Seal.open(text)) }) if outdated.any?
     end
 
-    # @param id [String] the datastore that the driver is about to monitor
-    # @yieldparam reason [String] why its secrets can't be sealed, in Base64 as oned expects it
-    def protect_monitored(id)
-      # OpenNebula's scripts load this file too, and have a `Command` of their own.
-      require_relative 'cloud'
-      protect(Cloud.new(Oned.new(port: 2633, timeout: 60), patience: 60), Integer(id))
-    rescue Problem => e
-      yield ["The datastore's secrets can't be sealed: #{e.message}"].pack('m0')
-    end
-
     # @param text [String] an attribute's value
     # @return [String] the secret if the value is sealed, and otherwise the value
     def open(text)

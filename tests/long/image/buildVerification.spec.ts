@@ -8,8 +8,6 @@ import type { CommandResult } from "../../support/util/runCommand";
 
 const remotes = "/usr/share/opennebula-kubernetes/remotes";
 const library = "/usr/local/lib/opennebula-kubernetes";
-const changeLvmDriver = `sed -i s/conv=sparse/oflag=direct/ ${remotes}/tm/lib/lvm.rb`;
-const waive = (names: string) => `export OPENNEBULA_WAIVED_PATCHES="${names}"`;
 
 describe("image build verification", () => {
   const image = useTestImage();
@@ -48,30 +46,6 @@ describe("image build verification", () => {
         ] as const,
     ),
     ["a driver that oned needs", "startup", `rm -r ${remotes}/scheduler`, /oned doesn't start/],
-    [
-      "a line that a patch changes, in any release",
-      "startup",
-      `${changeLvmDriver} && echo 7.4.99 >${remotes}/VERSION && ${waive("lvm-write")}`,
-      /lvm-write-zeros doesn't match tm\/lib\/lvm\.rb.*"lvm-write-zeros" to image\.build\.waivedPatches/,
-    ],
-    [
-      "a line that a patch of a program changes",
-      "startup",
-      `echo >/usr/lib/one/onegate/onegate-server.rb && LIBRARY=${library} bash -c '. $LIBRARY/configuration/patches.sh && patch_programs' >${remotes}/../mismatches`,
-      /onegate-rewind doesn't match onegate\/onegate-server\.rb/,
-    ],
-    [
-      "a line that the monitoring agent needs, even if its patch is waived",
-      "startup",
-      `sed -i /^STDIN=/d ${remotes}/im/run_monitord_client && ${waive("monitoring-key")}`,
-      /monitoring-key doesn't match/,
-    ],
-    [
-      "valid syntax in a patched file",
-      "startup",
-      `echo end >>${remotes}/im/lib/monitord_client.rb`,
-      /breaks im\/lib\/monitord_client\.rb/,
-    ],
   ] as const) {
     it(`fails without ${part}`, async () => {
       const { code, stderr } = await verifyAfter(stage, damage);
@@ -100,19 +74,28 @@ describe("image build verification", () => {
     });
   }
 
-  it("fails if FireEdge would connect to a host's VNC port directly", async function () {
-    if (image.isStub) skipBecause(this, "the stub FireEdge has no consoles");
-    const damage = `sed -i '/^  replaceConsoleServer/d' ${library}/fireedge/guard.js`;
-    const { code, stderr } = await verifyAfter("startup", damage);
-    expect(stderr).to.contain("verify: ERROR: fireedge/guard.js doesn't take effect");
-    expect(code).to.equal(1);
-  });
+  const disableStage = (name: string) =>
+    `sed -i '/=> %i/s/ ${name}//' ${library}/drivers/pipeline.rb`;
+  const restoreDriver = (name: string) => `rm ${remotes}/../changed/${name}`;
 
-  it("only warns if a waived patch, or one that removes a wait, doesn't match", async () => {
-    const damage = `${changeLvmDriver} && sed -i /^sleep/d ${remotes}/vmm/kvm/shutdown && ${waive("kvm-save lvm-write-zeros")}`;
-    const { code, stdout, stderr } = await verifyAfter("startup", damage);
-    expect(code, stderr).to.equal(0);
-    expect(stdout).to.contain("WARNING: the patch lvm-write-zeros doesn't match");
-    expect(stdout).to.contain("WARNING: the patch kvm-shutdown-wait doesn't match");
-  });
+  for (const [guards, damage] of Object.entries({
+    "vm-admission import-request": `${disableStage("admit")} && ${disableStage("check_import")}`,
+    "vm-confinement": `sed -i 's/NAMING = .*/NAMING = []/' ${library}/confinement/driver.rb`,
+    "import-download": restoreDriver("datastore/downloader.sh"),
+    "import-conversion": restoreDriver("datastore/fs/cp"),
+    "backup-seal": disableStage("seal_secrets"),
+    "login-limit": `sed -i 's/ OpenNebula::LoginLimit,//' ${library}/drivers/loader.rb`,
+    fireedge: `sed -i '/^  replaceConsoleServer/d' ${library}/fireedge/guard.js`,
+    "oneflow onegate": `sed -i '/prepend(One.*::\\(Templates\\|Limits\\)/d' ${library}/one{flow,gate}/server.rb`,
+    "secrets network-access restricted-attributes": `echo >${library}/runtime/secrets.rb
+      sed -i '/NET_ACL/d; s/ RECOVERY / /' ${library}/configuration/settings.sh`,
+  })) {
+    it(`fails without ${guards}, despite a waiver`, async function () {
+      if (image.isStub) skipBecause(this, "the stub oned has no drivers");
+      const waiver = `export OPENNEBULA_WAIVED_PATCHES="${guards}"`;
+      const { code, stderr } = await verifyAfter("startup", `${damage} && ${waiver}`);
+      for (const name of guards.split(" ")) expect(stderr).to.contain(`the guard ${name} `);
+      expect(code).to.equal(1);
+    });
+  }
 });

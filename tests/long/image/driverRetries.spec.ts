@@ -6,12 +6,9 @@ import { projectRoot } from "../../support/projectFiles";
 import { runCommand } from "../../support/util/runCommand";
 
 // The drivers put /usr/bin first in PATH, which would hide the stubs that simulate the hosts.
-const script = `export LIBRARY=/usr/local/lib/opennebula-kubernetes REMOTES=/var/lib/one/remotes
-  . $LIBRARY/load configuration/patches configuration/remotes
+const script = `export REMOTES=/var/lib/one/remotes
   mkdir -p $REMOTES /run/one /dev/vg-one-0 /var/lock/one
-  cp -a /usr/share/opennebula-kubernetes/remotes/. $REMOTES
-  install_host_scripts $REMOTES
-  patch_drivers $REMOTES
+  cp -a /usr/share/opennebula-kubernetes/{remotes,changed}/. $REMOTES
   sed -i '/^export PATH=/d' /usr/lib/one/sh/scripts_common.sh $REMOTES/scripts_common.sh
   STUB_VOLUMES=1 ruby /fixtures/packaged.rb`;
 

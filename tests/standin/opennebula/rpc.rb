@@ -1,4 +1,4 @@
-require 'openssl'
+require_relative 'server_cipher_auth'
 
 module Standin
   # How oned speaks: XML-RPC, in which each call begins with a login.
@@ -47,12 +47,7 @@ module Standin
     end
 
     def speaks_for?(name, token)
-      key = OpenSSL::Digest::SHA256.hexdigest(@settings.fetch('serveradmin'))[0, 32]
-      cipher = OpenSSL::Cipher.new('aes-256-cbc').decrypt
-      cipher.key, cipher.iv = key, key[0, 16]
-      (cipher.update(token.unpack1('m')) + cipher.final).start_with?("serveradmin:#{name}:")
-    rescue OpenSSL::Cipher::CipherError
-      false
+      OpenNebula::ServerCipherAuth.new('serveradmin', @settings.fetch('serveradmin')).login_token(token.to_i, name).end_with?(":#{token}")
     end
   end
 end

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { useTools } from "../mocha/tools";
 import { projectRoot } from "../projectFiles";
@@ -20,6 +20,7 @@ const relocatedPaths = new RegExp(`(?<![\\w.}/-])/(?=(?:${all})\\b)`, "g");
 
 /** Directory of a restic wrapper that opens its own repositories quickly. */
 const fastResticDir = join(projectRoot, "tests", "fixtures", "restic");
+const standinClasses = join(projectRoot, "tests", "standin", "opennebula");
 
 /** A file of the image. Its text is split at each absolute path that the sandbox relocates. */
 interface ImageFile {
@@ -90,6 +91,9 @@ export class ScriptSandbox {
       rmSync(join(this.root, directory), { recursive: true, force: true });
       mkdirSync(join(this.root, directory), { recursive: true });
     }
+    // The stand-in has the class that makes serveradmin's tokens.
+    mkdirSync(this.path("/usr/lib/one/ruby"));
+    symlinkSync(standinClasses, this.path("/usr/lib/one/ruby/opennebula"));
     // With SHLVL=1, Bash treats a socket on stdin as a remote login and reads the user's startup files.
     const sandboxEnv = {
       HOME: this.path("/var/lib/one"),

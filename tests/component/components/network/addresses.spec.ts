@@ -30,7 +30,7 @@ const undefinedOutput = pulumi.output<string | null | undefined>(
 
 const proxyEndpoint = "http://169.254.16.9:5030";
 const buildProxyEntries = (remote_addr: string) => [
-  { service_port: 5030, remote_addr, remote_port: 5030 },
+  { service_port: 5030, remote_addr, remote_port: 5030, encrypted: true },
 ];
 const entries = [{ servicePort: 5030, remoteAddr: "192.0.2.7", remotePort: 5030 }];
 

@@ -37,7 +37,7 @@ describe("the transparent proxy", () => {
     const networks = ["private", "0"];
     const entries = [entry(8080, { networks }), entry(8081)];
     expect(buildProxyEntries(resolve({ enabled: true, entries }), "192.0.2.1")).to.deep.equal([
-      { service_port: 5030, remote_addr: "192.0.2.1", remote_port: 5030 },
+      { service_port: 5030, remote_addr: "192.0.2.1", remote_port: 5030, encrypted: true },
       { service_port: 8080, remote_addr: "198.51.100.7", remote_port: 80, networks },
       { service_port: 8081, remote_addr: "198.51.100.7", remote_port: 80 },
     ]);

@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { patchFile } from "../../../../support/scripts/patches";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("OpenNebula's patched monitoring agent", () => {
@@ -11,10 +12,9 @@ describe("OpenNebula's patched monitoring agent", () => {
         trap("USR1") { puts "handled" }
         Process.kill("USR1", $$) && sleep(0.1)'`;
     const { stdout } = await scripts.script(
-      `. $LIBRARY/load configuration/patches
-      mkdir -p remotes/im && echo "$LAUNCHER" >remotes/im/run_monitord_client
+      `mkdir -p remotes/im && echo "$LAUNCHER" >remotes/im/run_monitord_client
       bash remotes/im/run_monitord_client || echo killed
-      patch_drivers remotes >/dev/null
+      ${patchFile("remotes/im/run_monitord_client", "agent-ignore-signal")}
       bash remotes/im/run_monitord_client`,
       "",
       { LAUNCHER: launcher },

@@ -1,6 +1,5 @@
-import { join } from "node:path";
 import { expect } from "chai";
-import { projectRoot } from "../../../../support/projectFiles";
+import { patchFile } from "../../../../support/scripts/patches";
 import { ScriptSandbox } from "../../../../support/scripts/scriptSandbox";
 
 describe("OpenNebula's patched restore drivers", () => {
@@ -8,14 +7,13 @@ describe("OpenNebula's patched restore drivers", () => {
 
   it("detect an unreadable backup before replacing a disk", async () => {
     const { stdout, stderr } = await scripts.script(`
-      . $LIBRARY/load configuration/patches
       mkdir -p remotes/tm/{ssh,local,shared}
       printf '%s\\n' '#!/usr/bin/env ruby' 'IO.popen("bash -s", "w") { |bash| bash.puts "false | cat" }' \\
         'puts $?.success? ? "replaces the disk" : "stops"' >remotes/tm/ssh/restore
       ln -s ../ssh/restore remotes/tm/local/restore
       printf '%s\\n' '#!/bin/bash' 'echo unsupported' >remotes/tm/shared/restore
       ruby remotes/tm/ssh/restore
-      patch_drivers remotes >/dev/null
+      ${patchFile("remotes/tm/{ssh,shared}/restore", "restore-pipefail")}
       ruby remotes/tm/local/restore
       bash remotes/tm/shared/restore`);
     expect(stderr).to.equal("");
@@ -41,8 +39,7 @@ describe("OpenNebula's patched restore drivers", () => {
         [download, restore].each { |script| IO.popen('bash -s', 'w') { |bash| bash.puts script } }
       end`;
     const { stdout, stderr } = await scripts.script(
-      `. $LIBRARY/load configuration/patches
-      mkdir -p remotes/tm/ssh
+      `mkdir -p remotes/tm/ssh
       printf '%s\n' "$DRIVER" >remotes/tm/ssh/restore
       ssh() { shift && bash -c "$*" 2>/dev/null; }
       qemu-img() { sed 's/^/raw and /' "$6" >"$7"; }
@@ -53,7 +50,7 @@ describe("OpenNebula's patched restore drivers", () => {
         echo "$(<disk.0), $(<disk.1), $(readlink disk.1 || echo "no link")"
       }
       restore
-      patch_drivers remotes >/dev/null
+      ${patchFile("remotes/tm/ssh/restore", "restore-raw-format", "restore-snapshot-link")}
       restore
       ls -d disk.*`,
       "",
@@ -71,10 +68,9 @@ describe("OpenNebula's patched restore drivers", () => {
     const driver = `driver_action = "<NAME>Bob's '; touch $HOME/run; echo '</NAME>"
       system('bash', '-c', "echo '#{driver_action}' | cat")`;
     const { stdout } = await scripts.script(
-      `. $LIBRARY/load configuration/patches
-      mkdir -p remotes/tm/lib
+      `mkdir -p remotes/tm/lib
       printf '%s\n' "$DRIVER" >remotes/tm/lib/datastore.rb
-      patch_drivers remotes >/dev/null
+      ${patchFile("remotes/tm/lib/datastore.rb", "quote-vm-description")}
       ruby remotes/tm/lib/datastore.rb
       ls $HOME/run 2>/dev/null || true`,
       "",
@@ -88,10 +84,9 @@ describe("OpenNebula's patched restore drivers", () => {
       err = nil || "Command failed:\\n#{script}"
       puts err`;
     const { stdout } = await scripts.script(
-      `. $LIBRARY/load configuration/patches
-      mkdir -p remotes/tm/lib
+      `mkdir -p remotes/tm/lib
       printf '%s\n' "$DRIVER" >remotes/tm/lib/tm_action.rb
-      patch_drivers remotes >/dev/null
+      ${patchFile("remotes/tm/lib/tm_action.rb", "mask-backup-passwords")}
       ruby remotes/tm/lib/tm_action.rb`,
       "",
       { DRIVER: driver },
@@ -111,8 +106,7 @@ describe("OpenNebula's patched restore drivers", () => {
       dd if='saved.raw' of='volume' bs=64k conv=${conversion}
     EOS`;
       const { stdout, stderr } = await scripts.script(
-        `. $LIBRARY/load configuration/patches
-      mkdir -p remotes/tm/lib
+        `mkdir -p remotes/tm/lib
       printf '%s\\n' "$DRIVER" >remotes/tm/lib/lvm.rb
       dd() { command dd "$@" conv=notrunc 2>/dev/null; }
       qemu-img() { head -c 100000 /dev/zero >saved.raw && [[ $BACKUP == whole ]]; }
@@ -123,7 +117,7 @@ describe("OpenNebula's patched restore drivers", () => {
         grep -aq since volume && echo "has newer data" || echo "is as saved"
       }
       restore whole
-      patch_drivers remotes >/dev/null
+      ${patchFile("remotes/tm/lib/lvm.rb", "lvm-stop-on-error", "lvm-write-zeros")}
       restore whole
       restore half`,
         "",
@@ -145,11 +139,10 @@ describe("OpenNebula's patched restore drivers", () => {
         tmpdir="$(mktemp -dt disk0.XXXX)"
       EOS`;
     const { stdout } = await scripts.script(
-      `. $LIBRARY/load configuration/patches
-      mkdir -p remotes/tm/ceph programs
+      `mkdir -p remotes/tm/ceph programs
       printf '%s\\n' "$DRIVER" >remotes/tm/ceph/restore
       printf '%s\\n' '#!/bin/sh' '[ "$2" = "$LIVE_HOST" ]' >programs/ssh && chmod +x programs/ssh
-      patch_drivers remotes >/dev/null
+      ${patchFile("remotes/tm/ceph/restore", "ceph-restore-directory", "ceph-restore-host")}
       for host in kvm3 kvm2 none; do PATH=$PWD/programs:$PATH LIVE_HOST=$host ruby remotes/tm/ceph/restore kvm3:/vm; done`,
       "",
       { DRIVER: driver },
@@ -169,12 +162,11 @@ describe("OpenNebula's patched restore drivers", () => {
         fi
       EOS`;
     const { stdout } = await scripts.script(
-      `. $LIBRARY/load configuration/patches
-      mkdir -p remotes/tm/ceph
+      `mkdir -p remotes/tm/ceph
       printf '%s\\n' "$DRIVER" >remotes/tm/ceph/restore
       restore() { ruby remotes/tm/ceph/restore | IMPORTS=$1 bash && echo "replaces the disk" || echo stops; }
       restore "false true"
-      patch_drivers remotes >/dev/null
+      ${patchFile("remotes/tm/ceph/restore", "ceph-stop-on-import-error")}
       restore "false true"
       restore "true true"`,
       "",
@@ -189,64 +181,13 @@ describe("OpenNebula's patched restore drivers", () => {
       LocalCommand.run(command)
       LocalCommand.run(diff_cmd)`;
     const { stdout } = await scripts.script(
-      `. $LIBRARY/load configuration/patches
-      mkdir -p remotes/tm/lib
+      `mkdir -p remotes/tm/lib
       printf '%s\\n' "$DRIVER" >remotes/tm/lib/backup_rbd.rb
-      patch_drivers remotes >/dev/null
+      ${patchFile("remotes/tm/lib/backup_rbd.rb", "ceph-stop-on-export-error")}
       for codes in '0 0' '1 0' '0 1'; do ruby remotes/tm/lib/backup_rbd.rb $codes 2>/dev/null && echo stored || echo failed; done`,
       "",
       { DRIVER: driver },
     );
     expect(stdout).to.equal("stored\nfailed\nfailed\n");
-  });
-
-  const patchStubDrivers = async (change: string): Promise<string> => {
-    const { stdout, stderr } = await scripts.script(
-      `. $LIBRARY/load configuration/patches
-      cp -r "$REMOTES" remotes
-      ${change}
-      patch_drivers remotes`,
-      "",
-      {
-        REMOTES: join(projectRoot, "tests/standin/packages/opennebula/root/var/lib/one/remotes"),
-      },
-    );
-    expect(stderr).to.equal("");
-    return stdout;
-  };
-
-  it("report nothing if every patch matches, also through symlinks", async () => {
-    const link = "rm -r remotes/tm/qcow2 && ln -s shared remotes/tm/qcow2";
-    expect(await patchStubDrivers(link)).to.equal("");
-  });
-
-  it("report an optional file only if it exists and doesn't match", async () => {
-    expect(await patchStubDrivers("touch remotes/tm/lib/backup_rbd.rb")).to.equal(
-      "ceph-stop-on-export-error tm/lib/backup_rbd.rb\n",
-    );
-  });
-
-  it("report a patch that matches only in part, and leave its file unchanged", async () => {
-    const changes = [
-      ["kvm-save", "vmm/kvm/save", "s/ save / save --bypass-cache /"],
-      ["monitoring-seal", "im/lib/monitord_client.rb", "s/send(msg/send(text/"],
-      ["transfer-writeback-ceph", "tm/ceph/mvds.ssh", "$a rm -rf $SRC_PATH"],
-      ["transfer-writeback-lvm", "tm/fs_lvm/mvds", "s/DUMP_CMD/COPY_CMD/"],
-    ] as const;
-    const edits = changes.map(([, file, edit]) => `sed -i '${edit}' remotes/${file}`);
-    const showEdits = "trap 'sed -n /partial/p remotes/vmm/kvm/save' EXIT";
-    expect(await patchStubDrivers([...edits, showEdits].join("\n"))).to.equal(
-      changes.map(([patch, file]) => `${patch} ${file}\n`).join(""),
-    );
-  });
-
-  it("report each file that is missing or that a patch doesn't match", async () => {
-    const change =
-      "sed -i s/conv=sparse/oflag=direct/ remotes/tm/lib/lvm.rb; rm remotes/tm/lib/tm_action.rb";
-    expect(await patchStubDrivers(change)).to.equal(
-      "lvm-write-zeros tm/lib/lvm.rb\n" +
-        "mask-backup-passwords tm/lib/tm_action.rb\n" +
-        "transfer-connection-wait tm/lib/tm_action.rb\n",
-    );
   });
 });

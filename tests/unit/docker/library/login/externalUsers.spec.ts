@@ -46,8 +46,8 @@ describe("External authentication", () => {
     it("expires the cached group mapping at each start", async () => {
       const { stdout, stderr } = await scripts.script(
         `. $LIBRARY/load login/drivers
-        mkdir -p /tmp/one/{remotes,home} && echo "admins: 1" >/tmp/one/home/saml_groups_1.yaml
-        install_auth_drivers /tmp/one/remotes /tmp/one/home
+        mkdir -p /tmp/one/home && echo "admins: 1" >/tmp/one/home/saml_groups_1.yaml
+        expire_saml_groups /tmp/one/home
         stat -c %Y /tmp/one/home/saml_groups_1.yaml && cat /tmp/one/home/saml_groups_1.yaml`,
       );
       expect(stderr).to.equal("");

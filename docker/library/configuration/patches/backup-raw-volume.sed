@@ -1,3 +1,0 @@
-# Files: tm/lib/ceph.rb tm/lib/lvm.rb
-# As backup-raw-file.sed, for volumes, which are always raw.
-s/(qemu-img convert -m 4) (-O qcow2 )/\1 -f raw \2/

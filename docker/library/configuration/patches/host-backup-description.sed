@@ -1,4 +1,0 @@
-# Files: tm/lib/backup.rb
-# The front-end keeps the VM's definition that it sends to the host, and compares the backup with it.
-/^ *def backup_disks_sh\(/a\
-            File.write("/run/one/description-#{ARGV[4]}", @xml, perm: 0o600)
