@@ -73,7 +73,7 @@ class RemovedRecoveryTest < Minitest::Test
     steps = Enrolment::Steps.allocate
     steps.instance_variable_set(:@plan, Enrolment::Plan.new(PLAN.merge(settings)))
     %i[@presence @preflight].each { |name| steps.instance_variable_set(name, Idle.new) }
-    %i[admit_returning synchronize].each { |name| steps.define_singleton_method(name) { |*| nil } }
+    %i[admit_returning upgrade_incompatible synchronize].each { |name| steps.define_singleton_method(name) { |*| nil } }
     ask = ->(host, order) { Struct.new(:success?).new(@asked << [host.name, order]) }
     Enrolment::Readmission.stub(:new, Object.new.tap { |it| it.define_singleton_method(:run) { nil } }) do
       Recovery::Leases.stub(:ask, ask) { capture_io { steps.run } }

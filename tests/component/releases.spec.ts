@@ -23,6 +23,7 @@ const intended: readonly (readonly [path: RegExp, reason: string])[] = [
     "The host setup script no longer undoes old AppArmor settings.",
   ],
   [/ > OPENNEBULA_HIDDEN_ROLES$/, "Running guests keep their HTTP URL for OneGate."],
+  [/ > OPENNEBULA_SETTINGS_DIGEST$/, "The `tproxy` entry for OneGate is encrypted."],
   [/ > OPENNEBULA_CERTIFICATE$/, "The exporter reads the certificate that the pod has renewed."],
   [/^types > .* > sshAgent$/, "The shared SSH agent is gone. Its only setting had no effect."],
   [/^types > .* > (plain|language)$/, "More inputs accept Outputs in the SDKs."],

@@ -125,7 +125,10 @@ const cases: Record<
   ],
   "an external OneGate behind the proxy": [
     { tproxy: { ...tproxyWithoutOneGate, entries } },
-    { gate: proxyEndpoint, proxy: buildProxyEntries("192.0.2.7") },
+    {
+      gate: proxyEndpoint,
+      proxy: [{ service_port: 5030, remote_addr: "192.0.2.7", remote_port: 5030 }],
+    },
   ],
 };
 for (const [monitorAddress, address] of [

@@ -1,3 +1,4 @@
+import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { projectRoot } from "../../../../support/projectFiles";
@@ -59,6 +60,8 @@ describe("Sunstone's logins", () => {
     home.write(".one/sunstone_auth", "serveradmin:first\n");
     home.write("node_modules/xmlrpc.js", fakeClient);
     home.write("node_modules/fast-xml-parser.js", "exports.parse = JSON.parse;");
+    // The fake oned accepts any token.
+    chmodSync(home.write("ruby", '#!/bin/sh\nprintf "serveradmin:$6:token"'), 0o755);
     const state = { users: { 2: "1", 3: "1", 4: "1" }, documents: {}, lastId: 0, jwts: {} };
     home.write("state.json", JSON.stringify(state));
   });
@@ -72,7 +75,7 @@ describe("Sunstone's logins", () => {
       const records = (globalThis.${store} = {}), expiryField = "${expiry}";
       globalThis.failing = /${failing}/;
       logins.loadLogins().then(async (isLoaded) => { ${script} }).then(finish).then(() => process.exit());`;
-    const env = { ...process.env, HOME: home.path, FIREEDGE_KEY_GENERATION: generation };
+    const env = { PATH: home.path, HOME: home.path, FIREEDGE_KEY_GENERATION: generation };
     const args = [home.write("main.js", program)];
     const output = await runForOutput(process.execPath, args, { cwd: home.path, env });
     return JSON.parse(output.trim().split("\n").at(-1) ?? "");
