@@ -14,7 +14,7 @@ class ChangesTest < Minitest::Test
 
   def edit(name, old, new) = File.write("#{@remotes}/#{name}", File.read("#{@remotes}/#{name}").sub(old, new))
 
-  # Returns the exit code, the tolerated mismatches and the errors. The sandbox has relocated the list's absolute paths.
+  # Returns the exit code, the tolerated mismatches and the errors. The sandbox's copy of the list has other paths.
   def apply(waived = '')
     library = "#{@root}/library"
     FileUtils.cp_r(%w[library caretaker].map { |part| "#{Image::PROJECT}/docker/#{part}/." }, FileUtils.mkdir_p(library).first)
@@ -25,10 +25,12 @@ class ChangesTest < Minitest::Test
   def test_the_packaged_drivers_stay_as_they_are_and_a_symlink_follows_its_target
     FileUtils.rm_r("#{@remotes}/tm/qcow2")
     File.symlink('shared', "#{@remotes}/tm/qcow2")
+    File.chmod(0o750, "#{@remotes}/tm/shared/mv")
     packaged = File.read("#{@remotes}/tm/shared/mv")
     assert_equal [0, '', ''], apply
     assert_equal packaged, File.read("#{@remotes}/tm/shared/mv")
     assert_includes File.read("#{@root}/changed/tm/shared/mv"), 'drivers/main.rb'
+    assert_equal 0o755, File.stat("#{@root}/changed/tm/shared/mv").mode & 0o777
     refute_path_exists "#{@root}/changed/tm/qcow2"
   end
 

@@ -24,11 +24,12 @@ module Changes
       Dir.glob(prefix + pattern).map { |file| file.delete_prefix(prefix) }
     end
 
-    def write(name, text, mode)
+    # The file belongs to root, and a pod reads it as oneadmin.
+    def write(name, text, executable:)
       file = locate_changed(name)
       FileUtils.mkdir_p(File.dirname(file))
       File.binwrite(file, text)
-      File.chmod(mode, file)
+      File.chmod(executable ? 0o755 : 0o644, file)
     end
   end
 
@@ -97,7 +98,7 @@ module Changes
 
     def install(tree, file)
       text = File.binread("#{LIBRARY}/#{@entry.fetch('code')}")
-      tree.write(file, text, text.start_with?('#!') ? 0o755 : 0o644)
+      tree.write(file, text, executable: text.start_with?('#!'))
     end
 
     # Makes all edits, or none.
@@ -107,7 +108,7 @@ module Changes
       patched, status = Open3.capture2('sed', '-Ef', script, stdin_data: original, binmode: true)
       return false unless status.success? && patched.rstrip != original.rstrip && complete?(script, patched) && valid?(file, patched)
 
-      tree.write(file, patched, File.stat(tree.locate_packaged(file)).mode)
+      tree.write(file, patched, executable: File.executable?(tree.locate_packaged(file)))
     end
 
     def complete?(script, text)
