@@ -53,7 +53,7 @@ write_configuration() {
   reserve_connections "$ONED_CONF"
   expire_saml_groups "$1"
   copy_user_files remotes "$USER_REMOTES" /var/lib/one/remotes ! -path "$USER_REMOTES/etc/*"
-  require_sealing_agent /var/lib/one/remotes
+  verify_agent /var/lib/one/remotes
   write_server_auth
   ! is_simulated || simulate_storage /var/lib/one/remotes
 }
@@ -89,6 +89,18 @@ verify_files() {
     done <<<"$result"
   fi
   [[ -z $difference ]] || say "warning: $difference"
+}
+
+# verify_agent DIRECTORY: likewise sets `difference` for a user's monitoring agent whose reports the front-end would drop
+verify_agent() {
+  local file
+  [[ ${OPENNEBULA_MONITOR_AUTHENTICATION:-} != off ]] || return 0
+  for file in im/run_monitord_client im/lib/monitord_client.rb; do
+    if [[ -e $USER_REMOTES/$file ]] && ! grep -q ONE_MONITOR_KEY "$1/$file"; then
+      difference="remotes: $file doesn't authenticate monitoring data. Base it on $PRISTINE/changed/$file of this image."
+      say "warning: $difference"
+    fi
+  done
 }
 
 # describe_setting NUMBER: prints the source and key of a user setting, without its value

@@ -65,13 +65,3 @@ copy_user_files() {
     install -m "$mode" "$source/$file" "$target"
   done <<<"$files"
 }
-
-# require_sealing_agent DIRECTORY: the front-end would drop the reports of an agent that doesn't seal them
-require_sealing_agent() {
-  local file
-  [[ ${OPENNEBULA_MONITOR_AUTHENTICATION:-} != off ]] || return 0
-  for file in im/run_monitord_client im/lib/monitord_client.rb; do
-    [[ ! -e $USER_REMOTES/$file ]] || grep -q ONE_MONITOR_KEY "$1/$file" ||
-      stop "remotes: $file doesn't authenticate monitoring data. Base it on $PRISTINE/changed/$file of this image."
-  done
-}
