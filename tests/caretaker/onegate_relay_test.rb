@@ -8,11 +8,15 @@ class OnegateRelayTest < Minitest::Test
   def setup
     FileUtils.mkdir_p([DIRECTORY, Image.path('/run/one/public'), File.dirname(Monitoring::Keys::GENERATION)])
     @port = TCPServer.open('127.0.0.1', 0) { |server| server.addr[1] }
-    File.write("#{DIRECTORY}/OpenNebulaNetwork.conf", { tproxy: [{ remote_addr: '127.0.0.1', remote_port: @port, encrypted: true }] }.to_yaml)
+    write_entry(encrypted: true)
     @received = Queue.new
   end
 
   def teardown = @server&.close
+
+  def write_entry(**more)
+    File.write("#{DIRECTORY}/OpenNebulaNetwork.conf", { tproxy: [{ service_port: 5030, remote_addr: '127.0.0.1', remote_port: @port, **more }] }.to_yaml)
+  end
 
   # Returns the key and the certificate of a pod that starts, and leaves the key's digest in the drivers.
   def create_identity(generation)
@@ -45,6 +49,13 @@ class OnegateRelayTest < Minitest::Test
     create_identity('1')
     Thread.new { start_gate(pem) if sleep 0.3 }
     assert_equal %W[answer canary\n], [ask(10), @received.pop]
+  end
+
+  def test_the_entry_of_a_package_installation_gets_the_plain_request
+    write_entry
+    @server = TCPServer.new('127.0.0.1', @port)
+    Thread.new { @server.accept.tap { |client| client.write(client.gets.upcase) }.close }
+    assert_equal "CANARY\n", ask(0)
   end
 
   def test_a_server_with_another_key_gets_nothing

@@ -8,6 +8,7 @@ module Tproxy
   # Runs on a host, as oneadmin, between the transparent proxy and OneGate. It encrypts the guests' requests, and holds them while the
   # front-end restarts. sync.rb starts it. Hosts may have Ruby 2.5.
   class Relay
+    ONEGATE_PORT = 5030
     # A guest gives up after three failed connections, and waits a little longer than this for each.
     PATIENCE_SECONDS = 45
     CONNECT_SECONDS = 5
@@ -23,7 +24,7 @@ module Tproxy
       @addresses = {}
     end
 
-    # Serves until the settings have no entry to encrypt.
+    # Serves until the settings have no entry for OneGate.
     def serve(server)
       Thread.new { loop { accept(server) } }.abort_on_exception = true
       while (entry = read_entry)
@@ -58,7 +59,7 @@ module Tproxy
     end
 
     def read_entry
-      Array(YAML.load_file("#{@directory}/OpenNebulaNetwork.conf")[:tproxy]).find { |entry| entry[:encrypted] }
+      Array(YAML.load_file("#{@directory}/OpenNebulaNetwork.conf")[:tproxy]).find { |entry| entry[:service_port] == ONEGATE_PORT }
     rescue Errno::ENOENT
       nil
     end
@@ -89,7 +90,8 @@ module Tproxy
       socket = Socket.tcp(address, entry[:remote_port], connect_timeout: CONNECT_SECONDS)
       socket.setsockopt(:SOCKET, :KEEPALIVE, true)
       KEEPALIVE.merge(TCP_NODELAY: 1).each { |option, value| socket.setsockopt(:TCP, option, value) }
-      authenticate(OpenSSL::SSL::SSLSocket.new(socket))
+      # After `migrate back`, the proxy's daemon still leads here, and the packaged OneGate has no TLS.
+      entry[:encrypted] ? authenticate(OpenSSL::SSL::SSLSocket.new(socket)) : socket
     rescue *FAILURES
       socket&.close
       raise

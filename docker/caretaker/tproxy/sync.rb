@@ -127,7 +127,7 @@ module Tproxy
     end
 
     def name_relay
-      "opennebula-relay #{Digest::SHA256.file(locate_relay).update(@remotes).hexdigest[0, 16]}"
+      "opennebula-relay #{Digest::SHA256.file(locate_relay).update(File.realpath(@remotes)).hexdigest[0, 16]}"
     end
 
     def remove_proxy(bridge)

@@ -1,5 +1,5 @@
 # Usage: main.rb move|writeback|migration|save ARGUMENT...
-# The entry point for the `transfer-*` patches in ../configuration/patches.
+# The entry point for the `transfer-*` patches in ../changes/patches.
 require_relative 'migration'
 require_relative 'move'
 require_relative 'saved_disk'
