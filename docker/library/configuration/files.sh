@@ -47,7 +47,7 @@ write_configuration() {
   write_monitor_keys "$STAGED_ROOT/etc/one/monitor"
   replace_contents "$STAGED_ROOT/etc/one" /etc/one
   replace_contents "$PRISTINE/remotes" /var/lib/one/remotes
-  (cd "$PRISTINE/changed" && find . -type f -exec cp --parents --preserve=mode -t /var/lib/one/remotes {} +)
+  cp -r "$PRISTINE"/changed/* /var/lib/one/remotes/
   cp -a "$STAGED_ROOT/var/lib/one/remotes/etc/." /var/lib/one/remotes/etc/
   remove_unused_tabs /etc/one
   reserve_connections "$ONED_CONF"
