@@ -132,13 +132,18 @@ export class Trial {
     this.record("placement", isPending ? "PENDING" : await this.waitFor(vm, "RUNNING"));
   }
 
-  /** Waits until an image is stored, and records its content. */
-  async observeImage(image: number, step: string): Promise<void> {
+  /** Waits until an image is stored. Rejects if it is in the state ERROR. */
+  async awaitImage(image: number, step: string): Promise<void> {
     let state = "";
     // An image is locked or cloned in the other states.
     const isStored = async () => /^[1258]$/.test((state = await this.readField(image, "STATE")));
     await eventually(`image ${image} is stored`, isStored, 120, 300);
     if (state === "5") throw new Error(`${step}: ${await this.readField(image, "TEMPLATE/ERROR")}`);
+  }
+
+  /** Waits until an image is stored, and records its content. */
+  async observeImage(image: number, step: string): Promise<void> {
+    await this.awaitImage(image, step);
     for (const name of ["FORMAT", "SIZE", "TYPE"]) {
       this.record(`${step}: image ${name}`, await this.readField(image, name));
     }

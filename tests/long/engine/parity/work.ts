@@ -21,9 +21,11 @@ async function createImage(trial: Trial, name: string, attributes: string): Prom
   return image;
 }
 
-async function recordOutcome(trial: Trial, name: string, work: Promise<unknown>): Promise<void> {
-  const outcome = work.then(() => "accepted").catch(() => "refused");
-  trial.record(name, await outcome);
+async function tryImport(trial: Trial, name: string, url: string): Promise<void> {
+  const outcome = trial
+    .create("image", `NAME=${name} PATH="${url}"`, 1, true)
+    .then((image) => trial.awaitImage(image, name));
+  trial.record(name, await outcome.then(() => "accepted").catch(() => "refused"));
 }
 
 /** Lets the scheduler place a VM. */
@@ -197,12 +199,7 @@ export const work: Readonly<Record<string, Work>> = {
 /** Work that leaves the two clouds with different objects. */
 export const divergentWork: Readonly<Record<string, Work>> = {
   "restricted imports": async (trial, { allowed, other }) => {
-    await recordOutcome(trial, "LAN", createImage(trial, "lan", `PATH="${other}/raw"`));
-    await recordOutcome(
-      trial,
-      "overlay",
-      createImage(trial, "overlay", `PATH="${allowed}/overlay"`),
-    );
-    for (const name of trial.results.keys()) if (name.includes(": ")) trial.results.delete(name);
+    await tryImport(trial, "LAN", `${other}/raw`);
+    await tryImport(trial, "overlay", `${allowed}/overlay`);
   },
 };
