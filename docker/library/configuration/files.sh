@@ -5,6 +5,7 @@ load configuration/addresses configuration/onecfg configuration/settings configu
   federation/settings edge/capacity login/drivers simulation/drivers
 
 readonly STAGED_ROOT=$TMPDIR/copy ORIGINAL=$TMPDIR/original USER_CONFIG_FILES=/etc/opennebula/config-files
+readonly USER_REMOTES=/etc/opennebula/remotes
 # Input for onecfg: all lines, and only the user's.
 readonly LINES_FILE=$TMPDIR/lines USER_LINES=$TMPDIR/user-lines
 

@@ -3,7 +3,6 @@
 
 load storage/volume
 
-readonly USER_REMOTES=/etc/opennebula/remotes
 # Enrollment reads the hosts' driver directory from this file.
 readonly SCRIPTS_REMOTE_DIR_FILE=/run/one/scripts-remote-dir
 
