@@ -126,7 +126,12 @@ describe("A front-end with tenants", function () {
     ]);
     expect(await listSecrets("guacd")).to.deep.equal([]);
     expect(await listSecrets("oneflow")).to.deep.equal(["/var/lib/one/.one/oneflow_auth"]);
-    expect(await listSecrets("onegate")).to.deep.equal(["/var/lib/one/.one/onegate_auth"]);
+    expect(await listSecrets("onegate")).to.deep.equal([
+      // Its own gate listens on these.
+      "/tmp/onegate/plain.sock",
+      "/tmp/onegate/tls.sock",
+      "/var/lib/one/.one/onegate_auth",
+    ]);
     expect(await listSecrets("fireedge")).to.have.members([
       "/run/broker/key",
       "/var/lib/one/.one/fireedge_key",
