@@ -276,7 +276,8 @@ describe("A front-end with tenants", function () {
   });
 
   it("checks a console token again when it is redeemed", async () => {
-    const vm = await startVm("alice");
+    // A simulated host can't be asked for a generated password.
+    const vm = await startVm("alice", small.replace("TYPE=VNC", "TYPE=VNC,PASSWD=canary"));
     const issue = async (user: User) =>
       (
         JSON.parse((await cloud.send(user, "fireedge", "get", `/vm/${vm}/guacamole/vnc`)).text) as {
