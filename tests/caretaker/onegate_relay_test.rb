@@ -35,10 +35,10 @@ class OnegateRelayTest < Minitest::Test
     end
   end
 
-  def ask(patience)
+  def ask(timeout_seconds)
     guest, accepted = UNIXSocket.pair
     guest.puts 'canary'
-    capture_io { Tproxy::Relay.new(DIRECTORY, patience: patience).relay(accepted) }
+    capture_io { Tproxy::Relay.new(DIRECTORY, timeout_seconds: timeout_seconds).relay(accepted) }
     guest.read
   rescue Errno::ECONNRESET
     ''

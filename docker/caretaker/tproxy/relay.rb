@@ -10,7 +10,7 @@ module Tproxy
   class Relay
     ONEGATE_PORT = 5030
     # A guest gives up after three failed connections, and waits a little longer than this for each.
-    PATIENCE_SECONDS = 45
+    TIMEOUT_SECONDS = 45
     CONNECT_SECONDS = 5
     REFRESH_SECONDS = 30
     # Ends the connection of a front-end that has vanished.
@@ -18,9 +18,9 @@ module Tproxy
     FAILURES = [SystemCallError, IOError, SocketError, OpenSSL::SSL::SSLError].freeze
 
     # `directory` has the network drivers' settings. Both of its files are read for each connection, so a change needs no restart.
-    def initialize(directory, patience: PATIENCE_SECONDS)
+    def initialize(directory, timeout_seconds: TIMEOUT_SECONDS)
       @directory = directory
-      @patience = patience
+      @timeout_seconds = timeout_seconds
       @addresses = {}
     end
 
@@ -72,7 +72,7 @@ module Tproxy
     end
 
     def await_front_end
-      deadline = now + @patience
+      deadline = now + @timeout_seconds
       begin
         connect
       rescue *FAILURES
