@@ -1,8 +1,9 @@
+require 'nokogiri'
 require 'open3'
 require 'webrick'
 require_relative 'support'
 
-Image.load('confinement/driver', 'imports/download', 'imports/header', 'imports/request')
+Image.load('confinement/driver', 'imports/download', 'imports/driver', 'imports/header', 'imports/request')
 
 # QEMU's own tool writes the disks, and says which of them need another file.
 class ImportedDiskTest < Minitest::Test
@@ -189,6 +190,24 @@ class ImportRequestTest < Minitest::Test
     Thread.current[:confined_action] = Confinement::Driver::Action.new
     message = ["<DS_DRIVER_ACTION_DATA><IMAGE>#{image}</IMAGE><DATASTORE/></DS_DRIVER_ACTION_DATA>"].pack('m0')
     Imports::Request.check(nil, :stat, '1', message) { |reason| return reason }.unpack1('m')
+  end
+
+  # Returns what the marketplace driver does with an app, whose raw image refers to another file if `reference` is set.
+  def export(content, reference: nil)
+    driver = Object.new.extend(Imports::Driver)
+    oned = Object.new
+    oned.define_singleton_method(:document) { |*| Nokogiri::XML('<IMAGE><FORMAT>raw</FORMAT><SOURCE>/a</SOURCE><DATASTORE_ID>1</DATASTORE_ID></IMAGE>') }
+    driver.define_singleton_method(:oned) { oned }
+    driver.define_singleton_method(:send_message) { |name, result, *| "#{name} #{result}" }
+    message = ["<MARKET_DRIVER_ACTION_DATA><MARKETPLACEAPP/>#{content}</MARKET_DRIVER_ACTION_DATA>"].pack('m0')
+    Imports::Header.stub(:describe, 'a file') do
+      Imports::StoredDisk.stub(:find_image_reference, reference) { driver.send(:check_export, :IMPORT, '1', message) { 'runs' } }
+    end
+  end
+
+  def test_an_export_is_refused_only_for_a_raw_image_that_refers_to_another_file
+    image = '<IMAGE><ID>7</ID></IMAGE>'
+    assert_equal ['runs', 'runs', 'IMPORT FAILURE'], [export(''), export(image), export(image, reference: 'canary')]
   end
 
   def test_a_url_stays_text

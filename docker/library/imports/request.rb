@@ -85,6 +85,9 @@ module Imports
 
     # These scripts let `qemu-img` guess the format, and a guest decides what the first bytes of a saved raw disk are.
     def check_stored_disk(action)
+      # An app of a VM template or a service template has no image.
+      return @message unless @root.elements['IMAGE']
+
       original = oned.document('one.image.info', Integer(read(action == :clone ? 'IMAGE/CLONING_ID' : 'IMAGE/ID'), 10)).root
       format, file, datastore = %w[FORMAT SOURCE DATASTORE_ID].map { |name| original.at_xpath(name).text }
       reference = StoredDisk.find_image_reference(file, oned.document('one.datastore.info', Integer(datastore, 10)).root) if format == 'raw'
