@@ -120,10 +120,9 @@ function defineApiServer<Name extends "oneflow" | "onegate" | "oneform" | "oneks
 ) {
   // OneForm and OneKS keep state in the home directory, and log in to hosts and VMs.
   const isConfined = name === "oneflow" || name === "onegate";
+  const etc = [`${name}-server.conf`, ...(name === "onegate" ? ["onegate.pem"] : [])];
   return {
-    ...(isConfined && {
-      confinement: { home: [`.one/${name}_auth`], etc: [`${name}-server.conf`] },
-    }),
+    ...(isConfined && { confinement: { home: [`.one/${name}_auth`], etc } }),
     name,
     key: name,
     // OneFlow's memory grows with the VM events that it receives, even without a service.
@@ -182,7 +181,7 @@ const daemonTable = [
         ],
       },
       keys:
-        "api_timeout auth auth_redirect cors debug_level default_zone endpoint guacd host id log " +
+        "api_timeout auth auth_redirect cors debug_level default_zone endpoint guacamole guacd host id log " +
         "minimum_opennebula_expiration name one_xmlrpc oneflow_server oneform_server oneks_server port remote " +
         "session_expiration session_remember_expiration subscriber_endpoint truncate_max_length " +
         "TWO_FACTOR_AUTH_ISSUER",
@@ -249,8 +248,14 @@ const daemonTable = [
       "oneform",
       { number: 13013, usedBy: "clients of provisions" },
       {
-        fixed: { served: [":host", ":port"], inThePod: [":one_xmlrpc"] },
-        keys: ":auth :core_auth :expire_delta :host :level :log :one_xmlrpc :onedeploy_tags :port :system :work_dir",
+        fixed: {
+          served: [":host", ":port", ":server/:bind", ":server/:port"],
+          inThePod: [":one_xmlrpc"],
+        },
+        keys:
+          ":auth :bind :cancel_grace :command_timeout :concurrency :core_auth :ee_token :environment :expire_delta :host " +
+          ":host_authorization :level :log :one_xmlrpc :onedeploy_tags :permitted_hosts :port :server :shutdown_timeout " +
+          ":system :work_dir",
       },
     ),
     optIn: true,
@@ -268,8 +273,9 @@ const daemonTable = [
           inThePod: [":one_xmlrpc", ":subscriber_endpoint"],
         },
         keys:
-          ":auth :base_name :bind :concurrency :core_auth :default_cooldown :environment :expire_delta :external_url " +
-          ":k8s_timeout :kubeconfig_path :kubectl_path :level :log :one_xmlrpc :one_xmlrpc_tproxy :port :readiness " +
+          ":appliance_auto_import :auth :base_name :bind :chart_repo :chart_version :concurrency :core_auth " +
+          ":default_cooldown :endpoint :environment :expire_delta :external_url :k8s_timeout :kubeconfig_path " +
+          ":kubectl_path :level :log :monitor :one_xmlrpc :one_xmlrpc_tproxy :port :readiness " +
           ":retries :server :subscriber_endpoint :subscriber_timeout :system :timeout",
       },
     ),

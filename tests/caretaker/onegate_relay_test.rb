@@ -6,7 +6,7 @@ class OnegateRelayTest < Minitest::Test
   DIRECTORY = Image.path('/var/lib/one/remotes/etc/vnm')
 
   def setup
-    FileUtils.mkdir_p([DIRECTORY, Image.path('/run/one/public'), File.dirname(Monitoring::Keys::GENERATION)])
+    FileUtils.mkdir_p([DIRECTORY, Image.path('/etc/one'), File.dirname(Monitoring::Keys::GENERATION)])
     @port = TCPServer.open('127.0.0.1', 0) { |server| server.addr[1] }
     write_entry(encrypted: true)
     @received = Queue.new
@@ -22,7 +22,7 @@ class OnegateRelayTest < Minitest::Test
   def create_identity(generation)
     File.write(Monitoring::Keys::GENERATION, generation)
     system('ruby', "#{ENV.fetch('LIBRARY')}/onegate/identity.rb", Monitoring::Keys::SSH_KEY, exception: true)
-    File.read(Image.path('/run/one/public/onegate.pem'))
+    File.read(Image.path('/etc/one/onegate.pem'))
   end
 
   def start_gate(pem)

@@ -7,7 +7,7 @@ load edge/capacity edge/haproxy runtime/network runtime/waiting
 # The roles whose clients must use TLS. Written by the prepare role.
 readonly HIDDEN_ROLES=/run/one/hidden-roles
 # The key and certificate by which hosts know OneGate: see onegate/identity.rb.
-readonly ONEGATE_IDENTITY=/run/one/onegate.pem
+readonly ONEGATE_IDENTITY=/etc/one/onegate.pem
 # Concurrency limits for requests with an unknown credential, and for those that are also too large to buffer.
 readonly UNKNOWN_REQUESTS=48 LARGE_REQUESTS=4
 # The queues of those lanes. The rest of GATE_CONNECTIONS stays free for known credentials.

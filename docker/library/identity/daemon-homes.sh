@@ -24,7 +24,7 @@ create_public_run_directory() {
   echo "${OPENNEBULA_HIDDEN_ROLES:-}" >/run/one/public/hidden-roles
   echo "${OPENNEBULA_FIREEDGE_KEY_GENERATION:-1}" >/run/one/public/fireedge-key-generation
   # Each file then has the same path in all containers.
-  ln -sf public/leader public/hidden-roles public/fireedge-key-generation public/login-refused public/instance public/oned-run public/onegate.pem /run/one/
+  ln -sf public/leader public/hidden-roles public/fireedge-key-generation public/login-refused public/instance public/oned-run /run/one/
 }
 
 # create_broker_key HOME: creates FireEdge's SSH key, which can run only the broker role

@@ -119,7 +119,9 @@ describe("A front-end with tenants", function () {
     const listSecrets = async (container: string) =>
       (await list(container))
         .split("\n")
-        .filter((file) => /_auth$|key$|id_rsa|\.sock|oned\.conf|one\.db|datastores/.test(file));
+        .filter((file) =>
+          /_auth$|key$|onegate\.pem|id_rsa|\.sock|oned\.conf|one\.db|datastores/.test(file),
+        );
     expect(await listSecrets("oned")).to.include.members([
       "/var/lib/one/.one/one_auth",
       "/etc/one/oned.conf",
@@ -127,7 +129,8 @@ describe("A front-end with tenants", function () {
     expect(await listSecrets("guacd")).to.deep.equal([]);
     expect(await listSecrets("oneflow")).to.deep.equal(["/var/lib/one/.one/oneflow_auth"]);
     expect(await listSecrets("onegate")).to.deep.equal([
-      // Its own gate listens on these.
+      // Its own gate uses these.
+      "/etc/one/onegate.pem",
       "/tmp/onegate/plain.sock",
       "/tmp/onegate/tls.sock",
       "/var/lib/one/.one/onegate_auth",
