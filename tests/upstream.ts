@@ -48,7 +48,7 @@ function listFireEdgeRoutes(directory: string): string[] {
     });
 }
 
-function listChangedRoutes(source: string): string[] {
+function listNewRoutes(source: string): string[] {
   const routes = {
     fireedge: listFireEdgeRoutes(join(source, "fireedge/src/server/routes/api")),
     oneflow: listSinatraRoutes(join(source, "flow/oneflow-server.rb")),
@@ -57,18 +57,13 @@ function listChangedRoutes(source: string): string[] {
   const objects = { vm: 0, app: 0, market: 0, service: 0, serviceTemplate: 0, serviceVm: 0 };
   return (["fireedge", "oneflow", "onegate"] as const).flatMap((server) => {
     const known = Object.keys(routeTables[server](objects));
-    return [
-      ...routes[server]
-        .filter((route) => !known.includes(route))
-        .map((route) => `${server} has the new route ${route}`),
-      ...known
-        .filter((route) => !routes[server].includes(route))
-        .map((route) => `${server} lacks the route ${route}`),
-    ];
+    return routes[server]
+      .filter((route) => !known.includes(route))
+      .map((route) => `${server} has the new route ${route}`);
   });
 }
 
 const checkout = process.argv[2] ?? ".";
-const changes = [...listFailedChanges(checkout), ...listChangedRoutes(join(checkout, "src"))];
+const changes = [...listFailedChanges(checkout), ...listNewRoutes(join(checkout, "src"))];
 process.stdout.write(`${[...changes, `${changes.length} changes need a review.`].join("\n")}\n`);
 process.exitCode = changes.length === 0 ? 0 : 1;

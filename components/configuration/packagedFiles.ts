@@ -31,11 +31,12 @@ const addedFiles: Record<(typeof supportedVersions)[number], readonly string[]> 
     "/var/lib/one/remotes/etc/im/qemu-probes.d/forecast.conf",
   ],
   "7.4": ["/var/lib/one/remotes/etc/onebex/onebex-server.conf"],
+  "7.6": ["/var/lib/one/remotes/etc/tm/san/backup.conf"],
 };
 
 // Directories whose file names vary between versions, so any file in them is accepted, except in a custom view.
 const variableDirectories =
-  /^\/etc\/one\/(cli|fireedge\/sunstone(?!\/views\/(?!(admin|cloud|groupadmin|user)\/).*\/))\/|^\/var\/lib\/one\/remotes\/etc\/vmm\/lxc\/profiles\//;
+  /^\/etc\/one\/(cli|fireedge\/sunstone(?!\/views\/(?!(admin|aioperator|cloud|groupadmin|user)\/).*\/))\/|^\/var\/lib\/one\/remotes\/etc\/vmm\/lxc\/profiles\//;
 
 /** Maps each of OpenNebula's configuration files to the keys that it sets or documents in a supported version. */
 const knownKeys: ReadonlyMap<string, ReadonlySet<string>> = new Map(
@@ -53,14 +54,14 @@ const knownKeys: ReadonlyMap<string, ReadonlySet<string>> = new Map(
       "DRS_INTERVAL DS_LIVE_MIGRATE DS_MAD_CONF DS_MIGRATE DS_MIGRATE_SNAP DS_MONITOR_VM_DISK ELECTION_TIMEOUT_MS " +
       "ENABLE_OTHER_PERMISSIONS ERRORS_LIMIT EXECUTABLE FEDERATION GROUP_RESTRICTED_ATTR GRPC_LISTEN_ADDRESS GRPC_PORT HM_MAD " +
       "HOOK_LOG_CONF HOSTNAME HOST_ENCRYPTED_ATTR IMAGE_ENCRYPTED_ATTR IMAGE_RESTRICTED_ATTR IM_MAD INHERIT_DATASTORE_ATTR INHERIT_IMAGE_ATTR " +
-      "INHERIT_VNET_ATTR IPAM_MAD KEEPALIVE_MAX_CONN KEEPALIVE_TIMEOUT KEEP_SNAPSHOTS LIMIT_PURGE LINEAR " +
+      "INHERIT_VNET_ATTR INTERACTIVE_BACKUP INTERACTIVE_BACKUP_FORMATS IPAM_MAD KEEPALIVE_MAX_CONN KEEPALIVE_TIMEOUT KEEP_SNAPSHOTS LIMIT_PURGE LINEAR " +
       "LISTEN_ADDRESS LIVE_RESCHEDS LIVE_RESIZE LN_TARGET LN_TARGET_SHARED LN_TARGET_SSH LOG LOG_CALL_FORMAT " +
       "LOG_PURGE_TIMEOUT LOG_RESULT_LENGTH LOG_RETENTION MAC_GLOBAL_SPACE MAC_PREFIX MANAGER_TIMER " +
       "MARKETPLACE_ACTIONS MARKET_MAD MARKET_MAD_CONF MASTER_ONED MASTER_ONED_GRPC MAX_ACTIONS_PER_CLUSTER " +
       "MAX_ACTIONS_PER_HOST MAX_BACKUPS MAX_BACKUPS_HOST MAX_CONN MAX_CONN_BACKLOG MAX_TOKEN_TIME MEMORY_COST " +
       "MESSAGE_SIZE MIXED MODE MONITORING_INTERVAL_DATASTORE MONITORING_INTERVAL_MARKET NAME NETWORK_SIZE " +
       "ONEGATE_ENDPOINT PASSWD PASSWORD_CHANGE PASSWORD_REQUIRED PCI_PASSTHROUGH_BUS PERSISTENT_ONLY " +
-      "PERSISTENT_SNAPSHOTS PORT QUOTA_VM_ATTRIBUTE RAFT RAFT_FOLLOWER_HOOK RAFT_LEADER_HOOK REQUIRED_ATTRS RESERVED " +
+      "PERSISTENT_SNAPSHOTS PORT QUOTA_VM_ATTRIBUTE RAFT RAFT_FOLLOWER_HOOK RAFT_LEADER_HOOK REQUIRED_ATTRS RESERVED REUSE_ADDRESS " +
       "RPC_LOG SCHED_MAD SCHED_MAX_WND_LENGTH SCHED_MAX_WND_TIME SCHED_RETRY_TIME SCRIPTS_REMOTE_DIR SERVER SERVER_ID " +
       "SESSION_EXPIRATION_TIME SHARED SHOWBACK_ONLY_RUNNING START SUNSTONE_NAME SUPPORT_SHAREABLE SYSTEM THREADS " +
       "TIMEOUT TM_MAD TM_MAD_CONF TM_MAD_SYSTEM TYPE USER USER_ENCRYPTED_ATTR USER_RESTRICTED_ATTR USE_VMS_LOCATION " +
@@ -135,10 +136,10 @@ export function checkPackagedKey(
   path: string,
 ): Violation | undefined {
   const known = listPackagedFiles(version) === undefined ? undefined : knownKeys.get(file);
-  const level = parseOnecfgKey(path).levels.find(
-    (name) => known?.has(name) === false && !name.includes('"'),
-  );
-  if (level === undefined) return undefined;
+  const { levels } = parseOnecfgKey(path);
+  const level = levels.find((name) => known?.has(name) === false && !name.includes('"'));
+  // FireEdge passes any parameter below this key on to Guacamole.
+  if (level === undefined || levels[0] === "guacamole") return undefined;
   const suggestion = suggestKey(path, level, [...(known ?? [])]);
   const hint = suggestion === undefined ? "Check its spelling and case" : `Use ${suggestion}`;
   return `contains "${level}", which is unknown in ${file} of OpenNebula ${version} and has no effect. ${hint}.`;

@@ -1,6 +1,8 @@
 /** The OpenNebula release series that this package supports, newest first. CONTRIBUTING.md says how to add one. */
-export const supportedVersions = ["7.4", "7.2", "7.0"] as const;
+export const supportedVersions = ["7.6", "7.4", "7.2", "7.0"] as const;
 export const [newestTestedVersion] = supportedVersions;
+/** The newest series that has left its beta. */
+export const recommendedVersion = "7.4";
 
 /** Returns true if a version belongs to a later release series than the newest tested one. */
 export function isNewerThanTested(version: string): boolean {

@@ -6,7 +6,7 @@ import {
   formatKubeContext,
   NoClusterError,
 } from "../../../components/kubeClient";
-import { shell, newestTestedVersion } from "../../../components/util";
+import { shell, recommendedVersion } from "../../../components/util";
 import { formatHelp, commandName, parseCommandArguments } from "../../lib/args/parser";
 import { flag, imageOption, option } from "../../lib/args/spec";
 import { formatSunstoneLogin, forwardSunstone } from "../../lib/frontend/login";
@@ -36,7 +36,7 @@ Without a cluster, the command creates one with kind, k3d or minikube.`,
       "REGISTRY",
       "registry for a built image; not needed for kind, k3d, minikube or Docker Desktop",
     ),
-    opennebula: option("VERSION", `OpenNebula version (default: ${newestTestedVersion})`),
+    opennebula: option("VERSION", `OpenNebula version (default: ${recommendedVersion})`),
   },
 } as const;
 
@@ -52,7 +52,7 @@ export async function runDemo(
   const clusters = new DemoClusterStore(cli.execOptions.env);
   if (flags.delete) return { text: await deleteDemo(flags.context, clusters, cli), code: 0 };
   const { image, registry, opennebula } = flags;
-  const version = opennebula ?? newestTestedVersion;
+  const version = opennebula ?? recommendedVersion;
   const problem = versionRule(version);
   if (problem !== undefined) {
     throw new UsageError("InvalidVersion", `--opennebula: "${version}" ${problem}`);

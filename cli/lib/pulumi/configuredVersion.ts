@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { newestTestedVersion } from "../../../components/util";
+import { recommendedVersion } from "../../../components/util";
 import type { Json } from "../util/json";
 import { matchShape } from "../util/shape";
 import type { Project } from "../yaml/project";
@@ -14,5 +14,5 @@ const projectConfigShape = v.object({ [versionInput]: v.object({ default: versio
 /** Returns the OpenNebula version that `up` deploys: the stack's `version`, or else the project's default. */
 export function resolveVersion(stackVersion: Json | undefined, { config }: Project): string {
   const version = stackVersion ?? matchShape(projectConfigShape, config)?.[versionInput].default;
-  return matchShape(versionShape, version) ?? newestTestedVersion;
+  return matchShape(versionShape, version) ?? recommendedVersion;
 }

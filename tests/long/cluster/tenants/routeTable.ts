@@ -74,13 +74,20 @@ const generalRoutes = {
   // The code is wrong.
   "post /tfa": { fails: true, body: { token: "0" } },
   // The guard refuses them.
-  ...each("get /files/show; get /files; post /files; put /files; delete /files", { fails: true }),
+  ...each(
+    "get /files/show; get /files; post /files; put /files; delete /files; post /vm/:id/spice",
+    { fails: true },
+  ),
   ...each(
     `post /auth/logout; get /support/check; post /zendesk/login; post /zendesk; put /zendesk/:id; get /zendesk/comments/:id;
       get /zendesk`,
     { isSkipped: true },
   ),
 };
+
+const listDocumentRoutes = (path: string) =>
+  `get ${path}; post ${path}; get ${path}/:id; patch ${path}/:id; delete ${path}/:id; post ${path}/:id/chmod;
+      post ${path}/:id/chown; post ${path}/:id/chgrp`;
 
 // OneForm and OneKS aren't running. FireEdge sends them the caller's credentials.
 const forwardedRoutes = each(
@@ -94,7 +101,15 @@ const forwardedRoutes = each(
       get /oneks/:id; post /oneks; delete /oneks/:id; post /oneks/:id/nodegroups; patch /oneks/:id/nodegroups/:nodegroup_id;
       delete /oneks/:id/nodegroups/:nodegroup_id; post /oneks/:id/nodegroups/:nodegroup_id/scale; get /oneks/:id/logs;
       post /oneks/:id/recover; post /oneks/:id/nodegroups/:nodegroup_id/recover; post /oneks/:id/chmod; post /oneks/:id/chown;
-      post /oneks/:id/chgrp; patch /oneks/:id; post /oneks/:id/upgrade`,
+      post /oneks/:id/chgrp; patch /oneks/:id; post /oneks/:id/upgrade; post /provisions/:id/recover;
+      post /provisions/:id/hosts; delete /provisions/:id/hosts; post /provisions/:id/public-network/ips;
+      delete /provisions/:id/public-network/ips/:ar_id; get /oneks/applications; get /oneks/applications/:application_id;
+      get /oneks/:id/applications; post /oneks/:id/applications; get /oneks/:id/applications/:release_name;
+      delete /oneks/:id/applications/:release_name; get /oneks/:id/historic; get /onellm/models/sources;
+      get /onellm/models/sources/:source/inputs; get /onellm/deployments/engines; get /onellm/deployments/engines/:type/inputs;
+      get /onellm/deployments/orchestrators; get /onellm/deployments/orchestrators/:type/inputs; post /onellm/deployments/preview;
+      get /onellm/deployments/:id/logs; post /onellm/deployments/:id/recover;
+      ${["/onellm/models", "/onellm/deployments"].map(listDocumentRoutes).join(";")}`,
   { fails: true },
 );
 

@@ -35,6 +35,7 @@ export const unchecked: Readonly<Record<string, string>> = {
   ATTACH: "It is only compared.",
   FILTER_IP_SPOOFING: "It is only compared.",
   FILTER_MAC_SPOOFING: "It is only compared.",
+  MIRROR_IDS: "oned replaces it with the network's mirrors, which need the ADMIN permission.",
   CONF: "It must come from the network or an administrator.",
   BRIDGE_CONF: "It must come from the network or an administrator.",
   IP_LINK_CONF: "It must come from the network or an administrator.",

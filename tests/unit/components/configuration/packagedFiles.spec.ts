@@ -32,13 +32,14 @@ describe("warnings about unknown settings", () => {
       ["7.4", "/etc/one/fireedge/sunstone/views/admin/vm-tab.yaml"],
       ["7.4", "/var/lib/one/remotes/etc/vmm/kvm/kvmrc"],
       ["7.4", "/var/lib/one/remotes/etc/vmm/lxc/profiles/mine"],
-      ["7.5", "/etc/one/sched.conf"],
+      ["7.6", "/var/lib/one/remotes/etc/tm/san/backup.conf"],
+      ["7.7", "/etc/one/sched.conf"],
       ["7.10", "/etc/one/anything.conf"],
       ["8.0", "/etc/one/anything.conf"],
     ] as const) {
       expect(getWarning(version, file), `${version} ${file}`).not.to.contain("settings[0].file");
     }
-    expect(getWarning("7.6", oned)).to.equal("");
+    expect(getWarning("7.8", oned)).to.equal("");
   });
 
   it("report a misnamed file and a file of another version", () => {
