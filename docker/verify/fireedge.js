@@ -32,6 +32,12 @@ async function logIn() {
 }
 
 async function checkRoutes(headers) {
+  const { ok } = await fetch(`${origin}/api/user/update/2`, {
+    method: "PUT",
+    headers: { ...headers, "Content-Type": "application/json" },
+    body: JSON.stringify({ template: "CANARY=1", replace: 1 }),
+  });
+  check(ok, "a call isn't passed on to oned");
   // FireEdge's own routes answer with 400 or 500 for an object that doesn't exist.
   for (const path of ["vm/save/9", "marketapp/export/9", "marketapp/vmimport/9"]) {
     const body = new URLSearchParams({ name: "a", resource: "vm" });

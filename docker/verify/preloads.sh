@@ -2,13 +2,13 @@
 # Verifies that the libraries which the roles preload into oned replace the functions that oned calls.
 
 # verify_binding PROGRAM LIBRARY SYMBOL...: asks the dynamic linker where it binds each symbol. That fails if the program is linked
-# statically or has stopped calling the function. CHANGE names a change that shares another's library.
+# statically or has stopped calling the function.
 verify_binding() {
   local program=$1 library=$2 bindings symbol
   bindings=$(LD_PRELOAD=$library LD_BIND_NOW=1 LD_DEBUG=bindings "$program" --version 2>&1 | grep -F " to $library ") || true
   for symbol in "${@:3}"; do
     grep -F "binding file $program " <<<"$bindings" | grep -F "\`$symbol'" >/dev/null ||
-      report_ineffective "${CHANGE:-$(basename "$library" .so)}" "$library doesn't replace $symbol in $program"
+      report_ineffective "$(basename "$library" .so)" "$library doesn't replace $symbol in $program"
   done
 }
 

@@ -40,10 +40,9 @@ export function readChanges(): Change[] {
   return v.parse(v.array(changeSchema), load(readText("docker/library/changes/list.yaml")));
 }
 
-function renderRow({ name, kind, releases, reason, upstream, proof }: Change): string[] {
+function renderRow({ name, kind, releases, reason, upstream }: Change): string[] {
   const report = upstream === undefined ? "" : ` (${formatLink("upstream", upstream)})`;
-  const kinds = proof === undefined ? kind : `${kind}, proven`;
-  return [formatCode(name), kinds, releases ?? "", reason + report];
+  return [formatCode(name), kind, releases ?? "", reason + report];
 }
 
 /** Returns the page about our changes to OpenNebula, with its last section generated from the list. */

@@ -70,6 +70,7 @@
   code: operations/driver.rb
   targets: [/usr/lib/one/mads/one_sched.rb]
   reason: Any user can make oned migrate other users' VMs. With the change, only clusters with `ONE_DRS` are optimized.
+  proof: A cluster without `ONE_DRS` isn't optimized.
 
 # Disk imports
 - name: import-download
@@ -83,6 +84,7 @@
   by: patch
   targets: [datastore/libfs.sh]
   reason: The request for a download's size can reach any address.
+  proof: A redirect to the loopback isn't followed.
 - name: import-conversion
   kind: guard
   by: patch
@@ -101,6 +103,7 @@
   by: patch
   targets: [datastore/ceph/cp]
   reason: An archive for Ceph escapes the checks of imports.
+  proof: An archive isn't unpacked.
 - name: import-arrays
   kind: guard
   by: patch
@@ -120,34 +123,40 @@
   by: patch
   targets: [datastore/restic/backup]
   reason: A host that writes a backup can change other backups.
+  proof: A backup with a stray file is refused.
 - name: host-backup-description
   kind: guard
   by: patch
   targets: [tm/lib/backup.rb]
   reason: A host can put another VM definition into a backup.
+  proof: A backup with another definition is refused.
 - name: host-snapshots
   kind: guard
   by: patch
   targets: [datastore/restic/restic.rb]
   reason: The paths and disks in a backup are trusted.
+  proof: A backup with a stray file isn't read.
 - name: host-bridge-image
   kind: guard
   by: patch
   targets: [datastore/fs/clone]
   releases: ">= 7.4"
   reason: The front-end converts an unchecked image from a bridge host.
+  proof: A disk with a backing file isn't cloned.
 - name: host-cache
   kind: guard
   by: patch
   targets: [tm/local/clone]
   releases: ">= 7.0.1"
   reason: With the image cache, a host names the file that the front-end sends.
+  proof: With the cache, the driver contacts no host.
 - name: host-forward-lvm
   kind: guard
   by: patch
   targets: [datastore/lvm.rb]
   releases: ">= 7.2, < 7.6"
   reason: A shared SSH connection forwards the login of another action.
+  proof: The connection isn't shared.
 - name: host-reply
   kind: guard
   by: patch
@@ -164,11 +173,13 @@
       datastore/lvm/export >= 7.4,
     ]
   reason: A host's output becomes part of a script.
+  proof: A host's additional element doesn't reach oned.
 - name: host-saved-disk
   kind: guard
   by: patch
   targets: [tm/local/cpds, tm/ssh/cpds, tm/fs_lvm_ssh/cpds]
   reason: A host's archive is unpacked in the image datastore, unchecked.
+  proof: A disk with a backing file isn't saved.
 
 # VM backups
 - name: backup-unseal
@@ -181,21 +192,25 @@
   by: patch
   targets: [tm/lib/backup_qcow2.rb < 7.4, tm/lib/backup_kvm.rb >= 7.4]
   reason: The backup of a raw disk can contain other files of the host.
+  proof: The backup has the disk's own bytes.
 - name: backup-raw-volume
   kind: guard
   by: patch
   targets: [tm/lib/ceph.rb, tm/lib/lvm.rb]
   reason: The backup of a Ceph or LVM volume can contain other files of the host.
+  proof: The backup has the volume's own bytes.
 - name: quote-vm-description
   kind: guard
   by: patch
   targets: [tm/lib/datastore.rb]
   reason: A VM's attributes reach a shell during a restore.
+  proof: A quote stays text.
 - name: mask-backup-passwords
   kind: guard
   by: patch
   targets: [tm/lib/tm_action.rb]
   reason: A failed command writes the backup password to oned's log.
+  proof: A failed command's password isn't printed.
 - name: restore-as-owner
   kind: fix
   by: patch
@@ -256,6 +271,7 @@
   targets: [tm/fs_lvm_ssh/clone, tm/fs_lvm_ssh/mv]
   releases: "< 7.6"
   reason: A new or moved thick volume keeps another VM's data wherever the disk has zeros.
+  proof: A copy writes the disk's zeros too.
 - name: lvm-close-snapshots
   kind: data safety
   by: patch
@@ -398,6 +414,7 @@
   by: patch
   targets: [vnm/tproxy.rb]
   reason: Guests' OneGate tokens cross the LAN unencrypted, and a guest uses up its three attempts to report READY while the front-end restarts.
+  proof: The proxy forwards only to the relay.
 - name: onegate-rewind
   kind: fix
   by: patch
@@ -412,11 +429,13 @@
   by: patch
   targets: [im/run_monitord_client]
   reason: The agent writes its key to a file that all users of the host can read.
+  proof: The agent's configuration lacks the key.
 - name: monitoring-seal
   kind: guard
   by: patch
   targets: [im/lib/monitord_client.rb]
   reason: Hosts' reports are neither encrypted nor authenticated, and large ones are lost.
+  proof: A report can't be read on the network.
 - name: monitoring-disk-sizes
   kind: fix
   by: patch
@@ -427,6 +446,7 @@
   by: patch
   targets: [im/lib/domain.rb, im/lib/kvm_qemu_ga.rb >= 7.2]
   reason: One guest's answer can make the report of all VMs on its host too large or invalid, or alter their command results.
+  proof: A long value is cut.
 - name: agent-isolate-guest-errors
   kind: fix
   by: patch
@@ -522,6 +542,7 @@
   replaces: auth/saml/authenticate
   releases: ">= 7.0.1"
   reason: The driver accepts any user's assertion as the password of every SAML user, and reads groups from unsigned parts of the response.
+  proof: An assertion isn't accepted for another user.
 
 # Libraries that replace functions of oned
 - name: calls
@@ -536,6 +557,7 @@
   code: admission/documents.c
   targets: [/usr/bin/oned]
   reason: A user's text can add to the backups that a VM or image lists, which oned deletes.
+  proof: A note can't add a list of backups.
 - name: caller
   kind: fix
   by: library
@@ -549,6 +571,7 @@
   targets: [/usr/bin/oned, /usr/lib/one/mads/onemonitord, /usr/bin/onedb]
   upstream: https://github.com/OpenNebula/one/issues/7277
   reason: oned, onemonitord and onedb have no database TLS. With replicas, oned also skips a write after a transient database error.
+  proof: With a CA, no login goes to a server without TLS.
 - name: changes
   kind: data safety
   by: library
@@ -588,6 +611,7 @@
   targets: [/usr/lib/one/fireedge/dist/index.js]
   upstream: https://github.com/OpenNebula/one/issues/7106
   reason: FireEdge logs API responses with password hashes, and in 7.0.0 also new passwords.
+  proof: The log names a call, but not its arguments.
 - name: own_zone
   kind: fix
   by: preload
@@ -639,6 +663,7 @@
   by: proxy
   code: edge/gate.sh
   reason: A few connections without a login can block each server, and a client can make oned exit.
+  proof: An incomplete request doesn't reach the server.
 - name: raft-proxy
   kind: data safety
   by: proxy
@@ -649,11 +674,13 @@
   by: proxy
   code: raft/relay.rb
   reason: Replication carries oneadmin's password unencrypted, and oned has no client certificates.
+  proof: A stranger's certificate isn't accepted.
 - name: monitoring-proxy
   kind: guard
   by: proxy
   code: monitoring/proxy.rb
   reason: Anyone who reaches the monitoring port can control the hosts.
+  proof: An unsealed report doesn't change its host.
 
 # Defaults that differ from the packages
 - name: network-access

@@ -1,45 +1,64 @@
+require '/usr/local/lib/opennebula-kubernetes/imports/download'
+
 class Proofs
   # The guards of the datastore and marketplace drivers.
   module Imports
-    FILES = '/var/tmp/proofs'.freeze
-    OVERLAY = %w[-u -F raw -b /var/tmp/canary].freeze
-
     def prove_import_request = [import(create_disk('plain')), import(create_disk('special~name'))]
     def prove_import_download = [import(create_disk('whole')), import(create_disk('overlay', *OVERLAY))]
 
     def prove_import_conversion
-      nested = "#{FILES}/nested"
+      nested = "#{create_directory}/nested"
       system('qemu-img', 'convert', '-f', 'raw', '-O', 'qcow2', create_disk('inner'), nested, exception: true)
       [import(create_disk('convertible'), converting_datastore), import(nested, converting_datastore)]
     end
 
     # oned's request for the size would be refused first, so this runs the script itself.
     def prove_import_local_file
-      results = [create_disk('local'), create_disk('linked', '-o', "data_file=#{FILES}/canary")].map do |file|
+      [create_disk('local'), create_disk('linked', '-o', "data_file=#{create_directory}/canary")].map do |file|
         datastore = @oneadmin.call('one.datastore.info', converting_datastore)
-        run_driver('datastore/fs/cp', "<IMAGE><PATH>#{file}</PATH></IMAGE>#{datastore}")
+        run_driver('datastore/fs/cp', "<IMAGE><PATH>#{file}</PATH></IMAGE>#{datastore}").success?
       end
-      results.map(&:last).map(&:success?)
     end
 
     def prove_import_arrays
-      outputs = %w[fs netapp purefa].map { |driver| run_driver("datastore/#{driver}/stat", '').first.include?('Use another datastore') }
+      outputs = %w[fs netapp purefa].map { |driver| run_driver("datastore/#{driver}/stat", '').output.include?('Use another datastore') }
       [!outputs.first, !outputs.drop(1).all?]
     end
 
-    def prove_backup_seal
-      id = create(@oneadmin, 'datastore', 'NAME=backups TYPE=BACKUP_DS DS_MAD=restic TM_MAD=- RESTIC_SFTP_SERVER=host RESTIC_PASSWORD=canary', -1)
-      require '/usr/local/lib/opennebula-kubernetes/runtime/seal'
-      read_secret = -> { @oneadmin.document('one.datastore.info', id, true).at_xpath('//RESTIC_PASSWORD').text }
-      is_sealed = within(TIMEOUT_SECONDS, every: 0.1) { read_secret.call != 'canary' }
-      [Seal.open(read_secret.call) == 'canary', !is_sealed]
+    # The request for the size is the last one.
+    def prove_import_size
+      paths = []
+      size_request = nil
+      port = serve { |client| answer_download(client, paths, size_request) }
+      is_measured = measure("http://127.0.0.1:#{port}/disk")
+      size_request = paths.size * 2
+      measure("http://127.0.0.1:#{port}/disk")
+      [is_measured, paths.include?('/canary')]
+    end
+
+    def prove_import_ceph_archive
+      directory = create_directory
+      File.write("#{directory}/disk.0.rbd2", 'canary')
+      system('tar', '-czf', 'archive', 'disk.0.rbd2', chdir: directory, exception: true)
+      settings = "<BRIDGE_LIST>host</BRIDGE_LIST><SAFE_DIRS>/var/tmp</SAFE_DIRS><STAGING_DIR>#{directory}</STAGING_DIR>"
+      [create_disk('volume'), "#{directory}/archive"].map do |file|
+        request = "<IMAGE><PATH>#{file}</PATH></IMAGE><DATASTORE><BASE_PATH>#{create_directory}</BASE_PATH><TEMPLATE>#{settings}</TEMPLATE></DATASTORE>"
+        run_driver('datastore/ceph/cp', request, programs: { rbd: '' }).success?
+      end
     end
 
     private
 
-    def create_disk(name, *options)
-      FileUtils.mkdir_p(FILES)
-      "#{FILES}/#{name}".tap { |file| system('qemu-img', 'create', '-q', '-f', 'qcow2', *options, file, '1M', exception: true) }
+    def answer_download(client, paths, redirected_request)
+      paths << client.gets("\r\n\r\n").split[1]
+      status = paths.size == redirected_request ? "302 Found\r\nLocation: /canary" : '200 OK'
+      client.write("HTTP/1.1 #{status}\r\nConnection: close\r\nContent-Length: 4096\r\n\r\n", "\0" * 4096)
+    end
+
+    def measure(url)
+      FileUtils.mkdir_p(::Imports::Download::OFFERS)
+      FileUtils.touch(::Imports::Download.locate_offer(url))
+      run_driver('datastore/fs/stat', "<IMAGE><PATH>#{url}</PATH></IMAGE>").success?
     end
 
     def converting_datastore
@@ -48,9 +67,7 @@ class Proofs
       end
     end
 
-    def run_driver(name, content)
-      Open3.capture2e("#{REMOTES}/#{name}", '0', stdin_data: ["<DS_DRIVER_ACTION_DATA>#{content}</DS_DRIVER_ACTION_DATA>"].pack('m0'))
-    end
+    def run_driver(name, content, **options) = run(name, 0, input: encode_request(content), **options)
 
     # @return [Boolean] true if the member's image becomes READY
     def import(file, datastore = 1)

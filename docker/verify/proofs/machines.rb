@@ -20,6 +20,26 @@ class Proofs
       networks.map { |id| accepted? { @oneadmin.as('newcomer').call('one.vn.info', id) } }
     end
 
+    def prove_documents
+      id = create(@member, 'vm', 'CPU=1 MEMORY=1', true)
+      @member.call('one.vm.update', id, 'NOTE="<BACKUPS/>"', 1)
+      is_text = read('vm', id, 'USER_TEMPLATE/NOTE') == '<BACKUPS/>'
+      accepted? { @member.call('one.vm.update', id, 'NOTE="]]></NOTE></USER_TEMPLATE><BACKUPS/><USER_TEMPLATE><NOTE><![CDATA["', 1) }
+      [is_text, read('vm', id, 'BACKUPS[2]')]
+    end
+
+    # oned would ask only for a cluster with monitored hosts, so this runs the driver itself. It answers in order.
+    def prove_onedrs_clusters
+      replace_driver('scheduler/one_drs/optimize', 'cat >/dev/null')
+      cluster = create(@oneadmin, 'cluster', 'optimized')
+      @oneadmin.call('one.cluster.update', cluster, 'ONE_DRS=[AUTOMATION=manual,POLICY=pack]', 1)
+      IO.popen(['timeout', TIMEOUT_SECONDS.to_s, '/usr/lib/one/mads/one_sched'], 'r+') do |driver|
+        driver.puts('OPTIMIZE 0 -', "OPTIMIZE #{cluster} -")
+        first = driver.each_line.find { |line| line.start_with?('OPTIMIZE') }.to_s.split[2]
+        [cluster.to_s, '0'].map { |id| first == id }
+      end
+    end
+
     private
 
     def create_network(name) = create(@oneadmin, 'vn', "NAME=#{name} VN_MAD=dummy BRIDGE=none", -1)

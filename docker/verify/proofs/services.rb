@@ -1,19 +1,15 @@
 class Proofs
-  # The guards of logins, Sunstone, OneFlow and OneGate.
+  # The guards of Sunstone, OneFlow and OneGate.
   module Services
     def prove_fireedge
       is_guarded = system('timeout', TIMEOUT_SECONDS.to_s, 'node', "#{__dir__}/../fireedge.js", @fireedge_port, @password, out: :err)
       [true, !is_guarded]
     end
 
-    # Without the guard, the driver drops the login, and oned waits for its answer.
-    def prove_login_limit
-      create(@oneadmin, 'user', 'external', 'none', 'ssh')
-      home = Dir.mktmpdir
-      FileUtils.mkdir("#{home}/.one")
-      File.write("#{home}/.one/one_auth", 'external:')
-      [accepted? { @member.call('one.user.info', -1) },
-       accepted? { Oned.new(url: ENV.fetch('ONE_XMLRPC'), home: home, timeout: 60).call('one.user.info', -1) }]
+    # The proof above has updated a user.
+    def prove_fireedge_log
+      log = Dir.glob(['/tmp/fireedge.log', '/var/log/one/fireedge.log']).map { |file| File.read(file) }.join
+      %w[user.update CANARY].map { |text| log.include?(text) }
     end
 
     def prove_secrets

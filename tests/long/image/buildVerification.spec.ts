@@ -76,13 +76,38 @@ describe("image build verification", () => {
 
   const disableStage = (name: string) =>
     `sed -i '/=> %i/s/ ${name}//' ${library}/drivers/pipeline.rb`;
-  const restoreDriver = (name: string) => `rm ${remotes}/../changed/${name}`;
+  const disable = (file: string, script: string) => `sed -i '${script}' ${library}/${file}`;
+  // Applies the list again without the drivers' guards, and prints their names.
+  const unpatchDrivers = `ruby -r ${library}/changes/change -e '
+    tree = Changes::Tree.new("${remotes}", "${remotes}/../changed", "")
+    FileUtils.rm_r(tree.changed)
+    changes = YAML.load_file("${library}/changes/list.yaml").reject { _1["targets"].to_s.include?("/usr/") && !_1["replaces"] }
+    guards, others = changes.map { [Changes::Change.new(_1), _1] }.select { _1.first.needed?(tree) }
+      .partition { |change, entry| change.kind == "guard" && (entry["by"] == "patch" || entry["replaces"]) }
+    others.each { |change, _| change.apply(tree) }
+    guards.each { |change, _| puts "removed #{change.name}" }'`;
+
+  it("fails without each patch that is a guard", async function () {
+    if (image.isStub) skipBecause(this, "the stub oned has no drivers");
+    const { code, stdout, stderr } = await verifyAfter("startup", unpatchDrivers);
+    const names = stdout.match(/(?<=^removed ).*/gm) ?? [];
+    expect(names).to.have.length.above(20);
+    expect(
+      names.filter((name) => !stderr.includes(`the guard ${name} has no effect`)),
+      stderr,
+    ).to.deep.equal([]);
+    expect(code).to.equal(1);
+  });
 
   for (const [guards, damage] of Object.entries({
-    "vm-admission import-request": `${disableStage("admit")} && ${disableStage("check_import")}`,
-    "vm-confinement": `sed -i 's/NAMING = .*/NAMING = []/' ${library}/confinement/driver.rb`,
-    "import-download": restoreDriver("datastore/downloader.sh"),
-    "import-conversion": restoreDriver("datastore/fs/cp"),
+    "driver-loader vm-admission import-request": `${disableStage("admit")} && ${disableStage("check_import")}`,
+    "vm-confinement onedrs-clusters": `${disable("confinement/driver.rb", "s/NAMING = .*/NAMING = []/")}
+      ${disable("operations/driver.rb", "s/!optimized?(id)/false/")}`,
+    "documents failures": `for file in undo/calls mysql/failures; do cp ${library}/raft/address_cache.so ${library}/$file.so; done`,
+    "gates raft-relay monitoring-proxy fireedge_log": `${disable("edge/gate.sh", "/wait-for-body/d")}
+      ${disable("raft/directory.rb", "s/peer.fingerprint == fingerprint/true/")}
+      ${disable("monitoring/proxy.rb", "s/@settings.create_unsealed_decoder/:itself.to_proc/")}
+      echo >${library}/runtime/fireedge_log.js`,
     "backup-seal": disableStage("seal_secrets"),
     "login-limit": `sed -i 's/ OpenNebula::LoginLimit,//' ${library}/drivers/loader.rb`,
     fireedge: `sed -i '/^  replaceConsoleServer/d' ${library}/fireedge/guard.js`,
