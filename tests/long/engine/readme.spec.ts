@@ -4,6 +4,7 @@ import { expect } from "chai";
 import { findFreeLoadBalancerIp } from "../../support/cluster/loadBalancer";
 import { buildEngineEnv, useInstalledEngine } from "../../support/engine/engineProject";
 import { expectQuietOutput } from "../../support/engine/output";
+import { getWorkstationAddress } from "../../support/hosts/testbed";
 import { startRepository } from "../../support/image/packageRepository";
 import { kubectl, removeNamespace } from "../../support/kubernetes/kubectl";
 import { Cleanup } from "../../support/mocha/cleanup";
@@ -98,7 +99,9 @@ describe("the tutorial, from an empty directory to a guest that reports READY", 
       replaceValue(privateRegistry, "build: {", `build: { network: "host", ...${packages},`),
       `version: "${version}",
       hypervisors: [${JSON.stringify(server.toHypervisorArgs())}],
-      enrolment: ${packages},`,
+      enrolment: ${packages},
+      // In place of the public marketplace.
+      importRanges: ["${getWorkstationAddress()}/32"],`,
     );
     address = requireInitialized(await findFreeLoadBalancerIp());
     workstation.write("cloud/index.ts", replaceValue(program, "192.0.2.50", address));

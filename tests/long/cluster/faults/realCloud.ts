@@ -80,19 +80,26 @@ export async function addServer(
 }
 
 // The host can't reach Debian's mirror, so an empty package provides the tools that host preparation installs from there.
-const forgetOpenNebula = `set -e
-rm -f /etc/apt/sources.list /etc/apt/sources.list.d/* /etc/apt/apt.conf.d/*prox* ~oneadmin/.ssh/authorized_keys
-dpkg --remove opennebula-node-kvm
+const replaceMirror = `set -e
+rm -f /etc/apt/sources.list /etc/apt/sources.list.d/* /etc/apt/apt.conf.d/*prox*
 mkdir -p /tmp/tools/DEBIAN
 printf '%s\\n' 'Package: tools' 'Version: 1' 'Architecture: all' 'Maintainer: test' 'Description: stub' \\
   'Provides: ethtool, ipset, iptables, python3-libnbd, python3-numpy, python3-yaml, ruby-sqlite3, xfsprogs' >/tmp/tools/DEBIAN/control
 dpkg-deb --build /tmp/tools && dpkg --install /tmp/tools.deb`;
 
-/** Boots a host without OpenNebula's package or oneadmin's key. Root logs in with the sample key. */
+/** Lets root log in with the sample key, and install OpenNebula's package. */
+export async function allowEnrolment({ host }: KvmHost): Promise<void> {
+  await host.runAsRoot(`${replaceMirror}
+    mkdir -p /root/.ssh && echo '${sampleKeys.pkcs1.publicKey}' >/root/.ssh/authorized_keys`);
+}
+
+/** Boots a host without OpenNebula's package or oneadmin's key. */
 export async function addUnpreparedServer(remains: Cleanup, number = 0): Promise<KvmHost> {
   const server = await addServer(remains, number, createDatastoreDirectory());
-  await server.host.runAsRoot(`${forgetOpenNebula}
-    mkdir -p /root/.ssh && echo '${sampleKeys.pkcs1.publicKey}' >/root/.ssh/authorized_keys`);
+  await server.host.runAsRoot(
+    "rm ~oneadmin/.ssh/authorized_keys && dpkg --remove opennebula-node-kvm",
+  );
+  await allowEnrolment(server);
   return server;
 }
 

@@ -13,7 +13,7 @@ import { projectRoot } from "../../../support/projectFiles";
 import { eventually } from "../../../support/util/eventually";
 import type { KvmHost } from "../../cluster/faults/kvmHost";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
-import { LinuxGuest, requireLinuxImage, serveLinuxImage } from "./linuxGuest";
+import { buildTemplate, LinuxGuest, requireLinuxImage, serveLinuxImage } from "./linuxGuest";
 import { UserCloud } from "./userCloud";
 
 const namespace = "linux-guest";
@@ -21,12 +21,6 @@ const gateway = "10.77.0.1";
 const downtimeMs = 60_000;
 /** The state RUNNING of a OneFlow service. */
 const serviceRunning = 2;
-
-/** Returns the template of a Linux VM. Its guest reports READY after `startScript` has ended. */
-const buildTemplate = (name: string, startScript = "true"): string =>
-  `NAME=${name} CPU=0.1 MEMORY=256 DISK=[IMAGE=linux,DEV_PREFIX=vd,CACHE=unsafe] NIC=[NETWORK=private,MODEL=virtio]
-   OS=[MACHINE=pc] FEATURES=[ACPI=yes,GUEST_AGENT=yes]
-   CONTEXT=[NETWORK=YES,TOKEN=YES,REPORT_READY=YES,NETCFG_TYPE=interfaces,START_SCRIPT="${startScript}"]`;
 
 // The tests share one deployment and run in order.
 describe("A Linux guest with OpenNebula's contextualization", function () {
@@ -94,6 +88,7 @@ describe("A Linux guest with OpenNebula's contextualization", function () {
     await cloud.up({
       services: { ...coreServices, oneflow: {}, onegate: {} },
       tproxy: { enabled: false },
+      importRanges: [`${getWorkstationAddress()}/32`],
       onegateEndpoint: `http://${cloud.address}:5030`,
     });
     await cloud.guests.prepare(cloud.server, `VN_MAD=fw GATEWAY=${gateway}`);

@@ -20,6 +20,12 @@ export function requireLinuxImage(context: Context): string {
   return image;
 }
 
+/** Returns the template of a Linux VM. Its guest reports READY after `startScript` has ended. */
+export const buildTemplate = (name: string, startScript = "true"): string =>
+  `NAME=${name} CPU=0.1 MEMORY=256 DISK=[IMAGE=linux,DEV_PREFIX=vd,CACHE=unsafe] NIC=[NETWORK=private,MODEL=virtio]
+   OS=[MACHINE=pc] FEATURES=[ACPI=yes,GUEST_AGENT=yes]
+   CONTEXT=[NETWORK=YES,TOKEN=YES,REPORT_READY=YES,NETCFG_TYPE=interfaces,START_SCRIPT="${startScript}"]`;
+
 /** Serves the image that the variable names, and returns its URL. */
 export async function serveLinuxImage(remains: Cleanup, file: string): Promise<string> {
   return `${await serveMarketplace(remains, "linux", file)}/linux.qcow2`;

@@ -6,6 +6,7 @@ import {
   loadBalancerIpAnnotation,
 } from "../../../support/cluster/loadBalancer";
 import type { MetalLb } from "../../../support/cluster/metalLb";
+import { waitForLeaderPod } from "../../../support/cluster/replicaSettings";
 import { PackedProject } from "../../../support/engine/packedProject";
 import { MonitoringProxy } from "../../../support/hosts/monitoringProxy";
 import { getTestImage } from "../../../support/image/testImage";
@@ -125,8 +126,8 @@ export class UserCloud {
     return JSON.parse(json) as Record<string, string>;
   }
 
-  run(script: string): Promise<string> {
-    return execInPod({ namespace: this.namespace, pod: "one-0", container: "oned" }, script);
+  async run(script: string): Promise<string> {
+    return execInPod(await this.findContainer("oned"), script);
   }
 
   /** Prints what the proxy, onemonitord and the host's agent know, to explain a failed test. */
@@ -153,8 +154,14 @@ export class UserCloud {
     return (await this.runCheck([])).warnings ?? [];
   }
 
+  private async findContainer(container: string) {
+    const { namespace, args } = this;
+    const pod = (args.replicas ?? 1) === 1 ? "one-0" : await waitForLeaderPod({ namespace });
+    return { namespace, pod, container };
+  }
+
   private async runCheck(args: readonly string[]) {
-    const sshd = { namespace: this.namespace, pod: "one-0", container: "sshd" };
+    const sshd = await this.findContainer("sshd");
     const answer = await execInPod(sshd, `entrypoint check ${args.join(" ")}`);
     return JSON.parse(answer) as { findings: { id: string }[]; warnings?: string[] };
   }
