@@ -85,6 +85,8 @@ RUN chmod -R a+rX,go-w /usr/local/lib/opennebula-kubernetes /etc/ssh/ssh_config.
     for program in oned onedb onemonitord onezone; do ln -s launcher "/usr/local/bin/$program"; done && \
     ruby /usr/local/lib/opennebula-kubernetes/changes/apply.rb /usr/share/opennebula-kubernetes/remotes /usr/share/opennebula-kubernetes/changed \
     >/usr/share/opennebula-kubernetes/mismatches && \
+    # FireEdge's container would read this sample, and blame its server for a wrong password. The role prepare writes the real file.
+    rm -f /etc/one/auth/ldap_auth.conf && \
     # The hosts' driver directory from OpenNebula 7.6 on. A pod can't create this link in its read-only root.
     rm -rf /var/lib/one-remotes && ln -s one/remotes /var/lib/one-remotes
 
