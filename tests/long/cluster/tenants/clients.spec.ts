@@ -99,7 +99,7 @@ describe("Real clients of LDAP users", function () {
   });
 
   it("keep an account with an encoded name, and get one if the name has a space", async () => {
-    await frontEnd.run("oneuser create m%c3%bcller unused --driver ldap");
+    await frontEnd.run("oneuser create m%c3%bcller --driver ldap");
     const names = ["m%c3%bcller", "jo%20doe", "jo%20doe"];
     expect(await logIn("http", names)).to.deep.equal(names);
   });

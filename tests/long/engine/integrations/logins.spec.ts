@@ -264,14 +264,14 @@ describe("Logins", function () {
     let assertion: string;
 
     it("logs in only the users that an administrator has created", async () => {
-      await one("oneuser create sam unused --driver saml");
+      await one("oneuser create sam --driver saml");
       assertion = await expectSingleSignOn("sam", "sam");
       await expectSingleSignOn("sara", undefined);
       expect(await identify("sam", "unused")).to.equal("rejected");
     });
 
     it("accepts an assertion only for the user to whom it was issued", async () => {
-      await one("oneuser create victim unused --driver saml");
+      await one("oneuser create victim --driver saml");
       expect(await identify("sam", assertion)).to.equal("sam in users");
       expect(await identify("victim", assertion)).to.equal("rejected");
     });
