@@ -199,7 +199,7 @@ function buildVolumeAlerts(
       summary:
         "The data volume{{ with $labels.pod }} of {{ . }}{{ end }} has {{ $value | humanize }}% free space or inodes.",
       description:
-        "When the volume is full, all writes to OpenNebula fail. Raise `storage.size`, or delete unused images.",
+        "When the volume is full, oned stops. Raise `storage.size`, or delete unused images.",
     },
     {
       severity: "warning",

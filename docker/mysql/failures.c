@@ -1,9 +1,8 @@
 /*
- * Loaded into the oned of each of several replicas, before the library of MySQL or MariaDB. If the server can't apply a log
- * record because it stops, is away, full or busy, oned goes on: it marks the record as applied, or gives its ID to another
- * object, and an acknowledged write is lost. Here oned ends instead, and leaves the record in its log. The pod joins the zone
- * again when the server is back. After a connection that was idle for too long, oned connects again by itself and repeats the
- * statement.
+ * Loaded into oned, before the library of MySQL or MariaDB. If the server can't store a change because it stops, is away, full or
+ * busy, oned goes on: it reports success, marks a log record as applied, or gives its ID to another object, and an acknowledged write
+ * is lost. Here oned ends instead, and starts again when the server is back. After a connection that was idle for too long, oned
+ * connects again by itself and repeats the statement.
  *
  * The library also enables TLS. With OPENNEBULA_DB_TLS_ONLY in the environment, as in all other programs, that is all it does.
  */

@@ -570,14 +570,14 @@
   code: mysql/failures.c
   targets: [/usr/bin/oned, /usr/lib/one/mads/onemonitord, /usr/bin/onedb]
   upstream: https://github.com/OpenNebula/one/issues/7277
-  reason: oned, onemonitord and onedb have no database TLS. With replicas, oned also skips a write after a transient database error.
+  reason: oned, onemonitord and onedb have no database TLS. oned also acknowledges a write that the server couldn't store.
   proof: With a CA, no login goes to a server without TLS.
 - name: changes
   kind: data safety
   by: library
   code: sqlite/changes.c
   targets: [/usr/bin/oned]
-  reason: With replicas on SQLite, oned acknowledges a write that it didn't store, and followers never purge their logs.
+  reason: oned acknowledges a write that SQLite couldn't store, and followers never purge their logs.
 - name: election_timer
   kind: fix
   by: library

@@ -74,6 +74,7 @@ run_replica() {
     was_killed "$code" || exit "$code"
     ((SECONDS - since >= MIN_UPTIME_SECONDS)) || exit "$code"
     say "oned exited with code $code: rejoining the zone"
+    [[ ! -w /dev/termination-log ]] || : >/dev/termination-log
     trap - TERM INT
     join_zone
   done

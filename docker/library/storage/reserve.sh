@@ -33,16 +33,14 @@ release_reserve() {
   say "the data volume is full: OpenNebula is now using the $RESERVE_MEGABYTES MB reserve. Delete images, or increase storage.size."
 }
 
-# maintain_reserve HOME: releases the reserve on a full volume, and recreates it when there is ample space
+# maintain_reserve HOME: releases the reserve on an almost full volume, and recreates it when there is ample space
 maintain_reserve() {
   local free
-  if is_full "$1"; then
+  free=$(df --output=avail -BM "$1" | tail -n 1 | tr -d ' M')
+  if ((free < RESERVE_MEGABYTES / 8)) || is_full "$1"; then
     release_reserve "$1" || true
-  elif [[ ! -e $1/reserve ]]; then
-    free=$(df --output=avail -BM "$1" | tail -n 1)
-    if ((${free//[ M]/} >= 10 * RESERVE_MEGABYTES)); then
-      create_reserve "$1"
-    fi
+  elif [[ ! -e $1/reserve ]] && ((free >= 10 * RESERVE_MEGABYTES)); then
+    create_reserve "$1"
   fi
 }
 

@@ -16,7 +16,7 @@ const clientScript = `
   end
   puts ENV['LD_PRELOAD'].inspect`;
 
-describe("changed-row count of SQLite in a replica's oned (changes.so)", () => {
+describe("changed-row count of SQLite in oned (changes.so)", () => {
   const image = useTestImage();
 
   /**
