@@ -22,14 +22,15 @@ const faults = [
     options: { megabytes: 512 },
     inject: ({ pod }: BusyFrontEnd) => pod.asRoot(`cat /dev/zero >${ballast} || true`),
     undo: ({ pod }: BusyFrontEnd) => pod.asRoot(`rm ${ballast}`),
-    cause: "database or disk is full",
+    // Here the pod's memory is on that volume too, so only the log has the cause.
+    cause: /oned ends: error 13: database or disk is full/,
   },
   {
     name: "a read-only server",
     options: { database: { start: startPersistentMariaDb, environment: mariaDbEnvironment } },
     inject: setReadOnly(1),
     undo: setReadOnly(0),
-    cause: "--read-only",
+    cause: /its database failed \(error 1290: .*read-only/,
   },
 ];
 
@@ -53,7 +54,7 @@ describe("A change that the database of a single replica can't store", function 
       await inject(frontEnd);
       expect(await update("lost").catch(() => "no answer")).to.equal("no answer");
       await eventually("oned has stopped", async () => !(await frontEnd.isUp()));
-      expect(await frontEnd.readLog()).to.match(new RegExp(`its database failed .*${cause}`));
+      expect(await frontEnd.readLog()).to.match(cause);
 
       await undo(frontEnd);
       await frontEnd.up();

@@ -25,6 +25,13 @@ describe("The supervisor of oned", () => {
     expect(stderr).to.match(/Manager\noned: a driver didn't start in time \('monitord'\)/);
   });
 
+  it("reports why the database has ended oned", async () => {
+    const line = "oned: the database has failed, and oned ends: error 13: database or disk is full";
+    const { code, stderr } = await supervise(`echo "${line}" >&2; kill -KILL $$`);
+    expect(code).to.equal(137);
+    expect(stderr).to.match(/its database failed \(error 13: database or disk is full\)\. .*\n$/);
+  });
+
   it("reports a driver timeout as temporary if oned then hangs and is killed", async () => {
     const hang = `${logFailure("Driver initialization time out")}; kill -KILL $$`;
     expect((await supervise(hang)).code).to.equal(75);

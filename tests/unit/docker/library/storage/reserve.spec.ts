@@ -28,6 +28,13 @@ describe("The space reserve on the data volume", () => {
     );
   });
 
+  it("is released before the last megabytes are used", async () => {
+    const { stdout } = await scripts.script(`${prelude}
+      : >"$HOME/reserve"
+      for room in 8 7; do maintain_reserve "$HOME" && state; done`);
+    expect(stdout).to.equal("0\nnone\n");
+  });
+
   it("lets OpenNebula start on a full volume", async () => {
     const { code, stderr } = await scripts.script(`${prelude}
       : >"$HOME/reserve" && fill
