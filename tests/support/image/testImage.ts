@@ -53,9 +53,13 @@ export async function getImageForVersion(version: string): Promise<string> {
   return (await buildTestImage({ ...repository, version })).reference;
 }
 
-/** Builds the image of a commit, by default that of the previous release, from the same packages as the test image. */
-export function buildImageOfCommit(commit = previousRelease): Promise<TestImage> {
-  return buildTestImage(undefined, commit);
+/** Builds the image of a commit, by default that of the previous release, from the test image's repository. */
+export async function buildImageOfCommit(
+  commit = previousRelease,
+  version?: string,
+): Promise<TestImage> {
+  const repository = await startRepository();
+  return buildTestImage({ ...repository, version: version ?? repository.version }, commit);
 }
 
 async function buildTestImage(source?: PackageRepository, commit?: string): Promise<TestImage> {
