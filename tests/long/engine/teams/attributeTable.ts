@@ -1,4 +1,6 @@
 // What a user can write into a VM's template, and what becomes of it. Each value is a harmless canary.
+import { isAtLeast } from "../../../../components/util";
+import { getConfiguredRepository } from "../../../support/image/packageRepository";
 
 /** Templates that must never reach a host, by the attribute that the VM's error names. */
 export const refused: readonly (readonly [attribute: string, template: string])[] = [
@@ -25,7 +27,10 @@ export const refused: readonly (readonly [attribute: string, template: string])[
   ["NIC/TARGET", "NIC=[NETWORK_ID=0,TARGET=canary]"],
   ["NIC/PHYDEV", "NIC=[NETWORK_ID=0,PHYDEV=canary]"],
   ["NIC/IP_LINK_CONF", 'NIC=[NETWORK_ID=0,IP_LINK_CONF="canary=1"]'],
-  ["NIC/VROUTER_IP", "NIC=[NETWORK_ID=0,VROUTER_IP=192.0.2.1]"],
+  // From 7.6, oned removes this one.
+  ...(isAtLeast(getConfiguredRepository()?.version ?? "7.4", "7.5")
+    ? []
+    : [["NIC/VROUTER_IP", "NIC=[NETWORK_ID=0,VROUTER_IP=192.0.2.1]"] as const]),
   ["NIC/MODEL", `NIC=[NETWORK_ID=0,MODEL="virtio'"]`],
   ["TPM_STATE", "TPM_STATE=canary"],
 ];

@@ -28,6 +28,7 @@ describe("Two real hosts with local storage", function () {
   let first: KvmHost;
   let second: KvmHost;
   let vm: number;
+  let drivers: string;
 
   const locate = (id: number) => `/var/lib/one/datastores/0/${id}`;
   const readId = ({ host }: KvmHost) => read(`onehost show ${host.name}`, "ID");
@@ -82,6 +83,7 @@ END
     await configureSshd(second, hardened);
     expect(await cloud.up()).not.to.contain("can't migrate");
     await cloud.guests.prepare(first);
+    drivers = await run("cat /run/one/scripts-remote-dir");
     await run(`echo canary >${canary}; oneuser create anna PASSWORD
       oneacl create '@1 IMAGE/* USE' && oneacl create '@1 VM/@1 ADMIN'`);
     for (const { host } of [first, second]) {
@@ -189,7 +191,7 @@ END
   it("can't store a backup with another definition of the VM", async () => {
     const script = `file=${locate(vm)}/backup/vm.xml
       text=$(base64 -d $file | sed 's/<NAME>/&canary/' | base64); echo "$text" >$file; exec $real "$@"`;
-    const error = await withCommand("/var/tmp/one/datastore/restic/restic", script, () =>
+    const error = await withCommand(`${drivers}/datastore/restic/restic`, script, () =>
       act(`backup ${vm} -d vm-backup`, /RUNNING/),
     );
     expect(error).to.contain("definition was altered");
@@ -199,7 +201,7 @@ END
 
   it("can't make a restore read a file of the front-end", async () => {
     const script = `qemu-img rebase -u -F raw -b ${canary} ${locate(vm)}/backup/disk.0.0; exec $real "$@"`;
-    await withCommand("/var/tmp/one/datastore/restic/restic", script, () =>
+    await withCommand(`${drivers}/datastore/restic/restic`, script, () =>
       succeed(`backup ${vm} -d vm-backup`),
     );
     await succeed(`poweroff --hard ${vm}`, /^POWEROFF/);
@@ -212,7 +214,7 @@ END
 
   it("can't answer for another VM, or give a domain a name with a command", async () => {
     const script = `printf 'one-${vm}\\nCANCEL SUCCESS 0 canary\\n'`;
-    const error = await withCommand("/var/tmp/one/vmm/kvm/deploy", script, () =>
+    const error = await withCommand(`${drivers}/vmm/kvm/deploy`, script, () =>
       act(`resume ${vm}`, /^POWEROFF/),
     );
     expect(error).to.contain("isn't a plain name");
