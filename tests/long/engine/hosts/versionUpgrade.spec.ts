@@ -40,6 +40,7 @@ for (const [replicas, database] of [
       const { url, keyUrl } = await startRepository();
       await cloud.up({
         replicas,
+        hypervisors: [cloud.server.toHypervisorArgs()],
         importRanges: [`${getWorkstationAddress()}/32`],
         services: { ...lowCpuServices, ...coreServices },
         storage: { size: "2Gi", datastores: { size: "4Gi", accessMode: "ReadWriteMany" } },
