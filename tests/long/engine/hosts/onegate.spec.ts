@@ -1,9 +1,11 @@
 import { expect } from "chai";
 import { coreServices } from "../../../support/cluster/replicaSettings";
+import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import { kubectl } from "../../../support/kubernetes/kubectl";
 import { Cleanup } from "../../../support/mocha/cleanup";
 import { eventually } from "../../../support/util/eventually";
 import { requireRealHosts } from "../../cluster/faults/realCloud";
+import { buildTemplate, requireLinuxImage, serveLinuxImage } from "./linuxGuest";
 import { UserCloud } from "./userCloud";
 
 const namespace = "onegate";
@@ -34,7 +36,10 @@ describe("OneGate through the transparent proxy", function () {
   before(async function () {
     await requireRealHosts(this);
     cloud = await UserCloud.create(remains, namespace);
-    await cloud.up({ services: { ...coreServices, onegate: {} } });
+    await cloud.up({
+      services: { ...coreServices, onegate: {} },
+      importRanges: [`${getWorkstationAddress()}/32`],
+    });
     await cloud.guests.prepare(cloud.server);
     vm = await cloud.guests.start(cloud.server);
     token = await cloud.run(`cat /var/lib/one/vms/${vm}/token.txt`);
@@ -51,6 +56,19 @@ describe("OneGate through the transparent proxy", function () {
     expect(await cloud.guests.read(vm, "USER_TEMPLATE/READY")).to.equal("direct");
     expect(direct).to.contain(token);
     expect(await cloud.check()).to.deep.equal([]);
+  });
+
+  it("carries a Linux guest's READY report, without its token in clear", async function () {
+    const url = await serveLinuxImage(remains, requireLinuxImage(this));
+    await cloud.run(`oneimage create -d default --name linux --path ${url} --no_check_capacity`);
+    const isStored = async () => /STATE *: rdy/.test(await cloud.run("oneimage show linux"));
+    await eventually("the image is ready", isStored, 300, 1000);
+    const created = await cloud.run(`onevm create <<'END'\n${buildTemplate("linux")}\nEND`);
+    const id = Number(/\d+/.exec(created)?.[0]);
+    const isReady = async () => (await cloud.guests.read(id, "USER_TEMPLATE/READY")) === "YES";
+    const packets = await captureDuring(() => eventually("it reports READY", isReady, 300, 4000));
+    const secret = await cloud.run(`cat ~/vms/${id}/token.txt && onevm terminate --hard ${id}`);
+    expect(packets).to.have.length.above(100).and.not.contain(secret);
   });
 
   it("works again within a minute after its programs are killed", async () => {

@@ -1,7 +1,6 @@
 import { expect } from "chai";
 import { coreServices, lowCpuServices } from "../../../support/cluster/replicaSettings";
 import { Writers } from "../../../support/cluster/writers";
-import { getWorkstationAddress } from "../../../support/hosts/testbed";
 import { pushDatabaseImage } from "../../../support/image/auxiliaryImages";
 import { startRepository } from "../../../support/image/packageRepository";
 import { getImageForVersion } from "../../../support/image/testImage";
@@ -10,7 +9,6 @@ import { skipAfterFailure, skipBecause } from "../../../support/mocha/skip";
 import { eventually } from "../../../support/util/eventually";
 import { sampleKeys } from "../../../support/util/sampleKeys";
 import { allowEnrolment, requireRealHosts } from "../../cluster/faults/realCloud";
-import { buildTemplate, requireLinuxImage, serveLinuxImage } from "./linuxGuest";
 import { UserCloud } from "./userCloud";
 
 const version = process.env["OPENNEBULA_TEST_NEXT_VERSION"] ?? "";
@@ -41,7 +39,6 @@ for (const [replicas, database] of [
       await cloud.up({
         replicas,
         hypervisors: [cloud.server.toHypervisorArgs()],
-        importRanges: [`${getWorkstationAddress()}/32`],
         services: { ...lowCpuServices, ...coreServices },
         storage: { size: "2Gi", datastores: { size: "4Gi", accessMode: "ReadWriteMany" } },
         enrolment: {
@@ -90,19 +87,6 @@ for (const [replicas, database] of [
       await cloud.run(`onevm poweroff --hard ${vm}`);
       const isOff = async () => (await cloud.guests.read(vm, "STATE")) === "8";
       await eventually("the VM is off", isOff, 120, 1000);
-    });
-
-    if (replicas > 1 || database !== "SQLite") return;
-
-    it("starts a Linux guest that reports READY", async function () {
-      const url = await serveLinuxImage(remains, requireLinuxImage(this));
-      await cloud.run(`oneimage create -d default --name linux --path ${url} --no_check_capacity`);
-      const isStored = async () => /STATE *: rdy/.test(await cloud.run("oneimage show linux"));
-      await eventually("the image is ready", isStored, 300, 1000);
-      const created = await cloud.run(`onevm create <<'END'\n${buildTemplate("linux")}\nEND`);
-      const id = Number(/\d+/.exec(created)?.[0]);
-      const isReady = async () => (await cloud.guests.read(id, "USER_TEMPLATE/READY")) === "YES";
-      await eventually("the guest reports READY", isReady, 600, 4000);
     });
   });
 }
