@@ -40,8 +40,13 @@ class Proofs
     def backed_up_vm = @backed_up_vm ||= create_held_vm('backed-up', 'TM_MAD=ceph DISK_TYPE=RBD POOL_NAME=pool')
     def vm_directory = "/var/lib/one/datastores/0/#{backed_up_vm}"
     def describe_datastore = @oneadmin.call('one.datastore.info', backup_datastore, true)
-    def describe_vm = @oneadmin.call('one.vm.info', backed_up_vm).sub('<BACKUP_CONFIG>', "\\0<LAST_DATASTORE_ID>#{backup_datastore}</LAST_DATASTORE_ID>")
     def run_backup_step(name, **options) = run(name, "host:#{vm_directory}", '0:', 'one-0', '-', backed_up_vm, backup_datastore, **options).success?
+
+    # oned adds these when it deploys and backs up a VM.
+    def describe_vm
+      @oneadmin.call('one.vm.info', backed_up_vm).sub('<TEMPLATE>', '\\0<TM_MAD_SYSTEM>ceph</TM_MAD_SYSTEM>')
+               .sub('<BACKUP_CONFIG>', "\\0<LAST_DATASTORE_ID>#{backup_datastore}</LAST_DATASTORE_ID>")
+    end
 
     # The guest has written the header of an overlay to its raw disk.
     def export(driver)
