@@ -13,7 +13,8 @@ class Proofs
     def prove_monitoring_seal
       messages = Queue.new
       report(serve { |client| messages << client.read }, 'SEALED', host_key)
-      [monitored_attributes.include?('SEALED'), messages.pop.include?('SYSTEM_HOST')]
+      is_readable = messages.pop.include?('SYSTEM_HOST')
+      [!is_readable && monitored_attributes.include?('SEALED'), is_readable]
     end
 
     def prove_monitoring_proxy = %w[SEALED CANARY].map { |name| monitored_attributes.include?(name) }

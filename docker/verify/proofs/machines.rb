@@ -22,10 +22,11 @@ class Proofs
 
     def prove_documents
       id = create(@member, 'vm', 'CPU=1 MEMORY=1', true)
-      @member.call('one.vm.update', id, 'NOTE="<BACKUPS/>"', 1)
-      is_text = read('vm', id, 'USER_TEMPLATE/NOTE') == '<BACKUPS/>'
-      accepted? { @member.call('one.vm.update', id, 'NOTE="]]></NOTE></USER_TEMPLATE><BACKUPS/><USER_TEMPLATE><NOTE><![CDATA["', 1) }
-      [is_text, read('vm', id, 'BACKUPS[2]')]
+      list = '<BACKUPS><BACKUP_IDS><ID>999999</ID></BACKUP_IDS></BACKUPS>'
+      @member.call('one.vm.update', id, %(NOTE="#{list}"), 1)
+      is_text = read('vm', id, 'USER_TEMPLATE/NOTE') == list
+      accepted? { @member.call('one.vm.update', id, %(NOTE="\n]]></NOTE></USER_TEMPLATE>#{list}<USER_TEMPLATE><NOTE><![CDATA["), 1) }
+      [is_text, read('vm', id, 'BACKUPS/BACKUP_IDS/ID')]
     end
 
     # oned would ask only for a cluster with monitored hosts, so this runs the driver itself. It answers in order.

@@ -171,7 +171,7 @@ export async function expectOwnBackupsOnly(): Promise<void> {
   const list = `<BACKUPS><BACKUP_IDS><ID>${canary}</ID></BACKUP_IDS></BACKUPS>`;
   await runAs("anna", "onevm update 0 --append", `NOTE="${list}"`);
   expect(await read("onevm show 0", "USER_TEMPLATE/NOTE"), "text stays text").to.equal(list);
-  const outside = `]]></NOTE></USER_TEMPLATE>${list}<USER_TEMPLATE><NOTE><![CDATA[`;
+  const outside = `\n]]></NOTE></USER_TEMPLATE>${list}<USER_TEMPLATE><NOTE><![CDATA[`;
   await runAs("anna", "onevm update 0 --append", `NOTE="${outside}"`);
   expect(await listOwnBackups()).not.to.include(String(canary));
 
