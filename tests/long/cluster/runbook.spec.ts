@@ -34,7 +34,7 @@ describe("The runbook's commands", () => {
 
   it("show the free space of the data volume", async () => {
     const { stdout } = await runCommands(
-      readManualCommands("operations/runbook.md", "Changes fail silently"),
+      readManualCommands("operations/runbook.md", "oned restarts at each change"),
     );
     expect(stdout).to.match(/ \d+% \/var\/lib\/one$/m);
   });
