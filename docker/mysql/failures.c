@@ -1,8 +1,8 @@
 /*
- * Loaded into oned, before the library of MySQL or MariaDB. If the server can't store a change because it stops, is away, full or
- * busy, oned goes on: it reports success, marks a log record as applied, or gives its ID to another object, and an acknowledged write
- * is lost. Here oned ends instead, and starts again when the server is back. After a connection that was idle for too long, oned
- * connects again by itself and repeats the statement.
+ * Preloaded into oned, before the client library of MySQL or MariaDB. If a write fails because the server is unreachable, full or
+ * overloaded, oned continues: it reports success, marks a log record as applied, or reuses an ID, and an acknowledged write is lost.
+ * This library terminates oned instead, and oned restarts when the server is available. After an idle connection has timed out, oned
+ * reconnects and retries the statement.
  *
  * The library also enables TLS. With OPENNEBULA_DB_TLS_ONLY in the environment, as in all other programs, that is all it does.
  */
